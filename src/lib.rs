@@ -11,7 +11,7 @@
 //!
 //! The floors are packages, so that the compiler guards them and a change high up does not compile
 //! what lies below: `engine` (floors 0 to 4; in it `kernel` and `api` are packages of their own), `intake`
-//! (scenario files, manifests, texts), `run` (floors 5 and 6), and this one. Two more are only for tests:
+//! (scenario files, manifests, texts), `run` (floors 5 and 6; in it `observe` is one of its own), and this one. Two more are only for tests:
 //! the engine's unit tests (`cargo test -p prova-engine-tests`) and the table of Kubernetes' types
 //! (`cargo test -p prova-shapes`).
 //!

@@ -4,8 +4,9 @@
 
 pub mod course;
 pub mod lab;
-pub mod observe;
 pub mod tell;
+
+pub use prova_observe as observe;
 
 // The floors below, so that every room is named the same way wherever it is used.
 pub use prova_intake::{

@@ -88,12 +88,14 @@ impl Conditions {
     }
 
     /// The status of type `kind`.
+    #[inline]
     #[must_use]
     pub fn status(&self, kind: &str) -> Option<ConditionStatus> {
         self.get(kind).map(|condition| condition.status)
     }
 
     /// Whether `kind` is there and holds.
+    #[inline]
     #[must_use]
     pub fn is_true(&self, kind: &str) -> bool {
         self.status(kind) == Some(ConditionStatus::True)

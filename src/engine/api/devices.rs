@@ -11,6 +11,7 @@
 use serde::Deserialize;
 use serde_json::Value;
 
+use super::json;
 use super::pod::NodeSelector;
 use super::{Kind, Object, ObjectKey, Pod, Str, Uid};
 
@@ -108,7 +109,7 @@ impl Offer {
 #[must_use]
 pub fn pod_claims(pod: &Pod) -> Vec<PodClaim> {
     let claims = pod.spec.rest.get("resourceClaims");
-    claims.and_then(|own| Vec::deserialize(own).ok()).unwrap_or_default()
+    claims.and_then(|own| json::read(own).ok()).unwrap_or_default()
 }
 
 /// Whether a claim was made for this wish of the pod.
@@ -124,7 +125,7 @@ pub fn is_made_for(claim: &Object, pod: &Pod, wish: &PodClaim) -> bool {
 #[must_use]
 pub fn allocated(claim: &Object) -> Option<Allocated> {
     let allocation = claim.meta().rest.at("/status/allocation")?;
-    Allocated::deserialize(allocation).ok()
+    json::read(allocation).ok()
 }
 
 /// The pods that a claim is kept for, by identity.

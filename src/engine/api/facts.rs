@@ -32,9 +32,11 @@ pub struct Facts {
 
 impl Facts {
     /// The API group; empty for the core group.
+    #[inline]
     #[must_use]
     pub fn group(&self) -> &'static str {
-        self.api_version.split_once('/').map_or("", |(group, _)| group)
+        let end = self.api_version.bytes().position(|byte| byte == b'/');
+        &self.api_version[..end.unwrap_or(0)]
     }
 }
 

@@ -5,6 +5,7 @@
 
 use serde::Deserialize;
 
+use super::json;
 use super::{IntOrString, ObjectKey, Service, Stored, Str};
 
 /// The annotation that named the class before there were classes.
@@ -137,8 +138,7 @@ impl IngressRules {
     /// The rules of a stored Ingress; none when it has another shape.
     #[must_use]
     pub fn of(ingress: &Stored) -> Option<Self> {
-        let spec = ingress.at("/spec").cloned().unwrap_or_default();
-        let spec: Spec = serde_json::from_value(spec).ok()?;
+        let spec: Spec = json::read(ingress.at("/spec")?).ok()?;
         let key = ingress.metadata.key();
         let older = || ingress.metadata.annotations.get(OLDER_CLASS).cloned();
         let mut paths = Vec::new();

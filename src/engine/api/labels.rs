@@ -47,11 +47,13 @@ impl Labels {
         Labels((!pairs.is_empty()).then(|| Arc::new(pairs)))
     }
 
+    #[inline]
     fn pairs(&self) -> &[(Str, Str)] {
         self.0.as_ref().map_or(&[], |pairs| pairs.as_slice())
     }
 
     /// Whether there is no pair.
+    #[inline]
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_none()

@@ -1,5 +1,6 @@
 //! What every object carries: name, identity, version, owners, times.
 
+use std::cmp::Ordering;
 use std::fmt;
 
 use serde::de::Error as _;
@@ -32,7 +33,7 @@ pub struct Time(pub SimTime);
 pub struct Uid([u64; 2]);
 
 /// Namespace and name; the namespace is empty for cluster-scoped kinds.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ObjectKey {
     /// The namespace, or empty.
     pub namespace: Str,
@@ -154,6 +155,7 @@ impl ObjectMeta {
     }
 
     /// Namespace and name.
+    #[inline]
     #[must_use]
     pub fn key(&self) -> ObjectKey {
         ObjectKey { namespace: self.namespace.clone(), name: self.name.clone() }
@@ -179,6 +181,24 @@ impl ObjectKey {
     #[must_use]
     pub fn new(namespace: impl Into<Str>, name: impl Into<Str>) -> Self {
         ObjectKey { namespace: namespace.into(), name: name.into() }
+    }
+}
+
+impl Ord for ObjectKey {
+    /// By namespace, then by name. Equal texts are mostly one text in memory, which need not be read.
+    #[inline]
+    fn cmp(&self, other: &Self) -> Ordering {
+        let of = |one: &Str, two: &Str| {
+            if Str::ptr_eq(one, two) { Ordering::Equal } else { one.cmp(two) }
+        };
+        of(&self.namespace, &other.namespace).then_with(|| of(&self.name, &other.name))
+    }
+}
+
+impl PartialOrd for ObjectKey {
+    #[inline]
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
     }
 }
 

@@ -11,6 +11,7 @@
 //! | `pod_columns` `autoscaling_targets` `stored_columns` | tables that are longer: of pods, of autoscalers, of kinds without a type |
 //! | `object` | [`Object`], [`Resource`]: any object, and what all have in common |
 //! | `cel` | the language of admission policies |
+//! | `json` | reads typed values from JSON |
 //! | `rest` `stored` | what was written and is not simulated: fields, and whole objects |
 //! | `custom` | what a CustomResourceDefinition asks of the objects of its kind |
 //! | `defaulting` `validation` | what the API server fills in, and what it refuses |
@@ -63,6 +64,7 @@ pub mod intstr;
 pub mod job;
 pub mod job_policy;
 mod job_status;
+pub mod json;
 pub mod kind;
 pub mod labels;
 pub mod limit_range;

@@ -22,7 +22,7 @@ pub fn is_dns1123_label(text: &str) -> bool {
 /// Whether `text` is a DNS-1123 subdomain: labels joined by dots, at most 253 in all.
 #[must_use]
 pub fn is_dns1123_subdomain(text: &str) -> bool {
-    text.len() <= SUBDOMAIN_LENGTH_MAX && text.split('.').all(is_dns_part)
+    text.len() <= SUBDOMAIN_LENGTH_MAX && are_dns_parts(text)
 }
 
 /// Whether `text` is a DNS-1035 label: like a DNS-1123 label, but it begins with a letter.
@@ -51,7 +51,7 @@ pub fn is_label_value(text: &str) -> bool {
 /// Whether a text of any length has only what may stand in keys and values of labels.
 pub(super) fn has_letters_of_labels(text: &str) -> bool {
     let bytes = text.as_bytes();
-    let inner = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_.".contains(byte);
+    let inner = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'.');
     let outer = |byte: Option<&u8>| byte.is_none_or(u8::is_ascii_alphanumeric);
     bytes.iter().all(inner) && outer(bytes.first()) && outer(bytes.last())
 }
@@ -64,7 +64,7 @@ pub(super) fn has_letters_of_labels(text: &str) -> bool {
 pub fn without_last_dash(start: &str) -> Cow<'_, str> {
     let before = start.len().checked_sub(2).and_then(|end| start.get(..end));
     match before.filter(|_| start.ends_with('-')) {
-        Some(before) => format!("{before}a").into(),
+        Some(before) => [before, "a"].concat().into(),
         None => start.into(),
     }
 }
@@ -165,7 +165,7 @@ pub fn label_key_faults(text: &str) -> Vec<String> {
         if prefix.len() > SUBDOMAIN_LENGTH_MAX {
             faults.push(format!("prefix part must be no more than {SUBDOMAIN_LENGTH_MAX} bytes"));
         }
-        if !prefix.split('.').all(is_dns_part) {
+        if !are_dns_parts(prefix) {
             faults.push(format!("prefix part {SUBDOMAIN}"));
         }
     }
@@ -189,12 +189,9 @@ pub fn dns1123_label_faults(text: &str) -> Vec<String> {
     if text.len() > LABEL_LENGTH_MAX {
         faults.push(format!("must be no more than {LABEL_LENGTH_MAX} characters"));
     }
-    if text.split('.').all(is_dns_part) {
-        if text.contains('.') {
-            faults.push("must not contain dots".to_owned());
-        }
-    } else {
-        faults.push(LABEL.to_owned());
+    if !is_dns_part(text) {
+        let why = if are_dns_parts(text) { "must not contain dots" } else { LABEL };
+        faults.push(why.to_owned());
     }
     faults
 }
@@ -208,7 +205,7 @@ pub fn dns1123_subdomain_faults(text: &str) -> Vec<String> {
     if text.len() > SUBDOMAIN_LENGTH_MAX {
         faults.push(format!("must be no more than {SUBDOMAIN_LENGTH_MAX} characters"));
     }
-    if !text.split('.').all(is_dns_part) {
+    if !are_dns_parts(text) {
         faults.push(SUBDOMAIN.to_owned());
     }
     faults
@@ -247,13 +244,21 @@ pub const SUBDOMAIN: &str = "a lowercase RFC 1123 subdomain must consist of lowe
 
 /// One part of a DNS name, of any length.
 fn is_dns_part(text: &str) -> bool {
-    let bytes = text.as_bytes();
-    let outer = |byte: Option<&u8>| {
-        byte.is_some_and(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit())
-    };
-    bytes.iter().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || *byte == b'-')
-        && outer(bytes.first())
-        && outer(bytes.last())
+    are_dns_parts(text) && text.bytes().all(|byte| byte != b'.')
+}
+
+/// One or more of those, joined by dots. Every write has its names checked, so it is one walk that
+/// decides nothing on its way.
+fn are_dns_parts(text: &str) -> bool {
+    let (mut fits, mut before) = (true, b'.');
+    // A sign stands between letters or digits; only a dash may stand beside another one.
+    for byte in text.bytes() {
+        let is_plain = byte.is_ascii_lowercase() | byte.is_ascii_digit();
+        let is_sign = (byte == b'-') | (byte == b'.') & (before != b'-');
+        fits &= is_plain | is_sign & (before != b'.');
+        before = byte;
+    }
+    fits && before != b'.' && before != b'-'
 }
 
 #[cfg(test)]
@@ -270,6 +275,22 @@ mod tests {
         }
         assert!(is_dns1123_subdomain("a.b-c.d") && !is_dns1123_subdomain("a..b"));
         assert!(is_dns1035_label("a1") && !is_dns1035_label("1a"));
+    }
+
+    #[test]
+    fn the_one_walk_agrees_with_the_rule_part_by_part() {
+        let part = |own: &str| {
+            let is_inner = |letter: char| letter == 'a' || letter == '-';
+            own.starts_with('a') && own.ends_with('a') && own.chars().all(is_inner)
+        };
+        for length in 0..=6 {
+            for number in 0..4usize.pow(length) {
+                let letter = |place: u32| ['a', '-', '.', 'A'][number / 4usize.pow(place) % 4];
+                let text: String = (0..length).map(letter).collect();
+                assert_eq!(is_dns1123_subdomain(&text), text.split('.').all(part), "{text}");
+                assert_eq!(is_dns1123_label(&text), part(&text), "{text}");
+            }
+        }
     }
 
     #[test]

@@ -7,6 +7,7 @@ use core::net::IpAddr;
 
 use serde::Deserialize;
 
+use super::json;
 use super::{IntOrString, LabelSelector, Labels, Pod, Stored, Str};
 
 /// The rules of one NetworkPolicy.
@@ -122,8 +123,7 @@ impl PolicyRules {
     /// The rules of a stored NetworkPolicy; none when it has another shape.
     #[must_use]
     pub fn of(policy: &Stored) -> Option<Self> {
-        let spec = policy.at("/spec").cloned().unwrap_or_default();
-        let spec: Spec = serde_json::from_value(spec).ok()?;
+        let spec: Spec = json::read(policy.at("/spec")?).ok()?;
         // Source: kubernetes/kubernetes:pkg/apis/networking/v1/defaults.go `SetDefaults_NetworkPolicy`.
         let types = spec.policy_types.filter(|types| !types.is_empty());
         let speaks = |of: &str, unsaid: bool| {

@@ -31,6 +31,8 @@ pub trait Resource:
     fn meta_mut(&mut self) -> &mut ObjectMeta;
     /// Any object as this kind, if it is one.
     fn of(object: &Object) -> Option<&Arc<Self>>;
+    /// The same for an object that is not needed any more.
+    fn out_of(object: Object) -> Option<Arc<Self>>;
     /// This kind as any object.
     fn into_object(self: Arc<Self>) -> Object;
 
@@ -99,6 +101,7 @@ macro_rules! object {
 
         impl Object {
             /// The kind.
+            #[inline]
             #[must_use]
             pub fn kind(&self) -> Kind {
                 match self {
@@ -126,11 +129,18 @@ macro_rules! object {
         $(
             impl Resource for crate::api::$typed {
                 const KIND: Kind = Kind::$typed;
+                #[inline]
                 fn meta(&self) -> &ObjectMeta { &self.metadata }
                 fn meta_mut(&mut self) -> &mut ObjectMeta { &mut self.metadata }
+                #[inline]
                 fn of(object: &Object) -> Option<&Arc<Self>> {
                     if let Object::$typed(found) = object { Some(found) } else { None }
                 }
+                #[inline]
+                fn out_of(object: Object) -> Option<Arc<Self>> {
+                    if let Object::$typed(found) = object { Some(found) } else { None }
+                }
+                #[inline]
                 fn into_object(self: Arc<Self>) -> Object { Object::$typed(self) }
             }
 
@@ -221,6 +231,7 @@ impl Object {
     }
 
     /// The metadata.
+    #[inline]
     #[must_use]
     pub fn meta(&self) -> &ObjectMeta {
         each!(self, it => &it.metadata, it => &it.metadata)
@@ -232,6 +243,7 @@ impl Object {
     }
 
     /// Namespace and name.
+    #[inline]
     #[must_use]
     pub fn key(&self) -> ObjectKey {
         self.meta().key()

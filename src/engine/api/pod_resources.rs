@@ -9,8 +9,7 @@
 
 use std::borrow::Cow;
 
-use serde::Deserialize;
-
+use super::json;
 use super::pod::{Container, PodSpec, RestartPolicy};
 use super::pod_status::QosClass;
 use super::quantity::{Quantity, ResourceList};
@@ -47,7 +46,7 @@ impl PodSpec {
     /// `requests` or `limits` of the pod as a whole.
     fn stated(&self, list: &str) -> ResourceList {
         let stated = self.rest.get("resources").and_then(|own| own.get(list));
-        let stated = stated.and_then(|own| ResourceList::deserialize(own).ok());
+        let stated = stated.and_then(|own| json::read::<ResourceList>(own).ok());
         let mut stated = stated.unwrap_or_default();
         stated.retain(|name, _| is_of_pods(name));
         stated

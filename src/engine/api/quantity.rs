@@ -56,15 +56,24 @@ impl Quantity {
     }
 
     /// The value in units, rounded up.
+    #[inline]
     #[must_use]
     pub fn value(&self) -> i64 {
-        self.scaled_value(0)
+        self.in_units::<1_000_000_000>().unwrap_or_else(|| self.scaled_value(0))
     }
 
     /// The value in thousandths, rounded up.
+    #[inline]
     #[must_use]
     pub fn milli_value(&self) -> i64 {
-        self.scaled_value(-3)
+        self.in_units::<1_000_000>().unwrap_or_else(|| self.scaled_value(-3))
+    }
+
+    /// In units of `NANOS`, rounded up, if the amount is not negative and has 64 bits: most have, and
+    /// dividing them is ten times quicker.
+    #[inline]
+    fn in_units<const NANOS: u64>(&self) -> Option<i64> {
+        Some(u64::try_from(self.nano).ok()?.div_ceil(NANOS).cast_signed())
     }
 
     /// The value in units of `10^scale`, rounded away from zero.
@@ -365,6 +374,16 @@ impl Visitor<'_> for QuantityVisitor {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn small_amounts_are_rounded_as_large_ones() {
+        let edge = i128::from(u64::MAX);
+        for nano in [0, 1, 999_999, 1_000_000, 1_000_001, NANO, NANO + 1, edge, edge + 1, -1] {
+            let amount = Quantity { nano, format: Format::DecimalSI };
+            assert_eq!(amount.value(), amount.scaled_value(0), "{nano}");
+            assert_eq!(amount.milli_value(), amount.scaled_value(-3), "{nano}");
+        }
+    }
 
     #[test]
     fn the_text_of_a_quantity_is_canonical() {

@@ -10,6 +10,8 @@ use std::sync::Arc;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
+use super::json::{Step, read_noting};
+
 /// The fields of an object that have no place in its type, as JSON; usually shared.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Rest(Option<Arc<Map<String, Value>>>);
@@ -34,6 +36,7 @@ impl Rest {
     }
 
     /// The field at the top called `name`.
+    #[inline]
     #[must_use]
     pub fn get(&self, name: &str) -> Option<&Value> {
         self.0.as_ref()?.get(name)
@@ -42,11 +45,10 @@ impl Rest {
     /// The value at a JSON pointer: `/spec/replicas`.
     #[must_use]
     pub fn at(&self, pointer: &str) -> Option<&Value> {
+        let fields = self.0.as_ref()?;
         let path = pointer.strip_prefix('/')?;
-        match path.split_once('/') {
-            Some((first, rest)) => self.get(first)?.pointer(&format!("/{rest}")),
-            None => self.get(path),
-        }
+        let (first, rest) = path.split_at(path.find('/').unwrap_or(path.len()));
+        fields.get(first)?.pointer(rest)
     }
 
     /// The fields at the top.
@@ -84,57 +86,29 @@ pub(super) fn read<T: DeserializeOwned>(
     note: &mut dyn FnMut(&str),
 ) -> Result<(T, Map<String, Value>), serde_json::Error> {
     let mut left = Value::Object(Map::new());
-    // One type of listener for all kinds: a closure's own type would compile every type of
-    // Kubernetes anew for each kind that holds it.
-    let mut unknown: &mut dyn FnMut(serde_ignored::Path<'_>) = &mut |path| {
-        let mut steps = Vec::new();
-        steps_of(&path, &mut steps);
-        keep(&mut left, json, &steps);
+    let value = read_noting(json, &mut |path| {
+        keep(&mut left, json, &path.0);
         note(&path.to_string());
-    };
-    let value = T::deserialize(serde_ignored::Deserializer::new(json, &mut unknown))?;
+    })?;
     let Value::Object(left) = left else { return Ok((value, Map::new())) };
     Ok((value, left))
 }
 
-/// One step into JSON.
-enum Step {
-    Key(String),
-    Item(usize),
-}
-
-fn steps_of(path: &serde_ignored::Path<'_>, steps: &mut Vec<Step>) {
-    match path {
-        serde_ignored::Path::Root => {}
-        serde_ignored::Path::Seq { parent, index } => {
-            steps_of(parent, steps);
-            steps.push(Step::Item(*index));
-        }
-        serde_ignored::Path::Map { parent, key } => {
-            steps_of(parent, steps);
-            steps.push(Step::Key(key.clone()));
-        }
-        serde_ignored::Path::Some { parent }
-        | serde_ignored::Path::NewtypeStruct { parent }
-        | serde_ignored::Path::NewtypeVariant { parent } => steps_of(parent, steps),
-    }
-}
-
 /// Copies what stands at the end of `steps` from one JSON into the same place of another. Lists keep
 /// their length, with nulls where nothing is left over; a null itself is nothing.
-fn keep(into: &mut Value, from: &Value, steps: &[Step]) {
+fn keep(into: &mut Value, from: &Value, steps: &[Step<'_>]) {
     let Some((step, rest)) = steps.split_first() else {
         into.clone_from(from);
         return;
     };
     match step {
         Step::Key(key) => {
-            let Some(from) = from.get(key).filter(|value| !value.is_null()) else { return };
+            let Some(from) = from.get(*key).filter(|value| !value.is_null()) else { return };
             if into.is_null() {
                 *into = Value::Object(Map::new());
             }
             if let Some(fields) = into.as_object_mut() {
-                keep(fields.entry(key.clone()).or_insert(Value::Null), from, rest);
+                keep(fields.entry(*key).or_insert(Value::Null), from, rest);
             }
         }
         Step::Item(index) => {

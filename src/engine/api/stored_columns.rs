@@ -3,10 +3,10 @@
 //! Source: kubernetes/kubernetes:pkg/printers/internalversion/printers.go;
 //! kubernetes/apiserver:pkg/registry/rest/table.go (kinds that it does not name: `Created At`).
 
-use serde::Deserialize;
 use serde_json::Value;
 
 use super::columns::{self, Column, Heading, UNSET};
+use super::json;
 use super::kind::Kind;
 use super::labels::{LabelSelector, Labels};
 use super::meta::Time;
@@ -257,7 +257,7 @@ fn condition<'a>(it: &'a Stored, kind: &str) -> Option<&'a Value> {
 }
 
 fn selector(json: Option<&Value>) -> String {
-    let read = json.and_then(|json| LabelSelector::deserialize(json).ok());
+    let read = json.and_then(|own| json::read::<LabelSelector>(own).ok());
     columns::selector(&read.unwrap_or_default())
 }
 

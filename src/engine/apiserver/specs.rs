@@ -5,8 +5,10 @@
 
 use std::sync::Arc;
 
-use crate::api::{Object, PodSpec, Str};
+use crate::api::{Kind, Object, ObjectKey, PodSpec, Str};
 use crate::kernel::{Shared, SharedMap};
+
+use super::server::ApiServer;
 
 /// The spec that was stored last for each node; for pods without one, under the empty name.
 #[derive(Clone, Debug, Default)]
@@ -17,10 +19,25 @@ impl Specs {
     pub(super) fn share(&mut self, object: &mut Object) {
         let Object::Pod(pod) = object else { return };
         match self.0.get(&pod.spec.node_name) {
+            Some(known) if known.is(&pod.spec) => {}
             Some(known) if *known == pod.spec => Arc::make_mut(pod).spec = known.clone(),
             Some(_) | None => {
                 self.0.insert(pod.spec.node_name.clone(), pod.spec.clone());
             }
+        }
+    }
+}
+
+impl ApiServer {
+    /// Lets a new object name its namespace by the very text that the Namespace has, so that keys of one
+    /// namespace are compared without reading it. Pods and Events have it from those that they are of.
+    pub(super) fn share_namespace(&self, object: &mut Object) {
+        if matches!(object, Object::Pod(_) | Object::Event(_)) {
+            return;
+        }
+        let key = ObjectKey::new(Str::new(), object.meta().namespace.clone());
+        if let Some(known) = self.caches[Kind::Namespace.index()].get(&key) {
+            object.meta_mut().namespace = known.object.meta().name.clone();
         }
     }
 }

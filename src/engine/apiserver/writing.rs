@@ -130,6 +130,7 @@ impl ApiServer {
         admitted?;
         call.key = key;
         self.specs.share(&mut object);
+        self.share_namespace(&mut object);
         Ok(object)
     }
 

@@ -214,6 +214,13 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         options: CallOptions,
     ) {
         let waiting = Waiting { origin, call, options, user: None };
+        let is_next = self.unlimited.is_empty() && self.limited.is_empty();
+        if is_next
+            && self.connection.server().is_some()
+            && (options.unlimited || self.bucket.try_take(cx.now()))
+        {
+            return self.transmit(cx, waiting);
+        }
         if options.unlimited {
             self.unlimited.push_back(waiting);
         } else {

@@ -190,7 +190,12 @@ impl EventRecorder {
         let Some(correlated) = self.correlator.correlate(about, &told, now) else { return };
         let event = Arc::new(self.event(cx, about, told, correlated));
         let because = cx.event();
-        self.queue.push_back(Write { event, because, tries: 0, anew: false });
+        let write = Write { event, because, tries: 0, anew: false };
+        if self.queue.is_empty() && self.has_room() && self.bucket.try_take(now) {
+            self.write(cx, client, write);
+        } else {
+            self.queue.push_back(write);
+        }
         self.pump(cx, client);
     }
 
@@ -275,7 +280,13 @@ impl EventRecorder {
         let moment = EPOCH_UNIX_SECS * 1_000_000_000 + cx.now().as_nanos();
         let own = moment.wrapping_add(u64::from(cx.me().0));
         self.last_number = own.max(self.last_number + 1);
-        Str::from(format!("{}.{:x}", about.name, self.last_number))
+        let mut name = String::with_capacity(about.name.len() + 17);
+        name.push_str(&about.name);
+        name.push('.');
+        let digits = (0..=self.last_number.ilog2() / 4).rev();
+        let digits = digits.map(|place| (self.last_number >> (4 * place)).to_le_bytes()[0] % 16);
+        name.extend(digits.filter_map(|digit| char::from_digit(digit.into(), 16)));
+        Str::from(name)
     }
 
     /// Writes what may be written.

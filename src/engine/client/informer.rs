@@ -146,12 +146,12 @@ impl<R: Resource> Informer<R> {
         self.synced = false;
     }
 
+    #[inline(never)]
     fn change(&mut self, change: WatchChange) -> Option<Delta<R>> {
         match change {
             WatchChange::Added(object) | WatchChange::Modified(object) => {
-                let new = R::of(&object)?;
-                let old = self.lister.insert(Arc::clone(new));
-                Some(Delta { old, new: Some(Arc::clone(new)) })
+                let new = R::out_of(object)?;
+                Some(Delta { old: self.lister.insert(&new), new: Some(new) })
             }
             WatchChange::Deleted(object) => {
                 let old = self.lister.remove(&object.key())?;
@@ -172,18 +172,18 @@ impl<R: Resource> Informer<R> {
         // Both are sorted by key, so one walk over the two finds all differences.
         for new in items.iter().filter_map(R::of) {
             let key = new.key();
-            while let Some((_, old)) = before.next_if(|(name, _)| *name < key) {
+            while let Some(old) = before.next_if(|old| old.key() < key) {
                 deltas.push(Delta { old: Some(old), new: None });
             }
-            let old = before.next_if(|(name, _)| *name == key).map(|(_, old)| old);
+            let old = before.next_if(|old| old.key() == key);
             let version = |object: &R| object.meta().resource_version;
             let known = old.as_ref().is_some_and(|old| version(old) == version(new));
-            self.lister.insert(Arc::clone(new));
+            self.lister.insert(new);
             if !known {
                 deltas.push(Delta { old, new: Some(Arc::clone(new)) });
             }
         }
-        deltas.extend(before.map(|(_, old)| Delta { old: Some(old), new: None }));
+        deltas.extend(before.map(|old| Delta { old: Some(old), new: None }));
         deltas
     }
 }

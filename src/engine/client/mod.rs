@@ -6,7 +6,7 @@
 //! | `connection` | one connection: dialling, life signs, counts |
 //! | `under_way` | what has a number and no end yet |
 //! | `reflector` | list, then watch, for ever |
-//! | `informer` `lister` | [`Informer`]: a local copy with indexes, and what changed in it |
+//! | `informer` `lister` `store` | [`Informer`]: a local copy with indexes, and what changed in it |
 //! | `workqueue` | [`WorkQueue`]: de-duplicating, delayed, rate-limited |
 //! | `backoff` `ratelimit` `alarm` | waiting longer, waiting your turn, one timer for many |
 //! | `leader` | [`LeaderElector`]: one of several works |
@@ -87,6 +87,7 @@ mod lister;
 mod lru;
 mod ratelimit;
 mod reflector;
+mod store;
 #[cfg(test)]
 pub mod testing;
 #[cfg(test)]

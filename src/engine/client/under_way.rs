@@ -25,6 +25,10 @@ impl<V> UnderWay<V> {
 
     /// It is over: what it was; none when there is nothing of that number.
     pub(super) fn end(&mut self, number: u64) -> Option<V> {
+        // Answers mostly come in the order of their calls.
+        if self.0.front()?.0 == number {
+            return self.0.pop_front().map(|(_, value)| value);
+        }
         let place = self.0.binary_search_by_key(&number, |(known, _)| *known).ok()?;
         self.0.remove(place).map(|(_, value)| value)
     }

@@ -162,7 +162,7 @@ impl<K: Ord + Clone> WorkQueue<K> {
     /// When the next delayed key is due; none when there is none.
     #[must_use]
     pub fn next_due(&self) -> Option<SimTime> {
-        self.delayed.keys().next().map(|(at, _)| *at)
+        self.delayed.first_key_value().map(|((at, _), _)| *at)
     }
 
     /// Whether a key waits for its time.

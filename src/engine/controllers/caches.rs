@@ -318,6 +318,11 @@ impl Caches {
             self.pod_counts.change(old, new);
             self.claim_users.change(old.map(AsRef::as_ref), new.map(AsRef::as_ref));
         }
+        if let (Some(old), Some(new)) = (&change.old, &change.new)
+            && old.meta().owner_references == new.meta().owner_references
+        {
+            return;
+        }
         let indexed = has_informer(change.kind());
         let further = |object: Option<&Object>| -> Vec<OwnerReference> {
             let owners = object.map_or(&[][..], |object| &object.meta().owner_references);
@@ -342,13 +347,12 @@ impl Caches {
     }
 
     fn index_labels(&mut self, old: Option<&Arc<Pod>>, new: Option<&Arc<Pod>>) {
-        let labels = |pod: Option<&Arc<Pod>>| pod.map(|pod| pod.metadata.labels.clone());
-        let (before, after) = (labels(old), labels(new));
+        let (before, after) = (old.map(|pod| &pod.metadata), new.map(|pod| &pod.metadata));
+        let (before, after) = (before.map(|meta| &meta.labels), after.map(|meta| &meta.labels));
         if before == after {
             return;
         }
-        let shared = |labels: Option<Labels>| labels.map(|labels| shared_labels(&labels));
-        let (before, after) = (shared(before), shared(after));
+        let (before, after) = (before.map(shared_labels), after.map(shared_labels));
         let Some(ObjectKey { namespace, name }) = new.or(old).map(|pod| pod.key()) else { return };
         let groups = self.label_groups.entry(namespace).or_default();
         if let Some(before) = before

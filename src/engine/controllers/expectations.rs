@@ -11,7 +11,7 @@
 //! (`UIDTrackingControllerExpectations`).
 
 use crate::api::{ObjectKey, Time, Uid};
-use crate::kernel::{OrderedMap, OrderedSet, Span};
+use crate::kernel::{FixedMap, OrderedSet, Span};
 
 /// After so long an expectation is given up.
 /// Source: kubernetes/kubernetes:pkg/controller/controller_utils.go `ExpectationsTimeout`.
@@ -20,7 +20,7 @@ pub const EXPECTATIONS_TIMEOUT: Span = Span::mins(5);
 /// The expectations of one controller, by the key of its objects.
 #[derive(Clone, Debug, Default)]
 pub struct Expectations {
-    by_key: OrderedMap<ObjectKey, Expected>,
+    by_key: FixedMap<ObjectKey, Expected>,
 }
 
 /// What one object expects.

@@ -69,7 +69,7 @@ pub mod volume_provisioner;
 use std::sync::Arc;
 
 use crate::api::reasons::NS_KUBE_SYSTEM;
-use crate::api::{ObjectKey, Str, Time};
+use crate::api::{Kind, ObjectKey, Str, Time};
 use crate::client::{
     Alarm, ApiClient, CallOptions, ClientConfig, EventRecorder, EventsConfig, Incoming,
     LeaderConfig, LeaderElector, Leadership, Told,
@@ -115,6 +115,8 @@ pub struct ControllerManager {
     recorders: Vec<EventRecorder>,
     caches: Caches,
     runners: Vec<Box<dyn Run>>,
+    /// By the number of a built-in kind, a bit for each controller that hears of it.
+    listeners: Arc<[u64]>,
     ticks: Vec<Timer>,
     wake: Alarm,
     restart: Timer,
@@ -142,12 +144,17 @@ impl ControllerManager {
             let events = EventsConfig::new(source, Str::new());
             EventRecorder::new(events.limited_to(limits.0, limits.1, 1)).in_lane(lane)
         };
+        let listeners = |kind: Kind| {
+            let hear = runners.iter().rev().map(|runner| u64::from(runner.hears_of(kind)));
+            hear.fold(0, |all, hears| all << 1 | hears)
+        };
         let sources = runners.iter().map(|runner| runner.event_source());
         ControllerManager {
             client: ApiClient::new(client, balancer, wrap),
             elector: LeaderElector::new(lease),
             recorders: sources.zip(0..).map(recorder).collect(),
             caches: Caches::new(),
+            listeners: Kind::ALL.into_iter().map(listeners).collect(),
             runners,
             ticks: vec![Timer::default(); CONTROLLERS.len()],
             wake: Alarm::default(),
@@ -271,11 +278,13 @@ impl ControllerManager {
                 Incoming::Feed(id, feed) => {
                     let works = self.works;
                     let (config, runners) = (&self.config, &mut self.runners);
+                    let listeners = &*self.listeners;
                     let (now, event) = (Time(cx.now()), cx.event_in_detail());
                     let mut busy = 0u64;
                     self.caches.apply(id, feed, &mut |caches, change| {
                         if works {
-                            busy |= show(runners, &View { now, event, caches, config }, change);
+                            let view = View { now, event, caches, config };
+                            busy |= show((runners, listeners), &view, change);
                         }
                     });
                     self.caches.follow_found(cx, &mut self.client);
@@ -318,7 +327,7 @@ impl ControllerManager {
         let view = View { now, event, caches: &self.caches, config: &self.config };
         let runners = &mut self.runners;
         self.caches.each(&mut |change| {
-            show(runners, &view, change);
+            show((runners, &self.listeners), &view, change);
         });
         for controller in 0..self.runners.len() {
             self.arm_tick(cx, controller);
@@ -394,11 +403,7 @@ impl ControllerManager {
     }
 
     fn pump_each(&mut self, cx: &mut Cx<'_>, busy: u64) {
-        for controller in 0..self.runners.len() {
-            if busy & 1 << controller != 0 {
-                self.pump(cx, controller);
-            }
-        }
+        places(busy).for_each(|controller| self.pump(cx, controller));
     }
 
     /// Hands keys to free workers, sends the calls that may be sent, and sets the alarm.
@@ -430,12 +435,27 @@ impl ControllerManager {
 }
 
 /// Shows a change to every controller; a bit for each to which it brings work.
-fn show(runners: &mut [Box<dyn Run>], view: &View<'_>, change: &Change) -> u64 {
+fn show(
+    (runners, listeners): (&mut [Box<dyn Run>], &[u64]),
+    view: &View<'_>,
+    change: &Change,
+) -> u64 {
+    let all = u64::MAX >> (64 - runners.len());
+    let listeners = listeners.get(change.kind().index()).copied().unwrap_or(all);
     let mut busy = 0;
-    for (place, runner) in runners.iter_mut().enumerate() {
-        busy |= u64::from(runner.observe(view, change)) << place;
+    for place in places(listeners) {
+        busy |= u64::from(runners[place].observe(view, change)) << place;
     }
     busy
+}
+
+/// The controllers whose bits are set, in their order.
+fn places(mut bits: u64) -> impl Iterator<Item = usize> {
+    std::iter::from_fn(move || {
+        let lowest = (bits != 0).then_some(bits.trailing_zeros() as usize);
+        bits &= bits.wrapping_sub(1);
+        lowest
+    })
 }
 
 /// The end of a look that made an object, unless somebody else was first or its namespace goes.

@@ -108,10 +108,7 @@ impl PodCounts {
 
     fn count(&mut self, (controller, labels, ready): Counted<'_>, by: i32) {
         let labels = shared_labels(labels);
-        if self.classes.get(&controller).is_none() {
-            self.classes.insert(controller, Vec::new());
-        }
-        let Some(classes) = self.classes.get_mut(&controller) else { return };
+        let classes = self.classes.get_or_default(&controller);
         let place = classes.iter().position(|class| class.labels == labels).unwrap_or_else(|| {
             classes.push(Class { labels, active: 0, ready: 0 });
             classes.len() - 1

@@ -8,6 +8,7 @@ use std::collections::VecDeque;
 use std::fmt::Debug;
 use std::sync::Arc;
 
+use crate::api::Kind;
 use crate::client::{TokenBucket, WorkQueue};
 use crate::kernel::{EventId, SimTime, Span};
 use crate::wire::api::ApiCall;
@@ -39,7 +40,7 @@ pub struct Entry {
 }
 
 /// What the manager does with a controller, whatever its keys are.
-pub trait Run: Debug + Send + Sync {
+pub trait Run: Send + Sync {
     /// A copy of it, with all its state.
     fn boxed(&self) -> Box<dyn Run>;
     /// Its name.
@@ -50,6 +51,8 @@ pub trait Run: Debug + Send + Sync {
     fn period(&self, config: &Config) -> Option<Span>;
     /// Something changed; whether that brings the controller work.
     fn observe(&mut self, view: &View<'_>, change: &Change) -> bool;
+    /// Whether changes of a kind can mean anything to it.
+    fn hears_of(&self, kind: Kind) -> bool;
     /// Its period is over.
     fn tick(&mut self, view: &View<'_>);
     /// Lets the next free worker take a key; the worker's number, and how long it thinks.
@@ -72,6 +75,13 @@ pub trait Run: Debug + Send + Sync {
     fn load(&self) -> (usize, usize);
     /// The same by name, and what it did last; of very many keys only the first `most`.
     fn desk(&self, most: usize) -> Desk;
+}
+
+impl Debug for dyn Run {
+    /// Its name and its load: all of its state would be code for each controller that nobody runs.
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_tuple(self.name()).field(&self.load()).finish()
+    }
 }
 
 impl Clone for Box<dyn Run> {
@@ -261,6 +271,10 @@ impl<C: Controller> Run for Runner<C> {
         queue.grew
     }
 
+    fn hears_of(&self, kind: Kind) -> bool {
+        C::hears_of(kind)
+    }
+
     fn tick(&mut self, view: &View<'_>) {
         let (controller, mut queue) = self.hands(view);
         controller.tick(view, &mut queue);
@@ -271,6 +285,9 @@ impl<C: Controller> Run for Runner<C> {
         // Also when nobody is free: a key that is due must not stay among the delayed ones, or
         // `next_due` would name the present moment for ever.
         self.queue.wake(now);
+        if self.queue.is_empty() {
+            return None;
+        }
         let free = self.workers.iter().position(Option::is_none)?;
         let key = self.queue.get(now)?;
         let cause = self.causes.take(&key, self.queue.is_delayed(&key));

@@ -83,6 +83,7 @@ impl Chance {
 }
 
 /// The outside has the place after nobody: all others are shifted by one.
+#[inline]
 fn place(slot: Slot) -> usize {
     if slot == Slot::OUTSIDE { 0 } else { slot.index() + 1 }
 }
@@ -99,6 +100,7 @@ impl Stream {
     }
 
     /// 64 random bits.
+    #[inline]
     pub fn bits(&mut self) -> u64 {
         self.0.next_u64()
     }
@@ -107,17 +109,20 @@ impl Stream {
     ///
     /// Multiply-and-shift: the bias is below 2^-32 for the bounds used here, and there is no
     /// loop whose length depends on chance.
+    #[inline]
     pub fn below(&mut self, bound: u64) -> u64 {
         let product = u128::from(self.0.next_u64()) * u128::from(bound);
         u64::try_from(product >> 64).unwrap_or(0)
     }
 
     /// An index in `0 .. len`; 0 when `len` is 0.
+    #[inline]
     pub fn index(&mut self, len: usize) -> usize {
         usize::try_from(self.below(len as u64)).unwrap_or(0)
     }
 
     /// A number in `low ..= high`.
+    #[inline]
     pub fn between(&mut self, low: u64, high: u64) -> u64 {
         assert!(low <= high, "a range has its lower end first");
         match (high - low).checked_add(1) {
@@ -127,6 +132,7 @@ impl Stream {
     }
 
     /// True in `per_million` of a million draws.
+    #[inline]
     pub fn happens(&mut self, per_million: u32) -> bool {
         per_million > 0 && self.below(1_000_000) < u64::from(per_million)
     }

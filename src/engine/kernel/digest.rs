@@ -30,11 +30,22 @@ impl Digest {
     /// Folds a text in, with its length, so that `ab`+`c` differs from `a`+`bc`.
     pub fn fold_str(&mut self, text: &str) {
         self.fold(text.len() as u64);
-        for chunk in text.as_bytes().chunks(8) {
-            let mut word = [0u8; 8];
-            word[..chunk.len()].copy_from_slice(chunk);
-            self.fold(u64::from_le_bytes(word));
+        self.fold_bytes(text.as_bytes(), 0);
+    }
+
+    /// Folds bytes in, eight at a time; `filler` stands for those that the last eight lack.
+    #[inline]
+    fn fold_bytes(&mut self, bytes: &[u8], filler: u8) {
+        let (words, rest) = bytes.as_chunks::<8>();
+        words.iter().for_each(|word| self.fold(u64::from_le_bytes(*word)));
+        if rest.is_empty() {
+            return;
         }
+        let last = match bytes.last_chunk::<8>() {
+            Some(last) => u64::from_le_bytes(*last) >> (64 - 8 * rest.len()),
+            None => rest.iter().rev().fold(0, |word, byte| word << 8 | u64::from(*byte)),
+        };
+        self.fold(last | u64::from_le_bytes([filler; 8]) << (8 * rest.len()));
     }
 
     /// Folds everything in that a value consists of.
@@ -60,25 +71,22 @@ impl Hasher for Content<'_> {
     }
 
     fn write(&mut self, bytes: &[u8]) {
-        let (words, rest) = bytes.as_chunks::<8>();
-        words.iter().for_each(|word| self.0.fold(u64::from_le_bytes(*word)));
-        if !rest.is_empty() {
-            // The last byte says how many there are, with a value that no text has: otherwise a
-            // zero at the end would be no difference.
-            let mut word = [0xf8 | rest.len().to_le_bytes()[0]; 8];
-            word[..rest.len()].copy_from_slice(rest);
-            self.0.fold(u64::from_le_bytes(word));
-        }
+        // The last byte says how many there are, with a value that no text has: otherwise a
+        // zero at the end would be no difference.
+        self.0.fold_bytes(bytes, 0xf8 | bytes.len().to_le_bytes()[0]);
     }
 
+    #[inline]
     fn write_u8(&mut self, value: u8) {
         self.0.fold(u64::from(value));
     }
 
+    #[inline]
     fn write_u32(&mut self, value: u32) {
         self.0.fold(u64::from(value));
     }
 
+    #[inline]
     fn write_u64(&mut self, value: u64) {
         self.0.fold(value);
     }
@@ -87,10 +95,12 @@ impl Hasher for Content<'_> {
         self.write(&value.to_le_bytes());
     }
 
+    #[inline]
     fn write_usize(&mut self, value: usize) {
         self.0.fold(value as u64);
     }
 
+    #[inline]
     fn write_isize(&mut self, value: isize) {
         self.0.fold(value as i64 as u64);
     }

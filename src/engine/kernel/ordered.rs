@@ -92,12 +92,12 @@ impl<K, V> OrderedMap<K, V> {
 
     /// The entry with the least key.
     pub fn first_key_value(&self) -> Option<(&K, &V)> {
-        self.iter().next()
+        self.pieces.first()?.first().map(|(key, value)| (key, value))
     }
 
     /// The entry with the greatest key.
     pub fn last_key_value(&self) -> Option<(&K, &V)> {
-        self.iter().next_back()
+        self.pieces.last()?.last().map(|(key, value)| (key, value))
     }
 
     /// Removes the entry with the least key.
@@ -132,6 +132,8 @@ impl<K, V> OrderedMap<K, V> {
     /// Makes room for one more, and says where.
     fn room(&mut self, (piece, place): At) -> At {
         let Some(own) = self.pieces.get_mut(piece) else {
+            // Most maps never need a second piece.
+            self.pieces.reserve_exact(1);
             self.pieces.push(Vec::new());
             return (piece, place);
         };

@@ -1,9 +1,9 @@
 //! Copy on write: a value that clones share until one of them writes.
 
 use std::ops::{Deref, DerefMut};
-use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+use triomphe::Arc;
 
 /// A value behind an `Arc`; writing copies it when a clone still looks at it.
 ///
@@ -23,6 +23,13 @@ impl<T> Shared<T> {
     /// A value that nobody shares yet.
     pub fn new(value: T) -> Self {
         Shared(Arc::new(value))
+    }
+
+    /// Whether the two are one value in memory: a cheap "nothing changed".
+    #[inline]
+    #[must_use]
+    pub fn is(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.0, &other.0)
     }
 }
 

@@ -7,10 +7,10 @@
 
 use std::borrow::Borrow;
 use std::hash::{BuildHasher, Hash};
-use std::sync::Arc;
 
 use hashbrown::HashTable;
 use rustc_hash::FxBuildHasher;
+use triomphe::Arc;
 
 /// Entries per shard, on average, beyond which there are twice as many shards. Larger shards make
 /// clones cheaper and first writes after a clone dearer. Unit: entries.
@@ -74,6 +74,25 @@ impl<K: Eq + Hash + Clone, V: Clone> SharedMap<K, V> {
         None
     }
 
+    /// The value under `key`, which gets the type's own if it has none.
+    pub fn get_or_default(&mut self, key: &K) -> &mut V
+    where
+        V: Default,
+    {
+        if self.len >= self.shards.len() * SHARD {
+            self.spread();
+        }
+        let hash = hash_of(key);
+        let number = self.shard_of(hash);
+        let shard = Arc::make_mut(&mut self.shards[number]);
+        let entry = shard.entry(hash, |(known, _)| known == key, |(known, _)| hash_of(known));
+        let entry = entry.or_insert_with(|| {
+            self.len += 1;
+            (key.clone(), V::default())
+        });
+        &mut entry.into_mut().1
+    }
+
     /// Takes the value out.
     pub fn remove<Q>(&mut self, key: &Q) -> Option<V>
     where
@@ -116,7 +135,7 @@ impl<K: Eq + Hash + Clone, V: Clone> SharedMap<K, V> {
     fn spread(&mut self) {
         let wanted = self.shards.len() * 2;
         let before = std::mem::take(&mut self.shards);
-        let mut after = vec![HashTable::with_capacity(SHARD); wanted];
+        let mut after = vec![HashTable::with_capacity(SHARD * 7 / 8); wanted];
         for shard in before {
             for (key, value) in Arc::unwrap_or_clone(shard) {
                 let hash = hash_of(&key);
@@ -157,7 +176,8 @@ mod tests {
             let (mut old, mut then) = (map.clone(), model.clone());
             for (step, (what, key)) in steps.into_iter().enumerate() {
                 match what {
-                    0..=2 => prop_assert_eq!(map.insert(key, step), model.insert(key, step)),
+                    0..=1 => prop_assert_eq!(map.insert(key, step), model.insert(key, step)),
+                    2 => prop_assert_eq!(map.get_or_default(&key), model.entry(key).or_default()),
                     3 => prop_assert_eq!(map.remove(&key), model.remove(&key)),
                     4 => prop_assert_eq!(map.get_mut(&key), model.get_mut(&key)),
                     _ => prop_assert_eq!(map.get(&key), model.get(&key)),

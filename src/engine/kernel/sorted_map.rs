@@ -11,8 +11,10 @@
 
 use std::borrow::Borrow;
 use std::iter::Peekable;
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Arc, OnceLock};
+
+use triomphe::Arc;
 
 use super::chunks::Chunks;
 

@@ -107,6 +107,8 @@ pub struct Kubelet {
     informer: Informer<Pod>,
     own_node: Informer<Node>,
     pods: OrderedMap<Uid, Shared<Worker>>,
+    /// No less than what they ask for together; none when it has to be added up anew.
+    asked_at_most: Option<Requests>,
     /// What the runtime has, from a list that was not taken over yet.
     found: Option<Box<[SandboxInfo]>>,
     /// On disk: the manifests in the folder for static pods, by the names that the pods have here.
@@ -130,6 +132,7 @@ impl Kubelet {
             informer,
             own_node,
             pods: OrderedMap::new(),
+            asked_at_most: None,
             found: None,
             manifests: OrderedMap::new(),
             reads_manifests: false,
@@ -172,6 +175,7 @@ impl Kubelet {
         self.informer.crash();
         self.own_node.crash();
         self.pods.clear();
+        self.asked_at_most = None;
         self.found = None;
         self.reads_manifests = false;
         self.live = false;

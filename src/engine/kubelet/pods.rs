@@ -64,6 +64,7 @@ impl Kubelet {
         let all: Vec<Uid> = self.pods.keys().copied().collect();
         for uid in all {
             if !was_live && self.pods.get(&uid).is_some_and(|own| begins(own)) {
+                self.asked_at_most = None;
                 self.admit(cx, uid);
             }
             self.with(cx, uid, Hub::sync);
@@ -111,7 +112,15 @@ impl Kubelet {
         let ports = self.pods.get(&uid).map_or(Ok(()), |worker| {
             admit_ports(&worker.pod.spec, others().map(|(_, other)| &*other.pod.spec))
         });
-        let used = others().fold(Requests::default(), |sum, (_, own)| sum.plus(own.requests));
+        // Adding up what the others ask for means a look at each of them; mostly there is room anyway.
+        let node = self.hub.own_node(Time(cx.now()));
+        let pod = self.pods.get(&uid).map(|worker| &worker.pod);
+        let roomy =
+            self.asked_at_most.filter(|it| pod.is_some_and(|pod| admit(pod, &node, *it).is_ok()));
+        let used = roomy.unwrap_or_else(|| {
+            others().fold(Requests::default(), |sum, (_, own)| sum.plus(own.requests))
+        });
+        self.asked_at_most = self.pods.get(&uid).map(|worker| used.plus(worker.requests));
         let Some(worker) = self.pods.get_mut(&uid) else { return };
         if worker.is_terminal() {
             worker.stage = Stage::Stopped;
@@ -121,7 +130,7 @@ impl Kubelet {
         let fits = || {
             self.hub.shutdown.admits()?;
             self.hub.admits_under_pressure(&worker.pod)?;
-            admit(&worker.pod, &self.hub.own_node(Time(cx.now())), used).and(ports)
+            if roomy.is_some() { ports } else { admit(&worker.pod, &node, used).and(ports) }
         };
         if let Err(why) = turn_away(&worker.pod.spec).map_or_else(fits, Err)
             && !holds

@@ -65,6 +65,8 @@ impl Hub {
             qos_class: Some(pod.spec.qos_class()),
             ..PodStatus::default()
         };
+        // Every version of a pod keeps its list, so it gets no more room than it needs.
+        status.container_statuses.reserve_exact(pod.spec.containers.len());
         for index in worker.indexes() {
             self.add_container(worker, index, &mut status);
         }
@@ -166,7 +168,7 @@ impl Hub {
                 ),
                 ..status.clone()
             },
-            ..Pod::default()
+            spec: worker.pod.spec.clone(),
         };
         let patch = Box::new(ApiPatch::Status(Object::Pod(Arc::new(sent))));
         let call = ApiCall::Patch { kind: Kind::Pod, key: meta.key(), patch };

@@ -190,6 +190,7 @@ impl Kubelet {
         if self.hub.resizes.is_empty() || !self.live {
             return;
         }
+        self.asked_at_most = None;
         let mut waiting: Vec<Uid> = self.hub.resizes.iter().copied().collect();
         waiting.sort_by_cached_key(|uid| self.pods.get(uid).map(|worker| rank(worker)));
         for uid in waiting {

@@ -126,6 +126,7 @@ impl Kubelet {
         for pod in self.manifests.values().cloned() {
             let worker = Worker::of_file(pod, cx.now());
             self.pods.insert(worker.uid(), Shared::new(worker));
+            self.asked_at_most = None;
         }
         for info in &standing {
             if let Some(worker) = self.pods.get_mut(&info.pod) {
@@ -163,6 +164,7 @@ impl Kubelet {
                 let worker = Worker::of_file(pod, cx.now());
                 let uid = worker.uid();
                 self.pods.insert(uid, Shared::new(worker));
+                self.asked_at_most = None;
                 self.admit(cx, uid);
                 self.with(cx, uid, Hub::sync);
             }

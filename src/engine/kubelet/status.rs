@@ -31,6 +31,11 @@ pub(super) const OWN_CONDITIONS: [Str; 5] = [
 /// Sets the kubelet's conditions for the containers and the phase in `status`.
 pub(super) fn set_conditions(pod: &Pod, status: &mut PodStatus, sandbox: bool, now: Time) {
     let mut conditions = std::mem::take(&mut status.conditions);
+    if conditions.0.len() < OWN_CONDITIONS.len() {
+        let mut roomy = Vec::with_capacity(OWN_CONDITIONS.len());
+        roomy.extend_from_slice(&conditions.0);
+        conditions.0 = roomy.into();
+    }
     let (reason, message) = (Str::new(), Str::new());
     let plain = |kind, holds: bool| Condition::new(kind, holds, reason.clone(), message.clone());
     conditions.set(plain(reasons::POD_READY_TO_START_CONTAINERS, sandbox), now);
@@ -73,12 +78,15 @@ fn closed_gates(spec: &PodSpec, conditions: &Conditions) -> Option<Condition> {
 /// The conditions of `status` that the kubelet writes; DisruptionTarget only when it is the one that
 /// `disrupts` the pod.
 pub(super) fn own_conditions(conditions: &Conditions, disrupts: bool) -> Conditions {
-    let own = conditions.0.iter().filter(|known| {
+    let is_own = |known: &Condition| {
         OWN_CONDITIONS.contains(&known.kind)
             || is_of_resize(&known.kind)
             || disrupts && known.kind == reasons::DISRUPTION_TARGET
-    });
-    Conditions(own.cloned().collect())
+    };
+    if conditions.0.iter().all(is_own) {
+        return conditions.clone();
+    }
+    Conditions(conditions.0.iter().filter(|known| is_own(known)).cloned().collect())
 }
 
 fn find<'s>(statuses: &'s [ContainerStatus], container: &Container) -> Option<&'s ContainerStatus> {

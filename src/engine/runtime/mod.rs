@@ -44,6 +44,7 @@ mod ingress;
 mod kube_proxy;
 mod network_policy;
 mod oom_score;
+mod plain;
 mod process;
 mod program;
 mod programs;
@@ -135,6 +136,7 @@ pub struct Runtime {
     last_id: u32,
     /// Behaviour set by faults, over that of the configuration.
     models: OrderedMap<Str, Arc<AppModel>>,
+    plain: plain::PlainPrograms,
     sandboxes: OrderedMap<SandboxId, Shared<Sandbox>>,
     containers: OrderedMap<ContainerId, Shared<Process>>,
     /// Containers that asked for a Service in vain.
@@ -159,6 +161,7 @@ impl Runtime {
             images: Images::default(),
             last_id: 0,
             models: OrderedMap::new(),
+            plain: plain::PlainPrograms::default(),
             sandboxes: OrderedMap::new(),
             containers: OrderedMap::new(),
             asking: OrderedSet::new(),

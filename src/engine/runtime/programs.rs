@@ -19,6 +19,7 @@ use crate::wire::runtime::{AppModel, AppSaid, Rules, Target};
 use super::Runtime;
 use super::config::said_of;
 use super::ends::Ends;
+use super::plain::{Program, Questions};
 use super::process::End;
 use super::program::warms_up;
 use super::sandbox::Sandbox;
@@ -86,6 +87,15 @@ fn linked(rules: &Rules, pod: &Pod, name: &str) -> Option<Arc<Service>> {
     own.or_else(|| if name == OWN_SERVICE.1 { of(OWN_SERVICE.0) } else { None })
 }
 
+/// Before the first rules are written nobody knows of any Service.
+fn knows_services(rules: &Rules) -> bool {
+    const OWN: ObjectKey = ObjectKey {
+        namespace: arcstr::literal!(OWN_SERVICE.0),
+        name: arcstr::literal!(OWN_SERVICE.1),
+    };
+    rules.get(&OWN).is_some()
+}
+
 /// The API server's Service: its namespace and its name.
 const OWN_SERVICE: (&str, &str) = ("default", "kubernetes");
 /// The port of that Service.
@@ -96,18 +106,25 @@ const SECURE_PORT: i32 = 6443;
 
 impl Runtime {
     /// How the program of a container behaves, and what its command says of it.
-    pub(super) fn model_of(
-        &self,
-        pod: &Pod,
-        index: ContainerIndex,
-        image: &Str,
-    ) -> (Arc<AppModel>, Option<Box<Course>>) {
+    pub(super) fn model_of(&mut self, pod: &Pod, index: ContainerIndex, image: &Str) -> Program {
         if let Some(model) = self.models.get(image) {
             return (model.clone(), None);
         }
-        let course = self.course_of(pod, index, &self.rules);
-        let model = self.played(pod, index, (course.as_ref(), Span::ZERO));
-        (model, course.map(Box::new))
+        let start = (pod, index, knows_services(&self.rules));
+        let is_plain =
+            index.of(&pod.spec).is_none_or(|own| self.known_of(pod, &own.name).is_none());
+        let is_there = |name: &str| linked(&self.rules, pod, name).is_some();
+        if let Some(program) = self.plain.of(start, is_there).filter(|_| is_plain) {
+            return program.clone();
+        }
+        let questions = Questions::default();
+        let course = self.course_of(pod, index, (&self.rules, &questions));
+        let program =
+            (self.played(pod, index, (course.as_ref(), Span::ZERO)), course.map(Box::new));
+        if is_plain {
+            self.plain.keep(start, questions, &program);
+        }
+        program
     }
 
     /// The model of a container whose command does `course`, `late` later than it could.
@@ -186,15 +203,28 @@ impl Runtime {
     }
 
     /// What the command of a container does. `rules` has the Services that there were when it was made:
-    /// they decide its environment.
-    fn course_of(&self, pod: &Pod, index: ContainerIndex, rules: &Rules) -> Option<Course> {
-        let links = |name: &str| linked(rules, pod, name);
-        // Before the first rules are written nobody knows of any Service.
-        let is_known = rules.get(&ObjectKey::new(OWN_SERVICE.0, OWN_SERVICE.1)).is_some();
-        let links: Option<shell::Links<'_>> = if is_known { Some(&links) } else { None };
+    /// they decide its environment. `questions` hears what is asked about them.
+    fn course_of(
+        &self,
+        pod: &Pod,
+        index: ContainerIndex,
+        (rules, questions): (&Rules, &Questions),
+    ) -> Option<Course> {
+        let links = |name: &str| {
+            let found = linked(rules, pod, name);
+            if found.is_some() {
+                questions.is_answered()
+            } else {
+                questions.is_missing(name)
+            }
+            found
+        };
+        let links: Option<shell::Links<'_>> =
+            if knows_services(rules) { Some(&links) } else { None };
         let place = (&*pod.spec, index);
         let heard = Cell::new(Vec::new());
         let sight = |need: &Need| {
+            questions.is_answered();
             let found = self.sees(need, pod);
             let mut known: Vec<(Need, Option<bool>)> = heard.take();
             if !known.iter().any(|(own, _)| own == need) {
@@ -282,7 +312,9 @@ impl Runtime {
         }
         // Its environment stays as it was.
         let links = process.links.clone().unwrap_or_else(|| self.rules.clone());
-        let Some(course) = self.course_of(&pod, index, &links) else { return false };
+        let Some(course) = self.course_of(&pod, index, (&links, &Questions::default())) else {
+            return false;
+        };
         if known == Some((course.in_vain, course.asks.clone())) {
             let process = self.containers.get_mut(&id);
             if let Some(played) = process.and_then(|own| own.played.as_mut()) {

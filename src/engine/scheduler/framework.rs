@@ -82,6 +82,11 @@ pub trait ScorePlugin {
     /// alone: then it is remembered until the node changes.
     const OF_ONE_NODE: bool = false;
 
+    /// The score that every node has after normalising, if that is known without a look at them.
+    fn same_for_all(&self, _state: &Self::State, _snapshot: &Snapshot) -> Option<i64> {
+        None
+    }
+
     /// The scores of all `nodes`, in their order.
     fn score_all(
         &self,
@@ -350,6 +355,14 @@ impl ScoreTable {
     }
 }
 
+/// Multiplies the scores of a plugin with its weight, and adds them to the sums.
+fn add_weighted(scores: &mut [i64], weight: i64, totals: &mut [i64]) {
+    if weight != 1 {
+        scores.iter_mut().for_each(|score| *score *= weight);
+    }
+    totals.iter_mut().zip(scores).for_each(|(total, score)| *total += *score);
+}
+
 macro_rules! scores {
     ($($field:ident: $plugin:ident),* $(,)?) => {
         impl Profile {
@@ -370,7 +383,10 @@ macro_rules! scores {
                 {
                     let mut totals = std::mem::take(&mut table.totals);
                     let column = table.column(PluginId::$plugin);
-                    if <$plugin as ScorePlugin>::OF_ONE_NODE {
+                    let same = self.$field.same_for_all(&state, snapshot);
+                    if let Some(score) = same {
+                        column.resize(nodes.len(), score);
+                    } else if <$plugin as ScorePlugin>::OF_ONE_NODE {
                         let mut known = memory.scores_of(PluginId::$plugin);
                         column.extend(nodes.iter().map(|node| {
                             known.get(*node, snapshot.changes_of(*node), || {
@@ -380,11 +396,10 @@ macro_rules! scores {
                     } else {
                         self.$field.score_all(&state, nodes, snapshot, column);
                     }
-                    self.$field.normalize(&state, column);
-                    for (score, total) in column.iter_mut().zip(&mut totals) {
-                        *score *= self.weights.$field;
-                        *total += *score;
+                    if same.is_none() {
+                        self.$field.normalize(&state, column);
                     }
+                    add_weighted(column, self.weights.$field, &mut totals);
                     table.totals = totals;
                 })*
             }

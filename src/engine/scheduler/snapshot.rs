@@ -43,6 +43,7 @@ pub struct Snapshot {
     order: NodeOrder,
     pods: FixedMap<Uid, Placed>,
     pod_count: usize,
+    has_seen_mild_taints: bool,
     topology: Topology,
     spread: SpreadIndex,
     images: Images,
@@ -86,6 +87,13 @@ impl Snapshot {
             self.spread.count_node(info, true);
         }
         info.set_node(node);
+        self.has_seen_mild_taints |= info.has_mild_taints;
+    }
+
+    /// Whether a node has ever had a taint with the effect `PreferNoSchedule`; in most clusters none has.
+    #[must_use]
+    pub const fn has_seen_mild_taints(&self) -> bool {
+        self.has_seen_mild_taints
     }
 
     /// A node went. Its pods stay accounted for until they go too.

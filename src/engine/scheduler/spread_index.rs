@@ -132,7 +132,14 @@ impl SpreadIndex {
     #[inline]
     #[must_use]
     pub fn on_node(&self, group: GroupId, node: NodeId) -> u32 {
-        self.groups[group.0 as usize].by_node.get(node.index()).copied().unwrap_or(0)
+        self.by_node(group).get(node.index()).copied().unwrap_or(0)
+    }
+
+    /// The same for all nodes, by their number; those beyond its end have none.
+    #[inline]
+    #[must_use]
+    pub fn by_node(&self, group: GroupId) -> &[u32] {
+        &self.groups[group.0 as usize].by_node
     }
 
     /// Pods of the group in each value of a topology key, over all present nodes.

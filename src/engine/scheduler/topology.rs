@@ -124,6 +124,12 @@ impl Topology {
         known.copied().unwrap_or(ValueId::MISSING)
     }
 
+    /// The same for all nodes, by their number; those beyond its end have none.
+    #[must_use]
+    pub fn values_by_node(&self, key: KeyId) -> &[ValueId] {
+        &self.keys[key.index()].by_node
+    }
+
     /// How many present nodes have each value of `key`.
     #[must_use]
     pub fn nodes_by_value(&self, key: KeyId) -> &[u32] {

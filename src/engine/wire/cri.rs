@@ -50,6 +50,9 @@ impl ContainerIndex {
     /// A field of its `securityContext`, or of the pod's.
     #[must_use]
     pub fn secured<'s>(self, spec: &'s PodSpec, field: &str) -> Option<&'s serde_json::Value> {
+        if spec.rest.is_empty() {
+            return None;
+        }
         let place = usize::from(self.0);
         let (list, place) = match place.checked_sub(spec.init_containers.len()) {
             None => ("initContainers", place),

@@ -299,7 +299,7 @@ impl Run {
 
     fn one_step(&mut self, until: SimTime) -> bool {
         let next_event = self.sim.next_at();
-        let next_due = self.agenda.keys().next().map(|(at, _, _)| *at);
+        let next_due = self.agenda.first_key_value().map(|((at, _, _), _)| *at);
         let due_first = next_due.is_some_and(|due| next_event.is_none_or(|event| due <= event));
         if due_first {
             let Some(at) = next_due.filter(|at| *at <= until) else { return false };
@@ -312,7 +312,7 @@ impl Run {
         }
         match &mut self.seen {
             Some(seen) => {
-                let moved = self.sim.step(seen.as_mut());
+                let moved = seen.watch_step(&mut self.sim);
                 if seen.changes() != self.judged {
                     self.look();
                 }

@@ -67,6 +67,8 @@ pub struct Facts {
     web: Web,
     /// The nearest fact behind each event, by the event's number; 0 for none, else fact + 1.
     behind: Chunks<u32, 512>,
+    /// The same in a brief story, where only the few events have one that made a fact.
+    behind_few: SharedMap<EventId, Option<FactId>>,
     /// The fact of a revision, in the same manner.
     revisions: Chunks<u32, 512>,
     /// Where the revisions of a restored etcd begin, and at which place of `revisions`.
@@ -154,6 +156,9 @@ impl Facts {
     pub fn behind(&self, event: EventId) -> Option<FactId> {
         if event == EventId::NONE {
             return None; // what comes from outside has no cause on the stage
+        }
+        if self.brief {
+            return self.behind_few.get(&event).copied().flatten();
         }
         stored(&self.behind, usize::try_from(event.0).ok()?)
     }
@@ -318,7 +323,9 @@ impl Facts {
     }
 
     fn set_behind(&mut self, event: EventId, fact: Option<FactId>) {
-        if let Ok(index) = usize::try_from(event.0) {
+        if self.brief {
+            self.behind_few.insert(event, fact);
+        } else if let Ok(index) = usize::try_from(event.0) {
             self.behind.set(index, fact.map_or(0, |fact| fact.0 + 1), &0);
         }
     }

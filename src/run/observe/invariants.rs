@@ -16,7 +16,7 @@ use crate::api::Str;
 use crate::api::reasons;
 use crate::kernel::Noted;
 use crate::kernel::SimTime;
-use crate::kernel::{EventId, OrderedMap, OrderedSet};
+use crate::kernel::{EventId, OrderedMap, SharedMap};
 use crate::wire::Note;
 use crate::wire::note::{RaftNote, RaftRole};
 
@@ -49,9 +49,9 @@ pub struct Invariants {
     committed: Terms,
     commit_of: OrderedMap<u64, u64>,
     /// What the pods on each node ask for: processors [m], memory \[bytes\], pods.
-    asked: OrderedMap<Str, [i64; 3]>,
+    asked: SharedMap<Str, [i64; 3]>,
     /// Nodes that a pod named by itself: what is too much there the kubelet turns away.
-    named: OrderedSet<Str>,
+    named: SharedMap<Str, ()>,
 }
 
 impl Invariants {
@@ -149,6 +149,9 @@ impl Invariants {
         for (index, term) in entries {
             log.insert(*index, *term);
         }
+        if truncated_from.is_none() {
+            return;
+        }
         if leads && cut.first().is_some() {
             self.broken("leader append-only", noted, || format!("leader {member} cut its log"));
         }
@@ -165,6 +168,12 @@ impl Invariants {
     fn committed(&mut self, noted: &Noted<Note>, member: u64, index: u64, term: u64) {
         let before = self.commit_of.insert(member, index).unwrap_or(0);
         let log = self.logs.entry(member).or_default();
+        // Nearly always all that is new lies in the leader's own term, as did what was decided last.
+        if log.ends_with(before.min(index), index, term)
+            && self.committed.reach(before, index, term)
+        {
+            return;
+        }
         let fresh = log.from(before + 1).take_while(|(first, ..)| *first <= index);
         let fresh: Vec<_> = fresh.chain([(index, index, term)]).collect();
         for (first, last, of) in fresh {
@@ -187,7 +196,7 @@ impl Invariants {
         let pod = change.new.as_ref().and_then(Pod::of);
         let placed = pod.filter(|pod| !pod.spec.node_name.is_empty() && !pod.is_terminal());
         if let Some(pod) = placed {
-            let asked = self.asked.entry(pod.spec.node_name.clone()).or_default();
+            let asked = self.asked.get_or_default(&pod.spec.node_name);
             asked.iter_mut().zip(requests(pod)).for_each(|(sum, part)| *sum += part);
         }
     }
@@ -195,20 +204,13 @@ impl Invariants {
     /// An object changed.
     pub(super) fn change(&mut self, at: SimTime, change: &Change, model: &Model) {
         if change.kind == Kind::Pod {
-            let pod = |object: &Option<Object>| object.as_ref().and_then(Pod::of).cloned();
-            self.pod(at, change, (pod(&change.old), pod(&change.new)), model);
+            let sides = [&change.old, &change.new].map(|side| side.as_ref().and_then(Pod::of));
+            self.pod(at, change, sides.map(|pod| pod.map(AsRef::as_ref)), model);
         }
     }
 
-    fn pod(
-        &mut self,
-        at: SimTime,
-        change: &Change,
-        (old, new): (Option<std::sync::Arc<Pod>>, Option<std::sync::Arc<Pod>>),
-        model: &Model,
-    ) {
-        let placed =
-            |pod: &std::sync::Arc<Pod>| !pod.spec.node_name.is_empty() && !pod.is_terminal();
+    fn pod(&mut self, at: SimTime, change: &Change, [old, new]: [Option<&Pod>; 2], model: &Model) {
+        let placed = |pod: &Pod| !pod.spec.node_name.is_empty() && !pod.is_terminal();
         if let (Some(old), Some(new)) = (&old, &new) {
             if old.metadata.uid != new.metadata.uid {
                 self.broken_at("identity", at, || format!("{} has a new uid", change.key));
@@ -220,23 +222,23 @@ impl Invariants {
         if let (None, Some(new)) = (&old, &new)
             && !new.spec.node_name.is_empty()
         {
-            self.named.insert(new.spec.node_name.clone());
+            self.named.insert(new.spec.node_name.clone(), ());
         }
-        let was = old.as_ref().is_some_and(placed);
-        let is = new.as_ref().is_some_and(placed);
+        let was = old.is_some_and(placed);
+        let is = new.is_some_and(placed);
         if was == is {
             return;
         }
-        let Some(pod) = new.as_ref().filter(|_| is).or(old.as_ref()) else { return };
+        let Some(pod) = new.filter(|_| is).or(old) else { return };
         let sign = if is { 1 } else { -1 };
-        let node = pod.spec.node_name.clone();
-        let asked = self.asked.entry(node.clone()).or_default();
+        let node = &pod.spec.node_name;
+        let asked = self.asked.get_or_default(node);
         for (sum, part) in asked.iter_mut().zip(requests(pod)) {
             *sum += sign * part;
         }
         let asked = *asked;
-        if is && !self.named.contains(&node) {
-            self.check_capacity(at, &node, asked, model);
+        if is && self.named.get(node).is_none() {
+            self.check_capacity(at, node, asked, model);
         }
     }
 

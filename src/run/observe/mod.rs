@@ -32,6 +32,10 @@
 //! Floor: 5
 //! Imports: kernel, api, wire, cluster, raft
 
+// A package of its own, since it hears of every event; its paths are spelled as in the rooms above.
+extern crate self as observe;
+use prova_engine::{api, cluster, kernel, raft, wire};
+
 mod calls;
 mod chore;
 mod disks;
@@ -80,6 +84,7 @@ use crate::kernel::Event;
 use crate::kernel::KernelNote;
 use crate::kernel::Noted;
 use crate::kernel::Observer;
+use crate::kernel::Sim;
 use crate::kernel::SimTime;
 use crate::kernel::Slot;
 use crate::wire::Msg;
@@ -174,9 +179,16 @@ impl Observation {
     }
 
     /// Grows with everything that may change the answer to a question.
+    #[inline]
     #[must_use]
     pub fn changes(&self) -> u64 {
         self.changes
+    }
+
+    /// Watches the next event of a run; false when there is none. Since the loop is compiled here, it is
+    /// optimised as the observers are.
+    pub fn watch_step(&mut self, sim: &mut Sim<Cluster>) -> bool {
+        sim.step(self)
     }
 
     /// Takes one note in.

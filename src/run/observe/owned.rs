@@ -64,10 +64,7 @@ impl Owned {
     }
 
     fn count(&mut self, uid: Uid, stand: Stand, comes: bool) {
-        if self.counts.get(&uid).is_none() {
-            self.counts.insert(uid, Vec::new());
-        }
-        let Some(counts) = self.counts.get_mut(&uid) else { return };
+        let counts = self.counts.get_or_default(&uid);
         match counts.iter_mut().find(|(known, _)| *known == stand) {
             Some((_, count)) if comes => *count += 1,
             Some((_, count)) => *count -= 1,

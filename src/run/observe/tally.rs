@@ -187,8 +187,14 @@ impl Tally {
             (Some(_), None) | (None, Some(_)) => true,
             (None, None) => false,
         };
-        let counted = |pod: &Pod| (PodState::of(pod), Asked::of(pod));
-        let (was, is) = (old.map(counted), new.map(counted));
+        let was = old.map(|pod| (PodState::of(pod), Asked::of(pod)));
+        let asks_alike = |new: &Pod| {
+            old.is_some_and(|old| old.spec.is(&new.spec) && old.is_terminal() == new.is_terminal())
+        };
+        let is = new.map(|pod| {
+            let known = was.as_ref().filter(|_| asks_alike(pod));
+            (PodState::of(pod), known.map_or_else(|| Asked::of(pod), |(_, asked)| *asked))
+        });
         if !moved && was == is {
             return;
         }
@@ -203,11 +209,10 @@ impl Tally {
 
     /// One pod more that stands so; with its key if it was not on the node before.
     fn add(&mut self, node: &Str, (state, asked): (PodState, Asked), came: Option<ObjectKey>) {
-        if self.nodes.get(node).is_none() {
-            self.nodes.insert(node.clone(), OnNode::default());
+        let own = self.nodes.get_or_default(node);
+        if own.alike.is_empty() && own.keys.is_empty() {
             self.names.add(node.clone(), ());
         }
-        let Some(own) = self.nodes.get_mut(node) else { return };
         if let Some(key) = came {
             own.keys.insert(key);
         }

@@ -12,8 +12,25 @@ pub(super) struct Terms {
 impl Terms {
     /// The term of an entry.
     pub(super) fn get(&self, index: u64) -> Option<u64> {
-        let (_, (last, term)) = self.stretches.range(..=index).next_back()?;
+        let newest = self.stretches.last_key_value().filter(|(first, _)| **first <= index);
+        let (_, (last, term)) = newest.or_else(|| self.stretches.range(..=index).next_back())?;
         (*last >= index).then_some(*term)
+    }
+
+    /// Whether the entries `from..=to` lie in the newest stretch, and that has this term.
+    pub(super) fn ends_with(&self, from: u64, to: u64, term: u64) -> bool {
+        let newest = self.stretches.last_key_value();
+        newest.is_some_and(|(first, (last, of))| *first <= from && to <= *last && *of == term)
+    }
+
+    /// Lets the newest stretch reach at least up to `to`, if it has this term and the entry `from`;
+    /// whether it has.
+    pub(super) fn reach(&mut self, from: u64, to: u64, term: u64) -> bool {
+        let has = from <= to && self.ends_with(from, from, term);
+        if let Some((_, (last, _))) = self.stretches.iter_mut().next_back().filter(|_| has) {
+            *last = to.max(*last);
+        }
+        has
     }
 
     /// The entry at `index` has this term, whatever stood there before.
@@ -115,6 +132,10 @@ mod tests {
                     1 if index % 5 == 0 => {
                         terms.forget_to(index);
                         plain = plain.split_off(&(index + 1));
+                    }
+                    1 if terms.reach(index, index + 2, term) => {
+                        prop_assert_eq!(plain.get(&index), Some(&term));
+                        plain.extend((index..=index + 2).map(|at| (at, term)));
                     }
                     _ => {
                         terms.insert(index, term);

@@ -22,6 +22,7 @@ use serde_json::{Value, json};
 use super::facts::{Facts, facts};
 use super::kind::CustomKind;
 use super::{Kind, LabelSelector, ObjectKey, Stored, Str, Time};
+use crate::api::json;
 
 pub use attach::{Refusal, accepts};
 pub use backend::{Fault, Grant, fault};
@@ -254,14 +255,14 @@ pub(super) fn first(kind: Kind) -> Option<Value> {
 
 /// The wanted state of an object; none when it has another shape.
 fn spec<T: DeserializeOwned>(object: &Stored) -> Option<T> {
-    serde_json::from_value(object.at("/spec").cloned().unwrap_or_default()).ok()
+    json::read(object.at("/spec")?).ok()
 }
 
 /// Why an object cannot be read: a field has another type than its definition says.
 #[must_use]
 pub fn misread(object: &Stored) -> Option<String> {
     fn why<'v, T: Deserialize<'v>>(spec: &'v Value) -> Option<String> {
-        T::deserialize(spec).err().map(|why| why.to_string())
+        json::read::<T>(spec).err().map(|why| why.to_string())
     }
     let spec = object.at("/spec")?;
     match object.kind {

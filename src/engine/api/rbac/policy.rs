@@ -6,6 +6,7 @@ use serde::Deserialize;
 
 use super::bindings::{Binding, Caller, RoleRef, Subject};
 use super::{PolicyRule, Target, defaults};
+use crate::api::json;
 use crate::api::{Kind, LabelSelector, Labels, Object, ObjectKey, Rest, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
 
@@ -35,7 +36,7 @@ pub struct Policy {
 /// A field of a stored object as a value; its default if it is missing.
 fn field<T: for<'de> Deserialize<'de> + Default>(object: &Object, name: &str) -> T {
     let rest = &object.meta().rest;
-    rest.get(name).and_then(|value| T::deserialize(value).ok()).unwrap_or_default()
+    rest.get(name).and_then(|value| json::read(value).ok()).unwrap_or_default()
 }
 
 /// The rules that are written in a role. Those that every cluster has are read once.
@@ -265,7 +266,7 @@ impl ClusterRole {
         let labels = object.meta().labels.iter();
         self.labels = labels.fold(self.labels.clone(), |all, (key, value)| all.with(key, value));
         let selectors = object.meta().rest.at("/aggregationRule/clusterRoleSelectors");
-        let selectors = selectors.and_then(|own| Vec::<LabelSelector>::deserialize(own).ok());
+        let selectors = selectors.and_then(|own| json::read::<Vec<LabelSelector>>(own).ok());
         self.made_of = selectors.or_else(|| self.made_of.take());
         self.rules = written(object);
     }

@@ -3,10 +3,10 @@
 //! Source: kubernetes/kubernetes:pkg/apis/rbac/validation/validation.go,
 //! pkg/apis/networking/validation/validation.go.
 
-use serde::Deserialize as _;
 use serde_json::Value;
 
 use crate::api::gateway::GROUP;
+use crate::api::json;
 use crate::api::names::{is_dns1123_subdomain, is_wildcard_subdomain};
 use crate::api::{Kind, LabelSelector, Stored};
 
@@ -126,7 +126,7 @@ fn check_role(role: &Stored, errors: &mut Vec<FieldError>) {
     }
     for (place, selector) in items(selectors) {
         let path = format!("aggregationRule.clusterRoleSelectors[{place}]");
-        if let Ok(selector) = LabelSelector::deserialize(selector) {
+        if let Ok(selector) = json::read::<LabelSelector>(selector) {
             check_selector(&selector, &path, errors);
         }
     }

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use crate::api::storage_class::default_class;
-use crate::api::{Object, StorageClass};
+use crate::api::{Kind, Object, StorageClass};
 
 use super::{Attributes, Plugin, Stop};
 
@@ -13,6 +13,10 @@ use super::{Attributes, Plugin, Stop};
 pub(super) struct DefaultStorageClass;
 
 impl Plugin for DefaultStorageClass {
+    fn minds(&self, kind: Kind) -> bool {
+        kind == Kind::PersistentVolumeClaim
+    }
+
     fn admit(&self, call: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Stop> {
         if let Some(Object::PersistentVolumeClaim(claim)) = object
             && call.makes_object()

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use crate::api::reasons::{TAINT_NOT_READY, TAINT_UNREACHABLE};
-use crate::api::{Object, Pod, Str, TaintEffect, Toleration};
+use crate::api::{Kind, Object, Pod, Str, TaintEffect, Toleration};
 
 use super::super::config::Config;
 use super::{Attributes, Operation, Plugin, Stop};
@@ -35,6 +35,10 @@ impl Tolerations {
 pub(super) struct DefaultTolerationSeconds;
 
 impl Plugin for DefaultTolerationSeconds {
+    fn minds(&self, kind: Kind) -> bool {
+        kind == Kind::Pod
+    }
+
     fn admit(&self, call: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Stop> {
         // Upstream looks at updates, too, and finds there what it has added itself.
         if let Some(Object::Pod(pod)) = object

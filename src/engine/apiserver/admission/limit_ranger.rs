@@ -14,6 +14,10 @@ use super::{Attributes, Operation, Plugin, Stop};
 pub(super) struct LimitRanger;
 
 impl Plugin for LimitRanger {
+    fn minds(&self, kind: Kind) -> bool {
+        matches!(kind, Kind::Pod | Kind::PersistentVolumeClaim)
+    }
+
     fn admit(&self, call: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Stop> {
         if let Some(Object::Pod(pod)) = object
             && call.makes_object()

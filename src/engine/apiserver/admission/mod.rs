@@ -29,7 +29,7 @@ mod storage_object_in_use_protection;
 mod taint_nodes_by_condition;
 mod validating_admission_policy;
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use crate::api::{Kind, Object, ObjectKey, Resource, Str, Time};
 use crate::kernel::Span;
@@ -131,6 +131,11 @@ impl From<Status> for Stop {
 /// One admission plugin. `object` is what shall be stored; none for a deletion and for subresources
 /// that are no part of the object.
 trait Plugin: Sync {
+    /// Whether it has anything to say about objects of a kind; of others it does not hear.
+    fn minds(&self, _kind: Kind) -> bool {
+        true
+    }
+
     /// Completes the object, or stops the write.
     fn admit(&self, _call: &Attributes<'_>, _object: Option<&mut Object>) -> Result<(), Stop> {
         Ok(())
@@ -180,6 +185,12 @@ const PLUGINS: &[Named] = &[
     ("ResourceQuota", &resource_quota::ResourceQuotaPlugin),
 ];
 
+/// By the number of a kind, the plugins that mind it; for custom kinds, which come last, all.
+static MINDING: LazyLock<Vec<Vec<&Named>>> = LazyLock::new(|| {
+    let minding = |kind: Kind| PLUGINS.iter().filter(|(_, plugin)| plugin.minds(kind)).collect();
+    Kind::ALL.into_iter().map(minding).chain([PLUGINS.iter().collect()]).collect()
+});
+
 /// The names of all plugins.
 pub(super) fn names() -> impl Iterator<Item = &'static str> {
     PLUGINS.iter().map(|(name, _)| *name)
@@ -188,7 +199,8 @@ pub(super) fn names() -> impl Iterator<Item = &'static str> {
 /// The plugins that look at a write.
 fn plugins(call: &Attributes<'_>) -> impl Iterator<Item = &'static Named> {
     let disabled = call.known.disabled;
-    PLUGINS.iter().filter(move |(name, _)| !disabled.contains(name))
+    let minding = &MINDING[call.kind.index()];
+    minding.iter().copied().filter(move |(name, _)| !disabled.contains(name))
 }
 
 /// What observers are told of the plugins; none when nobody wants to know.

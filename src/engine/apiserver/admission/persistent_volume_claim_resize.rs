@@ -11,6 +11,10 @@ use super::{Attributes, Operation, Plugin, Stop};
 pub(super) struct PersistentVolumeClaimResize;
 
 impl Plugin for PersistentVolumeClaimResize {
+    fn minds(&self, kind: Kind) -> bool {
+        kind == Kind::PersistentVolumeClaim
+    }
+
     /// Errors: `Forbidden` for a claim whose class does not let volumes grow.
     fn validate(&self, call: &Attributes<'_>, object: Option<&Object>) -> Result<(), Stop> {
         let new = object.and_then(PersistentVolumeClaim::of);

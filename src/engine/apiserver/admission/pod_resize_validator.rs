@@ -11,6 +11,10 @@ use super::{Attributes, Plugin, Stop};
 pub(super) struct PodResizeValidator;
 
 impl Plugin for PodResizeValidator {
+    fn minds(&self, kind: Kind) -> bool {
+        kind == Kind::Pod
+    }
+
     /// Errors: `Forbidden` for a pod that asks for more than its node has for pods.
     fn validate(&self, call: &Attributes<'_>, object: Option<&Object>) -> Result<(), Stop> {
         let pod = object.and_then(Pod::of).filter(|_| call.subresource == "resize");

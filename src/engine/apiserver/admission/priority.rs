@@ -13,6 +13,10 @@ use super::{Attributes, Plugin, Stop};
 pub(super) struct Priority;
 
 impl Plugin for Priority {
+    fn minds(&self, kind: Kind) -> bool {
+        kind == Kind::Pod
+    }
+
     /// Errors: `Forbidden` for a class that is not there, and for a pod that states another number
     /// or policy than its class.
     fn admit(&self, call: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Stop> {

@@ -12,6 +12,10 @@ use super::{Attributes, Plugin, Stop};
 pub(super) struct RuntimeClass;
 
 impl Plugin for RuntimeClass {
+    fn minds(&self, kind: Kind) -> bool {
+        kind == Kind::Pod
+    }
+
     /// Errors: `Forbidden` for a class that is not there.
     fn validate(&self, call: &Attributes<'_>, object: Option<&Object>) -> Result<(), Stop> {
         let Some(Object::Pod(pod)) = object.filter(|_| call.makes_object()) else { return Ok(()) };

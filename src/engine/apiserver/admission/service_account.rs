@@ -19,6 +19,10 @@ const MIRROR: &str = "kubernetes.io/config.mirror";
 pub(super) struct ServiceAccountPlugin;
 
 impl Plugin for ServiceAccountPlugin {
+    fn minds(&self, kind: Kind) -> bool {
+        kind == Kind::Pod
+    }
+
     /// Errors: `Forbidden` when the account is not there.
     fn admit(&self, call: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Stop> {
         match object {

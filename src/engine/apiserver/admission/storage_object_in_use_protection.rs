@@ -14,6 +14,10 @@ use super::{Attributes, Plugin, Stop};
 pub(super) struct StorageObjectInUseProtection;
 
 impl Plugin for StorageObjectInUseProtection {
+    fn minds(&self, kind: Kind) -> bool {
+        matches!(kind, Kind::PersistentVolumeClaim | Kind::PersistentVolume)
+    }
+
     /// Adds a finalizer to a new claim and to a new volume.
     fn admit(&self, call: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Stop> {
         if let Some(object) = object.filter(|_| call.makes_object()) {

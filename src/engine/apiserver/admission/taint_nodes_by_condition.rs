@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use crate::api::reasons::TAINT_NOT_READY;
-use crate::api::{Node, Object, Taint, TaintEffect};
+use crate::api::{Kind, Node, Object, Taint, TaintEffect};
 
 use super::{Attributes, Plugin, Stop};
 
@@ -14,6 +14,10 @@ use super::{Attributes, Plugin, Stop};
 pub(super) struct TaintNodesByCondition;
 
 impl Plugin for TaintNodesByCondition {
+    fn minds(&self, kind: Kind) -> bool {
+        kind == Kind::Node
+    }
+
     fn admit(&self, call: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Stop> {
         if let Some(Object::Node(node)) = object
             && call.makes_object()

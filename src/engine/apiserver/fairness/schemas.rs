@@ -5,8 +5,8 @@
 
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use serde_json::Value;
 
+use crate::api::json;
 use crate::api::{Kind, Object, Str};
 use crate::kernel::Digest;
 
@@ -101,8 +101,7 @@ const ALL: &str = "*";
 const PRECEDENCE: i32 = 1000;
 
 fn spec<T: DeserializeOwned + Default>(object: &Object) -> T {
-    let spec = object.meta().rest.get("spec").cloned();
-    spec.and_then(|spec: Value| serde_json::from_value(spec).ok()).unwrap_or_default()
+    object.meta().rest.get("spec").and_then(|spec| json::read(spec).ok()).unwrap_or_default()
 }
 
 impl FlowSchema {

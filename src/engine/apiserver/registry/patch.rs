@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
+use crate::api::conditions::Conditions;
 use crate::api::pod_resize::is_of_resize;
 use crate::api::{Condition, Labels, Node, Object, OwnerReference, Str, Taint, Uid};
 use crate::wire::api::{Part, Patch, Status};
@@ -103,6 +104,14 @@ fn node_mut(object: &mut Object) -> Result<&mut Node, Status> {
 fn take_status(next: &mut Object, current: &Object, wanted: &Object) {
     next.take_status(wanted);
     let Some(known) = current.conditions() else { return };
+    // Nearly always all that were there are said again, in their order: then the list is shared.
+    let repeats = |newer: &Conditions| {
+        let is_first = |(place, kind): (usize, &Str)| kinds(newer).take(place).all(|it| it != kind);
+        kinds(newer).take(known.0.len()).eq(kinds(known)) && kinds(newer).enumerate().all(is_first)
+    };
+    if next.conditions().is_some_and(repeats) {
+        return;
+    }
     if let Some(conditions) = next.conditions_mut() {
         let newer = std::mem::replace(&mut conditions.0, known.0.clone());
         merge_into(&mut conditions.0, &newer);
@@ -112,6 +121,10 @@ fn take_status(next: &mut Object, current: &Object, wanted: &Object) {
             conditions.0.retain(|own| !is_of_resize(&own.kind) || said(&own.kind));
         }
     }
+}
+
+fn kinds(conditions: &Conditions) -> impl Iterator<Item = &Str> {
+    conditions.0.iter().map(|own| &own.kind)
 }
 
 fn merge_conditions(next: &mut Object, newer: &[Condition]) -> Option<()> {

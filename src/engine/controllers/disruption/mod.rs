@@ -40,6 +40,9 @@ impl Controller for DisruptionController {
         if change.kind() == Kind::PodDisruptionBudget {
             return queue.add(change.key());
         }
+        if view.caches.all::<PodDisruptionBudget>().is_empty() {
+            return;
+        }
         let namespace = change.key().namespace;
         let sides = [change.old.as_ref(), change.new.as_ref()];
         let pods: Vec<&Arc<Pod>> = sides.into_iter().flatten().filter_map(Pod::of).collect();

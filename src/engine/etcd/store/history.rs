@@ -6,6 +6,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use crate::kernel::Shared;
 use crate::wire::etcd::{KeyValue, Revision};
 
 /// How many changes a chunk holds. Unit: changes.
@@ -14,25 +15,25 @@ const CHUNK: usize = 256;
 /// Every change from some revision on, ordered by revision, then by operation.
 #[derive(Debug, Clone, Default)]
 pub(super) struct History {
-    chunks: VecDeque<Arc<Vec<Arc<KeyValue>>>>,
+    chunks: VecDeque<Shared<Vec<Arc<KeyValue>>>>,
 }
 
 impl History {
     /// Adds a change. Its revision is the newest one or the next.
     pub(super) fn push(&mut self, kv: Arc<KeyValue>) {
         match self.chunks.back_mut() {
-            Some(chunk) if chunk.len() < CHUNK => Arc::make_mut(chunk).push(kv),
+            Some(chunk) if chunk.len() < CHUNK => chunk.push(kv),
             Some(_) | None => {
                 let mut chunk = Vec::with_capacity(CHUNK);
                 chunk.push(kv);
-                self.chunks.push_back(Arc::new(chunk));
+                self.chunks.push_back(Shared::new(chunk));
             }
         }
     }
 
     /// The changes at `revision` and later that are still there.
     pub(super) fn since(&self, revision: Revision) -> impl Iterator<Item = &Arc<KeyValue>> {
-        let ends_before = |chunk: &Arc<Vec<Arc<KeyValue>>>| {
+        let ends_before = |chunk: &Shared<Vec<Arc<KeyValue>>>| {
             chunk.last().is_none_or(|kv| kv.mod_revision < revision)
         };
         let first = self.chunks.partition_point(ends_before);

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use rustc_hash::FxHasher;
 
-use crate::kernel::{Few, FixedMap, SortedMap};
+use crate::kernel::{Few, FixedMap, Shared, SortedMap};
 use crate::wire::etcd::{Key, KeyRange, KeyValue, RangeEnd, Revision};
 
 /// How many entries a block holds. Unit: entries.
@@ -217,7 +217,7 @@ fn hash(key: &str) -> u64 {
 /// The table of entries, in blocks that clones share until one of them writes.
 #[derive(Debug, Clone, Default)]
 struct Entries {
-    blocks: Vec<Arc<[Option<Entry>; BLOCK]>>,
+    blocks: Vec<Shared<[Option<Entry>; BLOCK]>>,
     free: Vec<Place>,
     used: usize,
 }
@@ -237,7 +237,7 @@ impl Entries {
     }
 
     fn slot(&mut self, place: Place) -> &mut Option<Entry> {
-        &mut Arc::make_mut(&mut self.blocks[place as usize / BLOCK])[place as usize % BLOCK]
+        &mut self.blocks[place as usize / BLOCK][place as usize % BLOCK]
     }
 
     fn get_mut(&mut self, place: Place) -> &mut Entry {
@@ -247,7 +247,7 @@ impl Entries {
     fn add(&mut self, entry: Entry) -> Place {
         let place = self.free.pop().unwrap_or_else(|| {
             if self.used.is_multiple_of(BLOCK) {
-                self.blocks.push(Arc::new([const { None }; BLOCK]));
+                self.blocks.push(Shared::new([const { None }; BLOCK]));
             }
             self.used += 1;
             Place::try_from(self.used - 1).expect("fewer than 2^32 keys")

@@ -9,14 +9,12 @@ pub struct Iter<'a, K, V> {
     front: slice::Iter<'a, (K, V)>,
     pieces: slice::Iter<'a, Vec<(K, V)>>,
     back: slice::Iter<'a, (K, V)>,
-    left: usize,
 }
 
 impl<'a, K, V> Iter<'a, K, V> {
     /// All of them.
     pub(super) fn over(pieces: &'a [Vec<(K, V)>]) -> Self {
-        let left = pieces.iter().map(Vec::len).sum();
-        Iter { front: [].iter(), pieces: pieces.iter(), back: [].iter(), left }
+        Iter { front: [].iter(), pieces: pieces.iter(), back: [].iter() }
     }
 
     /// Those from the first place on, up to the second.
@@ -28,20 +26,17 @@ impl<'a, K, V> Iter<'a, K, V> {
         };
         if from.0 >= to.0 {
             let front = if from.0 == to.0 { part(from.0, from.1, to.1) } else { [].iter() };
-            let left = front.len();
-            return Iter { front, pieces: [].iter(), back: [].iter(), left };
+            return Iter { front, pieces: [].iter(), back: [].iter() };
         }
         let (front, back) = (part(from.0, from.1, usize::MAX), part(to.0, 0, to.1));
-        let whole = Iter::over(&pieces[from.0 + 1..to.0]);
-        let left = front.len() + whole.left + back.len();
-        Iter { front, back, left, ..whole }
+        Iter { front, pieces: pieces[from.0 + 1..to.0].iter(), back }
     }
 }
 
 impl<K, V> Clone for Iter<'_, K, V> {
     fn clone(&self) -> Self {
         let (front, pieces, back) = (self.front.clone(), self.pieces.clone(), self.back.clone());
-        Iter { front, pieces, back, left: self.left }
+        Iter { front, pieces, back }
     }
 }
 
@@ -58,12 +53,14 @@ impl<'a, K, V> Iterator for Iter<'a, K, V> {
                 None => break self.back.next()?,
             }
         };
-        self.left -= 1;
         Some((&entry.0, &entry.1))
     }
 
     fn size_hint(&self) -> (usize, Option<usize>) {
-        (self.left, Some(self.left))
+        // Counted when asked: most who walk want only the first entries.
+        let between: usize = self.pieces.clone().map(Vec::len).sum();
+        let left = self.front.len() + between + self.back.len();
+        (left, Some(left))
     }
 }
 
@@ -78,7 +75,6 @@ impl<K, V> DoubleEndedIterator for Iter<'_, K, V> {
                 None => break self.front.next_back()?,
             }
         };
-        self.left -= 1;
         Some((&entry.0, &entry.1))
     }
 }

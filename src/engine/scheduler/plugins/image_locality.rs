@@ -61,6 +61,11 @@ impl ScorePlugin for ImageLocality {
         state.score(node.id)
     }
 
+    fn same_for_all(&self, state: &Self::State, _: &Snapshot) -> Option<i64> {
+        let all: i64 = state.images.iter().map(|(_, scaled)| scaled).sum();
+        (all <= MIN_THRESHOLD).then_some(0)
+    }
+
     fn score_all(
         &self,
         state: &Self::State,

@@ -7,7 +7,7 @@ use crate::api::toleration::{find_untolerated, tolerated};
 use crate::api::{Node, TaintEffect, Toleration};
 use crate::scheduler::events::ClusterEvent;
 use crate::scheduler::framework::{
-    FilterPlugin, PluginId, PreFiltered, ScorePlugin, default_normalize,
+    FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin, default_normalize,
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::scheduler::snapshot::Snapshot;
@@ -76,6 +76,10 @@ impl ScorePlugin for TaintToleration {
         let counted =
             mild.filter(|taint| !tolerated(taint, tolerations, self.comparison_operators));
         i64::try_from(counted.count()).unwrap_or(i64::MAX)
+    }
+
+    fn same_for_all(&self, _: &Self::State, snapshot: &Snapshot) -> Option<i64> {
+        (!snapshot.has_seen_mild_taints()).then_some(MAX_NODE_SCORE)
     }
 
     fn normalize(&self, _: &Self::State, scores: &mut [i64]) {

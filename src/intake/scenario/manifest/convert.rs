@@ -262,10 +262,10 @@ pub(crate) fn from_v1(json: &mut Json) {
     }
 }
 
-/// `spec.containers.0.image` becomes `spec.containers[].image`; serde's `?` for options goes.
+/// `spec.containers.0.image` becomes `spec.containers[].image`.
 fn without_indexes(path: &str) -> String {
     let mut out = String::new();
-    for part in path.split('.').filter(|part| *part != "?") {
+    for part in path.split('.') {
         if part.bytes().all(|byte| byte.is_ascii_digit()) {
             out.push_str("[]");
             continue;
@@ -333,6 +333,6 @@ mod tests {
 
     #[test]
     fn indexes_and_options_leave_a_path() {
-        assert_eq!(without_indexes("spec.containers.0.?.image"), "spec.containers[].image");
+        assert_eq!(without_indexes("spec.containers.0.image"), "spec.containers[].image");
     }
 }

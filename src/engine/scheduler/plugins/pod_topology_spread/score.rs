@@ -60,7 +60,9 @@ impl ScorePlugin for PodTopologySpread {
     }
 
     fn score(&self, state: &ScoreState, node: &NodeInfo, snapshot: &Snapshot) -> i64 {
-        state.score(node.id, snapshot)
+        let mut scores = Vec::new();
+        self.score_all(state, &[node.id], snapshot, &mut scores);
+        scores[0]
     }
 
     fn score_all(
@@ -70,45 +72,52 @@ impl ScorePlugin for PodTopologySpread {
         snapshot: &Snapshot,
         scores: &mut Vec<i64>,
     ) {
-        scores.extend(nodes.iter().map(|node| state.score(*node, snapshot)));
+        let mut sums = vec![0.0; nodes.len()];
+        for weighed in &state.constraints {
+            weighed.add_to(&mut sums, (nodes, state.all_keys), snapshot);
+        }
+        scores.extend(sums.iter().map(|sum| if sum.is_nan() { LEFT_OUT } else { rounded(*sum) }));
     }
 
     fn normalize(&self, _: &ScoreState, scores: &mut [i64]) {
-        let taking_part = || scores.iter().copied().filter(|score| *score != LEFT_OUT);
-        let least = taking_part().min().unwrap_or(0);
-        let most = taking_part().max().unwrap_or(0);
+        let (mut least, mut most) = (i64::MAX, 0);
+        for score in scores.iter().filter(|score| **score != LEFT_OUT) {
+            (least, most) = (least.min(*score), most.max(*score));
+        }
+        let scaled = |raw: i64| match raw {
+            LEFT_OUT => 0,
+            _ if most == 0 => MAX_NODE_SCORE,
+            raw => MAX_NODE_SCORE * (most + least - raw) / most,
+        };
+        // Hundreds of nodes have a handful of scores, and a division is dear.
+        let mut known = [(LEFT_OUT, 0); 16];
         for score in scores {
-            *score = match *score {
-                LEFT_OUT => 0,
-                _ if most == 0 => MAX_NODE_SCORE,
-                raw => MAX_NODE_SCORE * (most + least - raw) / most,
-            };
+            let known = &mut known[usize::from(score.to_le_bytes()[0] % 16)];
+            if known.0 != *score {
+                *known = (*score, scaled(*score));
+            }
+            *score = known.1;
         }
     }
 }
 
-impl ScoreState {
-    #[inline]
-    fn score(&self, node: NodeId, snapshot: &Snapshot) -> i64 {
-        let mut score = 0.0;
-        for weighed in &self.constraints {
-            let constraint = &weighed.constraint;
-            let value = snapshot.topology().value_on(node, constraint.key);
-            if value == ValueId::MISSING {
-                if self.all_keys {
-                    return LEFT_OUT;
-                }
-                continue;
-            }
-            let pods = if constraint.is_hostname {
-                constraint.group.map_or(0, |group| snapshot.spread().on_node(group, node))
-            } else {
-                weighed.pods.get(value.index()).copied().unwrap_or(0)
-            };
-            // `maxSkew - 1` waters differences down: a large skew is tolerated longer.
-            score += f64::from(pods) * weighed.weight + float(constraint.max_skew - 1);
+impl Weighed {
+    /// Adds what the constraint says of each node to its sum; NaN leaves a node out.
+    fn add_to(&self, sums: &mut [f64], (nodes, all_keys): (&[NodeId], bool), snapshot: &Snapshot) {
+        let Constraint { key, is_hostname, group, max_skew, .. } = self.constraint;
+        let values = snapshot.topology().values_by_node(key);
+        let on_nodes = group.map_or(&[][..], |group| snapshot.spread().by_node(group));
+        let counts = if is_hostname { on_nodes } else { &self.pods };
+        // `maxSkew - 1` waters differences down: a large skew is tolerated longer.
+        let tolerated = float(max_skew - 1);
+        let without_key = if all_keys { f64::NAN } else { 0.0 };
+        for (sum, node) in sums.iter_mut().zip(nodes) {
+            let value = values.get(node.index()).copied().unwrap_or(ValueId::MISSING);
+            let place = if is_hostname { node.index() } else { value.index() };
+            let pods = counts.get(place).copied().unwrap_or(0);
+            let own = f64::from(pods) * self.weight + tolerated;
+            *sum += if value == ValueId::MISSING { without_key } else { own };
         }
-        rounded(score)
     }
 }
 
@@ -116,7 +125,7 @@ impl ScoreState {
 #[inline]
 fn rounded(score: f64) -> i64 {
     let cut = whole(score);
-    if score - float(cut) >= 0.5 { cut + 1 } else { cut }
+    cut + i64::from(score - float(cut) >= 0.5)
 }
 
 /// How many values of the constraint's key the candidates have; each host is one of its own. A
@@ -131,10 +140,13 @@ fn domains_among(
     let complete = |node: &NodeId| keys.iter().all(|key| value(*node, *key) != ValueId::MISSING);
     let candidates = nodes.iter().copied().filter(complete);
     let count = if constraint.is_hostname {
-        candidates.count()
+        if keys.is_empty() { nodes.len() } else { candidates.count() }
     } else {
+        let values = snapshot.topology().values_by_node(constraint.key);
         let mut seen = vec![false; snapshot.topology().nodes_by_value(constraint.key).len()];
-        candidates.for_each(|node| seen[value(node, constraint.key).index()] = true);
+        for node in candidates {
+            seen[values.get(node.index()).unwrap_or(&ValueId::MISSING).index()] = true;
+        }
         seen.into_iter().filter(|seen| *seen).count()
     };
     u32::try_from(count).unwrap_or(u32::MAX)
