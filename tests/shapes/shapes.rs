@@ -13,7 +13,7 @@ use k8s_openapi::api::{
     coordination::v1 as coordination, core::v1 as core, discovery::v1 as discovery,
     events::v1 as events, flowcontrol::v1 as flowcontrol, networking::v1 as networking,
     node::v1 as node, policy::v1 as policy, rbac::v1 as rbac, resource::v1 as resource,
-    scheduling::v1 as scheduling, storage::v1 as storage,
+    scheduling::v1 as scheduling, storage::v1 as storage, storagemigration::v1 as migration,
 };
 use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1 as extensions;
 use k8s_openapi::kube_aggregator::pkg::apis::apiregistration::v1 as aggregation;
@@ -101,6 +101,9 @@ fn kinds(all: &mut SchemaGenerator) -> String {
         row::<resource::ResourceSlice>,
         row::<extensions::CustomResourceDefinition>,
         row::<aggregation::APIService>,
+        row::<certificates::ClusterTrustBundle>,
+        row::<certificates::PodCertificateRequest>,
+        row::<migration::StorageVersionMigration>,
     ]
     .iter()
     .map(|row| row(all))

@@ -74,7 +74,7 @@ fn thresholds(input: &Value, expect: &Value) -> Result<(), String> {
     let found = NodeUse {
         memory: share(&input["memory_left"], &input["memory"])?,
         disk: share(&input["disk_left"], &input["disk"])?,
-        pods: Vec::new(),
+        ..NodeUse::default()
     };
     let mut pressure = Pressure::default();
     let mut short = None;
@@ -83,6 +83,8 @@ fn thresholds(input: &Value, expect: &Value) -> Result<(), String> {
         short = demand.map(|demand| match demand.resource {
             Resource::Memory => "memory",
             Resource::Disk => "ephemeral-storage",
+            Resource::Inodes => "inodes",
+            Resource::Pids => "pids",
         });
     }
     same("short", &short, &expect["short"].as_str())

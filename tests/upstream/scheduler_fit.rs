@@ -61,7 +61,7 @@ fn fits(case: &Case) -> Result<(), String> {
     };
     let pod = stage::info(stage::pod(1000, Labels::default(), spec(&input["pod"])?));
     let id = snapshot.order()[0];
-    let verdict = plugin.filter(&(), &pod, snapshot.node(id));
+    let verdict = plugin.filter(&Vec::new(), &pod, snapshot.node(id));
     same("fits", &Some(verdict.is_ok()), &expect["fits"].as_bool())?;
     let reasons = verdict.err().map(|rejection| rejection.reason.texts()).unwrap_or_default();
     let wanted: Vec<String> =

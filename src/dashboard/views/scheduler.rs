@@ -224,6 +224,8 @@ fn short(plugin: &str) -> &str {
         "PodTopologySpread" => "Spread",
         "TaintToleration" => "Taint",
         "ImageLocality" => "Image",
+        "VolumeBinding" => "Volume",
+        "DynamicResources" => "Devices",
         other => other,
     }
 }

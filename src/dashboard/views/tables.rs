@@ -212,7 +212,7 @@ fn autoscaler(it: &HorizontalPodAutoscaler) -> Vec<Text> {
     let percent = |number: Option<i32>| number.map_or("?".to_owned(), |it| format!("{it}%"));
     vec![
         Text::plain(format!("{}/{}", target.kind, target.name)),
-        Text::plain(format!("{}/{}", percent(it.status.current_utilization), percent(wanted))),
+        Text::plain(format!("{}/{}", percent(it.status.utilization()), percent(wanted))),
         number(it.spec.min_replicas),
         number(it.spec.max_replicas),
         number(it.status.current_replicas),

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use super::autoscaling_targets;
 use super::columns::Column;
@@ -122,8 +123,8 @@ impl From<CrossVersionObjectReference> for ReferenceJson {
     }
 }
 
-/// One thing to look at. Simplified: only `type: Resource` and `type: ContainerResource` are fed with
-/// measurements.
+/// One thing to look at. The sources that an adapter serves (`pods`, `object`, `external`) stay as they
+/// were written.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct MetricSpec {
@@ -230,12 +231,29 @@ pub struct HorizontalPodAutoscalerStatus {
     pub current_replicas: i32,
     /// What it wants.
     pub desired_replicas: i32,
-    /// Measured utilisation of the first resource metric, in percent of the request.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub current_utilization: Option<i32>,
-    /// AbleToScale, ScalingActive, ScalingLimited.
+    /// What was measured for each metric, in their order and in Kubernetes' form (`MetricStatus`).
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub current_metrics: Vec<Value>,
+    /// AbleToScale, ScalingActive, ScalingLimited, ScaledToZero.
     #[serde(skip_serializing_if = "Conditions::is_empty")]
     pub conditions: Conditions,
+}
+
+impl HorizontalPodAutoscalerStatus {
+    /// The first measured use of a resource, in percent of the request.
+    #[must_use]
+    pub fn utilization(&self) -> Option<i32> {
+        let percent = |own: &Value| own.pointer("/resource/current/averageUtilization")?.as_i64();
+        i32::try_from(self.current_metrics.iter().find_map(percent)?).ok()
+    }
+}
+
+impl HorizontalPodAutoscalerSpec {
+    /// Whether one of its metrics says something when there is no pod.
+    #[must_use]
+    pub fn measures_without_pods(&self) -> bool {
+        self.metrics.iter().any(|own| own.kind == "Object" || own.kind == "External")
+    }
 }
 
 impl Describe for HorizontalPodAutoscaler {

@@ -14,22 +14,20 @@ const UNKNOWN: &str = "<unknown>";
 
 /// `cpu: 23%/80%, 50m/100m + 1 more...`
 pub(super) fn targets(scaler: &HorizontalPodAutoscaler, _: Time) -> String {
-    let mut json = serde_json::json!({"spec": {"metrics": scaler.spec.metrics}, "status": {}});
+    let mut json = serde_json::json!({"spec": {"metrics": scaler.spec.metrics}});
     scaler.metadata.rest.put_back(&mut json);
     let metrics = json.pointer("/spec/metrics").and_then(Value::as_array);
-    let measured = |place: usize| json.pointer(&format!("/status/currentMetrics/{place}"));
-    // Simplified: of its own measurements Prova keeps only the use of the first resource.
-    let mut percent = scaler.status.current_utilization;
+    let measured = |place: usize| scaler.status.current_metrics.get(place);
     let metrics = metrics.into_iter().flatten().enumerate();
     let mut all: Vec<String> =
-        metrics.map(|(place, metric)| target(metric, measured(place), &mut percent)).collect();
+        metrics.map(|(place, metric)| target(metric, measured(place))).collect();
     let more = all.len().saturating_sub(SHOWN);
     all.truncate(SHOWN);
     let shown = columns::or_none(&all.join(", "));
     if more == 0 { shown } else { format!("{shown} + {more} more...") }
 }
 
-fn target(metric: &Value, measured: Option<&Value>, percent: &mut Option<i32>) -> String {
+fn target(metric: &Value, measured: Option<&Value>) -> String {
     let (source, is_resource) = match metric["type"].as_str().unwrap_or_default() {
         "External" => ("external", false),
         "Pods" => ("pods", false),
@@ -46,16 +44,15 @@ fn target(metric: &Value, measured: Option<&Value>, percent: &mut Option<i32>) -
     let used = |field: &str| amount(now, field);
     let wanted = |field: &str| amount(Some(&own["target"]), field);
     let as_percent = |number: String| format!("{number}%");
-    let mut seen = || percent.take().filter(|_| is_resource).map(|own| as_percent(own.to_string()));
     let average = wanted("averageValue");
     let (used, wanted, word) = match (average, is_resource) {
         (Some(wanted), _) => {
             let of_all = ["external", "object"].contains(&source);
-            let used = used("averageValue").or_else(&mut seen);
+            let used = used("averageValue");
             (used, wanted, if of_all { " (avg)" } else { "" })
         }
         (None, true) => {
-            let used = used("averageUtilization").map(as_percent).or_else(&mut seen);
+            let used = used("averageUtilization").map(as_percent);
             let wanted = wanted("averageUtilization").map(as_percent);
             (used, wanted.unwrap_or_else(|| "<auto>".to_owned()), "")
         }

@@ -1,10 +1,14 @@
 //! Status conditions: what is true of an object, since when, and why.
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde_json::Value;
 
 use crate::kernel::Few;
 
 use super::meta::{Str, Time};
+
+/// What nodes call the time at which a condition was last reported.
+const HEARTBEAT: &str = "lastHeartbeatTime";
 
 /// Whether a condition holds.
 #[derive(
@@ -42,7 +46,7 @@ pub struct Condition {
     /// When `status` last changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_transition_time: Option<Time>,
-    /// When it was last reported (nodes: heartbeat; deployments: update).
+    /// When it was last reported (nodes: heartbeat; Deployments: update; Jobs: probe).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_heartbeat_time: Option<Time>,
     /// A word for programs.
@@ -57,6 +61,52 @@ pub struct Condition {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Conditions(pub Few<Condition>);
+
+/// Writes the conditions of a kind that calls the time of the last report otherwise.
+fn write_as<S: Serializer>(all: &Conditions, name: &str, to: S) -> Result<S::Ok, S::Error> {
+    let mut json = serde_json::to_value(all).map_err(serde::ser::Error::custom)?;
+    rename(&mut json, (HEARTBEAT, name));
+    json.serialize(to)
+}
+
+/// Reads what [`write_as`] writes.
+fn read_as<'de, D: Deserializer<'de>>(name: &str, from: D) -> Result<Conditions, D::Error> {
+    let mut json = Value::deserialize(from)?;
+    rename(&mut json, (name, HEARTBEAT));
+    Conditions::deserialize(json).map_err(serde::de::Error::custom)
+}
+
+fn rename(conditions: &mut Value, (old, new): (&str, &str)) {
+    for fields in conditions.as_array_mut().into_iter().flatten().filter_map(Value::as_object_mut) {
+        if let Some(time) = fields.remove(old) {
+            fields.insert(new.to_owned(), time);
+        }
+    }
+}
+
+/// A module for `#[serde(with)]`: the JSON form of conditions whose time of report has another name.
+macro_rules! reported_at {
+    ($module:ident, $name:literal) => {
+        pub(crate) mod $module {
+            use super::{Conditions, Deserializer, Serializer};
+
+            pub(crate) fn serialize<S: Serializer>(
+                all: &Conditions,
+                to: S,
+            ) -> Result<S::Ok, S::Error> {
+                super::write_as(all, $name, to)
+            }
+
+            pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
+                from: D,
+            ) -> Result<Conditions, D::Error> {
+                super::read_as($name, from)
+            }
+        }
+    };
+}
+reported_at!(updated, "lastUpdateTime");
+reported_at!(probed, "lastProbeTime");
 
 impl Condition {
     /// A condition without times.

@@ -18,6 +18,10 @@ use super::{Kind, Object, ObjectKey, Pod, Str, Uid};
 /// Source: kubernetes/kubernetes:pkg/controller/resourceclaim/controller.go `podResourceClaimAnnotation`.
 pub const POD_CLAIM_NAME: Str = arcstr::literal!("resource.kubernetes.io/pod-claim-name");
 
+/// Marks the claim that the scheduler has made for the extended resources of a pod.
+/// Source: kubernetes/api:resource/v1/types.go `ExtendedResourceClaimAnnotation`.
+pub const EXTENDED_CLAIM: Str = arcstr::literal!("resource.kubernetes.io/extended-resource-claim");
+
 /// So many pods can share a claim.
 /// Source: kubernetes/api:resource/v1/types.go `ResourceClaimReservedForMaxSize`.
 const RESERVED_MAX: usize = 256;
@@ -118,6 +122,15 @@ pub fn is_made_for(claim: &Object, pod: &Pod, wish: &PodClaim) -> bool {
     claim.kind() == Kind::ResourceClaim
         && meta.controller().is_some_and(|owner| owner.uid == pod.metadata.uid)
         && meta.annotations.get(&POD_CLAIM_NAME) == Some(&wish.name)
+}
+
+/// Whether a claim was made for the extended resources of the pod.
+#[must_use]
+pub fn is_extended_claim_of(claim: &Object, pod: &Pod) -> bool {
+    let meta = claim.meta();
+    claim.kind() == Kind::ResourceClaim
+        && meta.controller().is_some_and(|owner| owner.uid == pod.metadata.uid)
+        && meta.annotations.get(&EXTENDED_CLAIM).is_some()
 }
 
 /// What a claim has got; none: nothing yet.

@@ -12,7 +12,7 @@ use super::meta::{Str, Time, Uid};
 #[serde(rename_all = "camelCase", default)]
 pub struct JobStatus {
     /// Complete, Failed, Suspended, FailureTarget, SuccessCriteriaMet.
-    #[serde(skip_serializing_if = "Conditions::is_empty")]
+    #[serde(skip_serializing_if = "Conditions::is_empty", with = "super::conditions::probed")]
     pub conditions: Conditions,
     /// When it began, or was last resumed.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -37,8 +37,8 @@ macro_rules! each_kind {
             stored {
                 PodTemplate("podtemplates", [], "v1", NAMESPACED, "podtemplates", COUNTED, Stored),
                 Endpoints("endpoints", ["ep"], "v1", NAMESPACED, "services/endpoints", UNCOUNTED, Stored),
-                CSIDriver("csidrivers", [], "storage.k8s.io/v1", CLUSTER, "csidrivers", UNCOUNTED, Stored),
-                CSIStorageCapacity("csistoragecapacities", [], "storage.k8s.io/v1", NAMESPACED, "csistoragecapacities", UNCOUNTED, Stored),
+                CSIDriver("csidrivers", [], "storage.k8s.io/v1", CLUSTER, "csidrivers", UNCOUNTED, Simulated),
+                CSIStorageCapacity("csistoragecapacities", [], "storage.k8s.io/v1", NAMESPACED, "csistoragecapacities", UNCOUNTED, Simulated),
                 VolumeAttributesClass("volumeattributesclasses", ["vac"], "storage.k8s.io/v1", CLUSTER, "volumeattributesclasses", UNCOUNTED, Stored),
                 Ingress("ingresses", ["ing"], "networking.k8s.io/v1", NAMESPACED, "ingress", COUNTED, Simulated),
                 IngressClass("ingressclasses", [], "networking.k8s.io/v1", CLUSTER, "ingressclasses", COUNTED, Simulated),
@@ -65,6 +65,9 @@ macro_rules! each_kind {
                 ResourceSlice("resourceslices", [], "resource.k8s.io/v1", CLUSTER, "resourceslices", COUNTED, Simulated),
                 CustomResourceDefinition("customresourcedefinitions", ["crd", "crds"], "apiextensions.k8s.io/v1", CLUSTER, "apiextensions.k8s.io/customresourcedefinitions", COUNTED, Simulated),
                 APIService("apiservices", [], "apiregistration.k8s.io/v1", CLUSTER, "apiregistration.k8s.io/apiservices", UNCOUNTED, Stored),
+                ClusterTrustBundle("clustertrustbundles", [], "certificates.k8s.io/v1", CLUSTER, "clustertrustbundles", UNCOUNTED, Stored),
+                PodCertificateRequest("podcertificaterequests", [], "certificates.k8s.io/v1", NAMESPACED, "podcertificaterequests", UNCOUNTED, Stored),
+                StorageVersionMigration("storageversionmigrations", [], "storagemigration.k8s.io/v1", CLUSTER, "storageversionmigrations", UNCOUNTED, Stored),
             }
         }
     };

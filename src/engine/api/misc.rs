@@ -362,6 +362,10 @@ impl Describe for Event {
         Column::wide("Name", |it, _| it.metadata.name.to_string()),
     ];
     const TYPICAL_SIZE: usize = 700;
+
+    fn check(&self, errors: &mut Vec<FieldError>) {
+        validation::event::check(self, errors);
+    }
 }
 
 impl Describe for ConfigMap {

@@ -27,7 +27,7 @@
 //! | `pod_security` | what a namespace demands of its pods |
 //! | `api_references` | whether a pod needs the API server to start |
 //! | `pod_sources` `environment` `pod_handlers` `pod_placement` | a pod's environment and volumes · its probes and hooks · which nodes it wants |
-//! | `volume_source` | where the data of a volume lies |
+//! | `volume_source` `storage_capacity` | where the data of a volume lies · how much room its driver has |
 //! | `node_selector` `toleration` | which node suits which pod |
 //! | `certificates` | who asks for a client certificate, and who gets one |
 //! | `network_policy` `ingress` `gateway` | whom a NetworkPolicy lets through · where an Ingress leads · the Gateway API |
@@ -101,6 +101,7 @@ pub mod service;
 pub mod service_account;
 pub mod service_reach;
 pub mod stateful_set;
+pub mod storage_capacity;
 pub mod storage_class;
 mod stored;
 mod stored_columns;

@@ -67,12 +67,25 @@ impl Describe for PriorityClass {
             );
             errors.push(FieldError::forbidden("value", &why));
         }
+        check_preemption_policy(&self.preemption_policy, || "preemptionPolicy".to_owned(), errors);
     }
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
         if self.value != stored.value {
             errors.push(FieldError::forbidden("value", "may not be changed in an update."));
         }
+    }
+}
+
+/// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go, `ValidatePreemptionPolicy`.
+pub(super) fn check_preemption_policy(
+    policy: &str,
+    path: impl Fn() -> String,
+    errors: &mut Vec<FieldError>,
+) {
+    let known = ["PreemptLowerPriority", "Never"];
+    if !policy.is_empty() && !known.contains(&policy) {
+        errors.push(FieldError::not_supported(path(), policy, &known));
     }
 }
 

@@ -87,6 +87,8 @@ const CERTIFICATE_SIGNING_REQUEST: Columns = &[
     }),
     Column::new("Condition", request_state),
 ];
+const CLUSTER_TRUST_BUNDLE: Columns =
+    &[NAME, Column::new("SignerName", |it, _| columns::or_none(text(it, "/spec/signerName")))];
 const RUNTIME_CLASS: Columns =
     &[NAME, Column::new("Handler", |it, _| text(it, "/handler").to_owned()), AGE];
 const VOLUME_ATTRIBUTES_CLASS: Columns = &[
@@ -197,6 +199,7 @@ fn of(kind: Kind) -> Columns {
         Kind::Role | Kind::ClusterRole | Kind::CustomResourceDefinition => DATED,
         Kind::RoleBinding | Kind::ClusterRoleBinding => ROLE_BINDING,
         Kind::CertificateSigningRequest => CERTIFICATE_SIGNING_REQUEST,
+        Kind::ClusterTrustBundle => CLUSTER_TRUST_BUNDLE,
         Kind::RuntimeClass => RUNTIME_CLASS,
         Kind::VolumeAttributesClass => VOLUME_ATTRIBUTES_CLASS,
         Kind::CSIDriver => CSI_DRIVER,

@@ -6,6 +6,7 @@ use super::columns::Column;
 use super::describe::Describe;
 use super::facts::{Facts, facts};
 use super::meta::{ObjectMeta, Str};
+use super::validation::FieldError;
 
 /// A disk is to be attached to a machine, or is.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -84,6 +85,21 @@ impl Describe for VolumeAttachment {
     fn same_spec(&self, other: &Self) -> bool {
         self.spec == other.spec
     }
+
+    /// Source: kubernetes/kubernetes:pkg/apis/storage/validation/validation.go
+    /// `validateVolumeAttachmentSpec`.
+    fn check(&self, errors: &mut Vec<FieldError>) {
+        let VolumeAttachmentSpec { attacher, node_name, source } = &self.spec;
+        let named = [("spec.attacher", attacher), ("spec.nodeName", node_name)];
+        for (path, _) in named.into_iter().filter(|(_, name)| name.is_empty()) {
+            errors.push(FieldError::required(path, ""));
+        }
+        let is_inline = self.metadata.rest.at("/spec/source/inlineVolumeSpec").is_some();
+        if is_inline != source.persistent_volume_name.is_empty() {
+            let why = "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
+            errors.push(FieldError::required("spec.source", why));
+        }
+    }
 }
 
 /// What the storage drivers of a machine say of it.
@@ -143,4 +159,17 @@ impl Describe for CSINode {
         Column::new("Drivers", |it, _| it.spec.drivers.len().to_string()),
         Column::AGE,
     ];
+
+    /// Source: kubernetes/kubernetes:pkg/apis/storage/validation/validation.go `validateCSINodeDriver`.
+    fn check(&self, errors: &mut Vec<FieldError>) {
+        let drivers = &self.spec.drivers;
+        for (place, driver) in drivers.iter().enumerate() {
+            let path = format!("spec.drivers[{place}].name");
+            if driver.name.is_empty() {
+                errors.push(FieldError::required(path, ""));
+            } else if drivers[..place].iter().any(|other| other.name == driver.name) {
+                errors.push(FieldError::duplicate(path, &driver.name));
+            }
+        }
+    }
 }

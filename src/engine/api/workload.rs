@@ -184,7 +184,7 @@ pub struct DeploymentStatus {
     /// Those still missing.
     pub unavailable_replicas: i32,
     /// Available, Progressing, ReplicaFailure.
-    #[serde(skip_serializing_if = "Conditions::is_empty")]
+    #[serde(skip_serializing_if = "Conditions::is_empty", with = "super::conditions::updated")]
     pub conditions: Conditions,
     /// Counts collisions of template hashes.
     #[serde(skip_serializing_if = "Option::is_none")]

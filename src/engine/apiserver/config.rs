@@ -111,7 +111,7 @@ impl Default for Config {
             in_place_resize: true,
             pod_resize_validator: true,
             access: Access::default(),
-            gates: Gates { relaxed_service_names: true, scale_to_zero: true },
+            gates: Gates::all(true),
             encryption: Encryption::default(),
             audit: AuditPolicy::default(),
             disabled_plugins: PluginNames::default(),
@@ -134,6 +134,9 @@ impl Config {
         self.max_requests_inflight + self.max_mutating_requests_inflight
     }
 }
+
+/// Where the feature gates stand.
+const GATES: &str = "kubernetes/kubernetes:pkg/features/kube_features.go";
 
 /// What a scenario can change of an API server, by the real flags' names.
 pub const SETTINGS: &[Setting<Config>] = &[
@@ -231,18 +234,17 @@ pub const SETTINGS: &[Setting<Config>] = &[
         "PodResizeValidator",
         "kubernetes/kubernetes:pkg/kubeapiserver/options/plugins.go (among `--enable-admission-plugins`)"
     ),
-    setting!(
-        Config,
-        gates.relaxed_service_names,
-        "RelaxedServiceNameValidation",
-        "kubernetes/kubernetes:pkg/features/kube_features.go"
-    ),
-    setting!(
-        Config,
-        gates.scale_to_zero,
-        "HPAScaleToZero",
-        "kubernetes/kubernetes:pkg/features/kube_features.go"
-    ),
+    setting!(Config, gates.relaxed_service_names, "RelaxedServiceNameValidation", GATES),
+    setting!(Config, gates.scale_to_zero, "HPAScaleToZero", GATES),
+    setting!(Config, gates.own_tolerance, "HPAConfigurableTolerance", GATES),
+    setting!(Config, gates.pod_level_resources, "PodLevelResources", GATES),
+    setting!(Config, gates.restart_rules, "ContainerRestartRules", GATES),
+    setting!(Config, gates.restart_all, "RestartAllContainersOnContainerExits", GATES),
+    setting!(Config, gates.device_claims, "DynamicResourceAllocation", GATES),
+    setting!(Config, gates.attributes_classes, "VolumeAttributesClass", GATES),
+    setting!(Config, gates.mutating_policies, "MutatingAdmissionPolicy", GATES),
+    setting!(Config, gates.trust_bundles, "ClusterTrustBundle", GATES),
+    setting!(Config, gates.pod_certificates, "PodCertificateRequest", GATES),
     setting!(
         Config,
         access.anonymous,

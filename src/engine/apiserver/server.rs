@@ -339,6 +339,8 @@ pub(super) const fn is_cached(kind: Kind) -> bool {
         && !matches!(
             kind,
             Kind::Event
+                | Kind::CSIDriver
+                | Kind::CSIStorageCapacity
                 | Kind::CustomResourceDefinition
                 | Kind::MutatingWebhookConfiguration
                 | Kind::ValidatingWebhookConfiguration

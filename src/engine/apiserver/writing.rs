@@ -101,6 +101,10 @@ impl ApiServer {
         let now = cx.now();
         let mut env = Env { now, chance: cx.chance(UID) };
         let mut object = registry::create(&mut env, wanted)?;
+        if !self.config.gates.serve(object.kind()) {
+            return Err(status::no_such_resource().into());
+        }
+        self.config.gates.drop_disabled(&mut object);
         object.complete();
         let key = object.key();
         let attributes = Attributes { key: &key, ..self.attributes(cx, call, None) };

@@ -36,6 +36,11 @@ const GATES: &str = "kubernetes/kubernetes:pkg/features/kube_features.go";
 const POD_SECURITY: &str = "kube-apiserver.pod-security-version";
 const STANDARDS: &str = "kubernetes/pod-security-admission:policy/check_*.go";
 
+/// A feature gate that is on since a version.
+const fn gate(since: u8, setting: &'static str) -> Changed {
+    Changed { since: Version(since), setting, before: "false", source: GATES }
+}
+
 /// Every default that changed, oldest first.
 pub const CHANGED: &[Changed] = &[
     Changed { since: Version(32), setting: POD_SECURITY, before: "31", source: STANDARDS },
@@ -45,19 +50,12 @@ pub const CHANGED: &[Changed] = &[
         before: "40s",
         source: "kubernetes/kubernetes pull 126287",
     },
-    Changed {
-        since: Version(33),
-        setting: "kube-scheduler.SchedulerPopFromBackoffQ",
-        before: "false",
-        source: GATES,
-    },
-    Changed {
-        since: Version(33),
-        setting: "kube-apiserver.InPlacePodVerticalScaling",
-        before: "false",
-        source: GATES,
-    },
+    gate(33, "kube-scheduler.SchedulerPopFromBackoffQ"),
+    gate(33, "kube-apiserver.InPlacePodVerticalScaling"),
     Changed { since: Version(34), setting: POD_SECURITY, before: "33", source: STANDARDS },
+    gate(34, "kube-apiserver.PodLevelResources"),
+    gate(34, "kube-apiserver.DynamicResourceAllocation"),
+    gate(34, "kube-apiserver.VolumeAttributesClass"),
     Changed { since: Version(35), setting: POD_SECURITY, before: "34", source: STANDARDS },
     Changed {
         since: Version(35),
@@ -72,24 +70,29 @@ pub const CHANGED: &[Changed] = &[
         source: "kubernetes/kubernetes:pkg/kubeapiserver/options/plugins.go",
     },
     Changed {
-        since: Version(36),
-        setting: "kube-apiserver.RelaxedServiceNameValidation",
-        before: "false",
-        source: GATES,
+        since: Version(35),
+        setting: "kube-scheduler.DynamicResources.weight",
+        before: "0",
+        source: "kubernetes/kubernetes pull 134711",
     },
+    gate(35, "kube-apiserver.HPAConfigurableTolerance"),
+    gate(35, "kube-apiserver.ContainerRestartRules"),
+    gate(36, "kube-apiserver.RelaxedServiceNameValidation"),
+    gate(36, "kube-scheduler.DRAExtendedResource"),
+    gate(36, "kube-apiserver.RestartAllContainersOnContainerExits"),
+    gate(36, "kube-apiserver.MutatingAdmissionPolicy"),
     Changed { since: Version(37), setting: POD_SECURITY, before: "36", source: STANDARDS },
+    gate(37, "kube-apiserver.HPAScaleToZero"),
+    gate(37, "kube-controller-manager.MaxUnavailableStatefulSet"),
+    // The gate StorageCapacityScoring.
     Changed {
         since: Version(37),
-        setting: "kube-apiserver.HPAScaleToZero",
-        before: "false",
+        setting: "kube-scheduler.VolumeBinding.weight",
+        before: "0",
         source: GATES,
     },
-    Changed {
-        since: Version(37),
-        setting: "kube-controller-manager.MaxUnavailableStatefulSet",
-        before: "false",
-        source: GATES,
-    },
+    gate(37, "kube-apiserver.ClusterTrustBundle"),
+    gate(37, "kube-apiserver.PodCertificateRequest"),
 ];
 
 impl Version {

@@ -228,8 +228,18 @@ pub trait Cached: Resource {
 /// Source: kubernetes/kubernetes:pkg/controller/garbagecollector/graph_builder.go
 /// `DefaultIgnoredResources`.
 fn is_followed(kind: Kind) -> bool {
-    !has_informer(kind) && kind != Kind::Event
+    !has_informer(kind) && kind != Kind::Event && !UNWATCHED.contains(&kind)
 }
+
+/// Kinds that nobody makes here but people.
+///
+/// Simplified: upstream's garbage collector watches them, too; here they stay when their owner or their
+/// namespace goes.
+const UNWATCHED: &[Kind] = &[
+    Kind::ClusterTrustBundle,
+    Kind::PodCertificateRequest,
+    Kind::StorageVersionMigration,
+];
 
 /// An informer with the indexes that every kind has.
 fn informer<R: Resource>() -> Informer<R> {
@@ -283,6 +293,11 @@ impl Caches {
         definition.into_iter().flat_map(|definition| {
             self.others.iter().filter(move |object| definition.is_of(object.kind()))
         })
+    }
+
+    /// All objects of a kind without an informer of its own.
+    pub fn all_stored(&self, kind: Kind) -> impl Iterator<Item = &Object> {
+        self.others.of_kind(kind)
     }
 
     /// The custom kinds that there are.

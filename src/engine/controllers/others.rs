@@ -102,6 +102,11 @@ impl Others {
         self.stores.values().flat_map(|store| store.objects.values())
     }
 
+    /// All objects of a kind.
+    pub(super) fn of_kind(&self, kind: Kind) -> impl Iterator<Item = &Object> {
+        self.of(kind).into_iter().flat_map(|store| store.objects.values())
+    }
+
     fn of(&self, kind: Kind) -> Option<&Store> {
         if matches!(kind, Kind::Custom(_)) {
             let mut custom = self.stores.range(number(Kind::ALL.len())..);

@@ -8,7 +8,9 @@
 
 use serde_json::json;
 
-use crate::api::devices::{POD_CLAIM_NAME, PodClaim, is_made_for, named, pod_claims, with_status};
+use crate::api::devices::{
+    POD_CLAIM_NAME, PodClaim, is_extended_claim_of, is_made_for, named, pod_claims, with_status,
+};
 use crate::api::{Kind, Object, ObjectKey, Pod, Uid};
 use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Part, StatusReason};
 
@@ -168,6 +170,11 @@ impl Controller for ResourceClaimController {
             return queue.add(Key::Claim(change.key()));
         }
         let Some((old, new)) = change.of::<Pod>() else { return };
+        if let Some(pod) = new.filter(|pod| pod.is_terminal()) {
+            let made = view.caches.dependents(pod.metadata.uid);
+            made.filter(|own| is_extended_claim_of(own, pod))
+                .for_each(|own| queue.add(Key::Claim(own.key())));
+        }
         let Some(pod) = new.or(old).filter(|pod| wants_devices(pod)) else { return };
         if new.is_some() && old.is_none() {
             queue.add(Key::Pod(change.key()));

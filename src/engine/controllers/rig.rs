@@ -195,7 +195,11 @@ impl Rig {
                 for Question { id, pods } in runner.questions() {
                     let measured = |place: &PodPlace| measure(&self.cpu, self.now, place);
                     let samples = pods.iter().filter_map(measured).collect();
-                    runner.told(&view, id, Some(&Arc::new(Usage { id, samples })));
+                    runner.told(
+                        &view,
+                        id,
+                        Some(&Arc::new(Usage { id, samples, served: Arc::default() })),
+                    );
                 }
             }
             let mut sent = false;

@@ -6,9 +6,11 @@
 //!
 //! Simplified: upstream each driver has a program of its own, which runs in a pod; here one works for
 //! all of them beside the controllers, and knows of each driver only whether it has folders of the
-//! machines, disks of a zone or a server. It never runs out of space.
+//! machines, disks of a zone or a server. It runs out of space only where a CSIStorageCapacity says so.
 //! Source: kubernetes-csi/external-provisioner:pkg/controller/controller.go,
 //! rancher/local-path-provisioner:provisioner.go.
+
+mod room;
 
 use serde_json::{Map, Value, json};
 
@@ -75,6 +77,23 @@ pub enum Key {
     Volume(ObjectKey),
 }
 
+/// What the calls under way are for.
+#[derive(Clone, Debug)]
+pub enum Doing {
+    /// The driver's room is written; these calls follow, which delete that volume if one is named.
+    Room(Vec<ApiCall>, Option<Uid>),
+    /// A volume is written, or this one is deleted.
+    Volume(Option<Uid>),
+}
+
+/// Makes calls about a volume, after the one about the driver's room if there is one.
+fn after(room: Option<ApiCall>, calls: Vec<ApiCall>, deleted: Option<Uid>) -> Plan<Doing> {
+    match room {
+        Some(call) => Plan::then(vec![call], Doing::Room(calls, deleted)),
+        None => Plan::then(calls, Doing::Volume(deleted)),
+    }
+}
+
 impl VolumeProvisioner {
     /// How much of the work is left, from the first look on; and whether this is the first.
     fn left(&mut self, of: Uid, now: Time) -> (Span, bool) {
@@ -92,7 +111,7 @@ impl VolumeProvisioner {
         delay
     }
 
-    fn make(&mut self, view: &View<'_>, claim: &PersistentVolumeClaim) -> Plan<Option<Uid>> {
+    fn make(&mut self, view: &View<'_>, claim: &PersistentVolumeClaim) -> Plan<Doing> {
         let meta = &claim.metadata;
         let class = view.caches.get::<StorageClass>(&ObjectKey::new("", claim.class()));
         let asked = meta.annotations.get(&PROVISIONER);
@@ -127,25 +146,44 @@ impl VolumeProvisioner {
             return Plan::done_until(left).saying(voice.take());
         }
         self.since.remove(&meta.uid);
-        if let Some(why) = refusal(class, claim, node.is_some()) {
-            let name = &class.metadata.name;
-            let why = format!("failed to provision volume with StorageClass \"{name}\": {why}");
-            voice.warn("ProvisioningFailed", why);
-            return Plan::done_until(self.delay(meta.uid, class)).saying(voice.take());
-        }
+        let node = node.flatten().map(AsRef::as_ref);
+        let mut volume = volume(view, name.clone(), (claim, class), node);
+        let refused = refusal(class, claim, node.is_some());
+        let taken = match refused.map_or_else(|| room::take(view, &mut volume, node), Err) {
+            Ok(taken) => taken,
+            Err(why) => return self.fail((claim, class), why, voice),
+        };
         self.delays.remove(&meta.uid);
         voice.say("ProvisioningSucceeded", format!("Successfully provisioned volume {name}"));
-        let node = node.flatten().map(AsRef::as_ref);
-        let volume = volume(view, name, (claim, class), node);
-        let call = ApiCall::Create { object: volume.into() };
-        Plan::then(vec![call], None).saying(voice.take())
+        after(taken, vec![ApiCall::Create { object: volume.into() }], None).saying(voice.take())
+    }
+
+    /// The driver has refused. Where it has no room near the chosen node, the scheduler shall choose again.
+    fn fail(
+        &mut self,
+        (claim, class): (&PersistentVolumeClaim, &StorageClass),
+        why: &str,
+        mut voice: Voice,
+    ) -> Plan<Doing> {
+        let name = &class.metadata.name;
+        voice.warn(
+            "ProvisioningFailed",
+            format!("failed to provision volume with StorageClass \"{name}\": {why}"),
+        );
+        if why == room::EXHAUSTED && class.waits() {
+            let patch = Box::new(Patch::Annotations(vec![(SELECTED_NODE, None)]));
+            let call =
+                ApiCall::Patch { kind: Kind::PersistentVolumeClaim, key: claim.key(), patch };
+            return Plan::last(vec![call]).saying(voice.take());
+        }
+        Plan::done_until(self.delay(claim.metadata.uid, class)).saying(voice.take())
     }
 
     /// A claim wants more than its volume holds.
     ///
     /// Simplified: the resizer and the file system are one.
     /// Source: kubernetes-csi/external-resizer:pkg/controller/controller.go.
-    fn grow(&mut self, view: &View<'_>, claim: &PersistentVolumeClaim) -> Plan<Option<Uid>> {
+    fn grow(&mut self, view: &View<'_>, claim: &PersistentVolumeClaim) -> Plan<Doing> {
         let key = ObjectKey::new("", claim.spec.volume_name.clone());
         let Some(volume) = view.caches.get::<PersistentVolume>(&key) else { return Plan::done() };
         let wanted = claim.spec.resources.requests.get("storage").copied();
@@ -169,10 +207,10 @@ impl VolumeProvisioner {
         let mut volume = PersistentVolume::clone(volume);
         volume.spec.capacity.insert(arcstr::literal!("storage"), wanted);
         let call = ApiCall::Update { object: volume.into(), part: Part::Main };
-        Plan::then(vec![call], None).saying(voice.take())
+        after(None, vec![call], None).saying(voice.take())
     }
 
-    fn delete(&mut self, view: &View<'_>, volume: &PersistentVolume) -> Plan<Option<Uid>> {
+    fn delete(&mut self, view: &View<'_>, volume: &PersistentVolume) -> Plan<Doing> {
         let (meta, spec) = (&volume.metadata, &volume.spec);
         let ours = meta.annotations.get(&PROVISIONED_BY).is_some()
             && spec.persistent_volume_reclaim_policy == "Delete"
@@ -195,7 +233,7 @@ impl VolumeProvisioner {
             let patch = Box::new(Patch::RemoveFinalizers(vec![FINALIZER]));
             calls.push(ApiCall::Patch { kind, key, patch });
         }
-        Plan::then(calls, Some(meta.uid))
+        after(room::give_back(view, volume), calls, Some(meta.uid))
     }
 }
 
@@ -338,8 +376,7 @@ fn only_where(key: Str, value: Str) -> VolumeNodeAffinity {
 
 impl Controller for VolumeProvisioner {
     type Key = Key;
-    /// The volume that is deleted.
-    type Progress = Option<Uid>;
+    type Progress = Doing;
 
     const NAME: &'static str = "external-provisioner";
     const KINDS: &'static [Kind] = &[Kind::PersistentVolumeClaim, Kind::PersistentVolume];
@@ -369,7 +406,7 @@ impl Controller for VolumeProvisioner {
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &Key) -> Plan<Option<Uid>> {
+    fn reconcile(&mut self, view: &View<'_>, key: &Key) -> Plan<Doing> {
         match key {
             Key::Claim(key) => match view.caches.get::<PersistentVolumeClaim>(key) {
                 Some(claim) if claim.is_bound() => self.grow(view, claim),
@@ -383,18 +420,14 @@ impl Controller for VolumeProvisioner {
         }
     }
 
-    fn resume(
-        &mut self,
-        _: &View<'_>,
-        _: &Key,
-        deleted: Option<Uid>,
-        answers: Vec<Answer>,
-    ) -> Plan<Option<Uid>> {
+    fn resume(&mut self, _: &View<'_>, _: &Key, doing: Doing, answers: Vec<Answer>) -> Plan<Doing> {
         if answers.iter().any(is_failure) {
             return super::made_or_there(&answers);
         }
-        if let Some(uid) = deleted {
-            self.since.remove(&uid);
+        match doing {
+            Doing::Room(calls, deleted) => return after(None, calls, deleted),
+            Doing::Volume(Some(uid)) => drop(self.since.remove(&uid)),
+            Doing::Volume(None) => {}
         }
         Plan::done()
     }

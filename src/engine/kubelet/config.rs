@@ -45,6 +45,10 @@ pub struct Config {
     pub eviction_hard_nodefs: u32,
     /// Part of the disk that must stay free of images [%]. Default: 15.
     pub eviction_hard_imagefs: u32,
+    /// Part of the disk's inodes that must stay free [%]. Default: 5.
+    pub eviction_hard_inodes: u32,
+    /// Part of the process numbers that must stay free [%]. Default: 0, nobody looks.
+    pub eviction_hard_pids: u32,
     /// A condition such as MemoryPressure stays so long after it was last true. Default: 5 min.
     pub eviction_pressure_transition_period: Span,
     /// How long a machine that goes off waits for its pods. Default: 0, not at all.
@@ -98,6 +102,8 @@ impl Default for Config {
             eviction_max_pod_grace_period: Span::ZERO,
             eviction_hard_nodefs: 10,
             eviction_hard_imagefs: 15,
+            eviction_hard_inodes: 5,
+            eviction_hard_pids: 0,
             eviction_pressure_transition_period: Span::mins(5),
             shutdown_grace_period: Span::ZERO,
             shutdown_grace_period_critical_pods: Span::ZERO,
@@ -348,6 +354,8 @@ pub const SETTINGS: &[Setting<Config>] = &[
     setting!(Config, eviction_max_pod_grace_period, "evictionMaxPodGracePeriod", EVICTION, "0s"),
     setting!(Config, eviction_hard_nodefs, "evictionHard.nodefs.available", EVICTION, "0"),
     setting!(Config, eviction_hard_imagefs, "evictionHard.imagefs.available", EVICTION, "0"),
+    setting!(Config, eviction_hard_inodes, "evictionHard.nodefs.inodesFree", EVICTION, "0"),
+    setting!(Config, eviction_hard_pids, "evictionHard.pid.available", EVICTION, "0"),
     setting!(
         Config,
         eviction_pressure_transition_period,

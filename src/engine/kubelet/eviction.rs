@@ -1,4 +1,5 @@
-//! Evicts pods when the node runs short of memory or disk, and those that write more than they may.
+//! Evicts pods when the node runs short of memory, disk, inodes or process numbers, and those that write
+//! more than they may.
 //!
 //! One pod goes at a time, and the next look comes when it has ended: perhaps that was enough. Its
 //! object stays, as Failed; whoever owns it makes another one, which finds its way to a node that the
@@ -75,7 +76,7 @@ impl Kubelet {
         if first {
             let message = format!("Attempting to reclaim {}", demand.resource.name());
             self.hub.tell_node(cx, Told::warning("EvictionThresholdMet", message));
-            if demand.resource == Resource::Disk {
+            if matches!(demand.resource, Resource::Disk | Resource::Inodes) {
                 return self.hub.cri(cx, CriCall::NodeUse { clean: true });
             }
         }
@@ -148,10 +149,11 @@ impl Hub {
     /// The node's conditions are others now: says so, and lets the status be written soon.
     fn tell_pressure(&mut self, cx: &mut Cx<'_>) {
         let holds = |resource| self.pressure.holds(resource, &self.config, cx.now());
-        let now = [holds(Resource::Memory), holds(Resource::Disk)];
+        let now = [Resource::Memory, Resource::Disk, Resource::Pids].map(holds);
         let words = [
             ["NodeHasSufficientMemory", "NodeHasInsufficientMemory"],
             ["NodeHasNoDiskPressure", "NodeHasDiskPressure"],
+            ["NodeHasSufficientPID", "NodeHasInsufficientPID"],
         ];
         let before = std::mem::replace(&mut self.pressure.told, now);
         for ((was, is), words) in before.into_iter().zip(now).zip(words) {
@@ -166,21 +168,21 @@ impl Hub {
         }
     }
 
-    /// Turns new pods away while the node runs short: all of them when the disk does, and those that
-    /// ask for nothing when memory does.
+    /// Turns new pods away while the node runs short: those that ask for nothing when only memory
+    /// does, otherwise all.
     ///
     /// Source: eviction_manager.go `Admit`.
     pub(super) fn admits_under_pressure(&self, pod: &Pod) -> Result<(), Rejection> {
-        let [memory, disk] = self.pressure.told;
+        let [memory, disk, pids] = self.pressure.told;
         let tolerates = || {
             let mut own = pod.spec.tolerations.iter();
             own.any(|it| it.key.is_empty() || it.key == TAINT_MEMORY_PRESSURE)
         };
         let asks = pod.spec.qos_class() != QosClass::BestEffort;
-        if !memory && !disk || pod.is_critical() || !disk && (asks || tolerates()) {
+        if pod.is_critical() || !disk && !pids && (!memory || asks || tolerates()) {
             return Ok(());
         }
-        let names = [(memory, "MemoryPressure"), (disk, "DiskPressure")];
+        let names = [(memory, "MemoryPressure"), (disk, "DiskPressure"), (pids, "PIDPressure")];
         let names: Vec<&str> = names.iter().filter(|(is, _)| *is).map(|(_, name)| *name).collect();
         let message = format!("The node had condition: [{}]. ", names.join(" "));
         Err(Rejection { reason: EVICTED, message: message.into() })

@@ -27,6 +27,7 @@
 //! | `stop` | the graceful end of a pod, with preStop |
 //! | `pressure` `eviction` | memory and disk that run short: the rules; who is sent away |
 //! | `resize` | other resources for a pod that runs |
+//! | `restart_all` | a pod that begins anew, by a rule of a container |
 //! | `shutdown` | the node goes off in order |
 //! | `relist` | what happened to containers (PLEG) |
 //! | `probes` `thresholds` | probes |
@@ -62,6 +63,7 @@ mod relist;
 mod reports;
 mod resize;
 mod restart;
+mod restart_all;
 mod shutdown;
 mod sources;
 mod standing;

@@ -37,12 +37,7 @@ impl Hub {
         let rows = [
             self.memory_row(now.0),
             self.disk_row(now.0),
-            (
-                reasons::PID_PRESSURE,
-                false,
-                arcstr::literal!("KubeletHasSufficientPID"),
-                arcstr::literal!("kubelet has sufficient PID available"),
-            ),
+            self.pid_row(now.0),
             (reasons::READY, ready, reason, message),
         ];
         let mut changed = false;
@@ -88,6 +83,22 @@ impl Hub {
             )
         };
         (reasons::DISK_PRESSURE, holds, reason, message)
+    }
+
+    fn pid_row(&self, now: SimTime) -> (Str, bool, Str, Str) {
+        let holds = self.pressure.holds(Resource::Pids, &self.config, now);
+        let (reason, message) = if holds {
+            (
+                arcstr::literal!("KubeletHasInsufficientPID"),
+                arcstr::literal!("kubelet has insufficient PID available"),
+            )
+        } else {
+            (
+                arcstr::literal!("KubeletHasSufficientPID"),
+                arcstr::literal!("kubelet has sufficient PID available"),
+            )
+        };
+        (reasons::PID_PRESSURE, holds, reason, message)
     }
 
     /// Whether the node can run pods: it stays on, they have a network, and the runtime answers, or was

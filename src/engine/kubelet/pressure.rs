@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use crate::api::quantity::Format;
 use crate::api::{Container, PodSpec, Quantity, ResourceList, Str, Uid, reasons};
 use crate::kernel::{SimTime, Span, Timer};
-use crate::wire::node_use::{NodeUse, PodUse};
+use crate::wire::node_use::{NodeUse, PodUse, Share};
 
 use super::config::Config;
 
@@ -18,6 +18,10 @@ pub enum Resource {
     Memory,
     /// What images, layers, logs and volumes take.
     Disk,
+    /// The inodes of that disk.
+    Inodes,
+    /// Process numbers.
+    Pids,
 }
 
 impl Resource {
@@ -26,14 +30,18 @@ impl Resource {
         match self {
             Resource::Memory => reasons::MEMORY,
             Resource::Disk => reasons::EPHEMERAL_STORAGE,
+            Resource::Inodes => arcstr::literal!("inodes"),
+            Resource::Pids => arcstr::literal!("pids"),
         }
     }
 
-    /// What a pod uses of it \[bytes\].
+    /// What a pod uses of it \[bytes, or a number\].
     fn used(self, by: &PodUse) -> u64 {
         match self {
             Resource::Memory => by.memory(),
             Resource::Disk => by.disk(),
+            Resource::Inodes => by.containers.iter().map(|own| own.inodes).sum(),
+            Resource::Pids => by.containers.iter().map(|own| own.processes).sum(),
         }
     }
 }
@@ -62,14 +70,16 @@ pub struct Pressure {
     /// Rings at the next look.
     pub(super) timer: Timer,
     memory: Shortage,
+    /// Of room or of inodes: one condition stands for both.
     disk: Shortage,
+    pids: Shortage,
     /// Pods that are being evicted, and since when: the next look waits for them.
     pub(super) leaving: Vec<Uid>,
     pub(super) leaving_since: SimTime,
     /// In this look everything that nobody uses was removed already.
     pub(super) cleaned: bool,
-    /// The conditions that were told last: memory, disk.
-    pub(super) told: [bool; 2],
+    /// The conditions that were told last: memory, disk, process numbers.
+    pub(super) told: [bool; 3],
 }
 
 /// Something that must be reclaimed now.
@@ -104,34 +114,44 @@ impl Pressure {
         } else {
             None
         };
-        let (threshold, available) =
-            (config.disk_kept_free(found.disk.capacity), found.disk.available());
-        self.disk.observe(available < threshold, now);
-        let of_disk = (available < threshold).then_some(Demand {
-            resource: Resource::Disk,
-            threshold,
-            available,
-            grace: IMMEDIATE,
-        });
-        of_memory.or(of_disk)
+        let below = |resource, share: Share, threshold: u64| {
+            let available = share.available();
+            (available < threshold).then_some(Demand {
+                resource,
+                threshold,
+                available,
+                grace: IMMEDIATE,
+            })
+        };
+        let part = |resource, share: Share, percent: u32| {
+            below(resource, share, share.capacity / 100 * u64::from(percent.min(100)))
+        };
+        let of_disk = below(Resource::Disk, found.disk, config.disk_kept_free(found.disk.capacity))
+            .or_else(|| part(Resource::Inodes, found.inodes, config.eviction_hard_inodes));
+        let of_pids = part(Resource::Pids, found.processes, config.eviction_hard_pids);
+        self.disk.observe(of_disk.is_some(), now);
+        self.pids.observe(of_pids.is_some(), now);
+        of_memory.or(of_disk).or(of_pids)
     }
 
     /// Whether the node's condition says that it runs short: for a while after it last did.
     pub(super) fn holds(&self, resource: Resource, config: &Config, now: SimTime) -> bool {
         let last = match resource {
             Resource::Memory => self.memory.last,
-            Resource::Disk => self.disk.last,
+            Resource::Disk | Resource::Inodes => self.disk.last,
+            Resource::Pids => self.pids.last,
         };
         last.is_some_and(|last| now.since(last) < config.eviction_pressure_transition_period)
     }
 
     /// When there is something to look at again; none when nothing is short or was lately.
     pub(super) fn next_look(&self, config: &Config, now: SimTime) -> Option<SimTime> {
-        if self.memory.since.is_some() || self.disk.since.is_some() {
+        let all = [self.memory, self.disk, self.pids];
+        if all.iter().any(|own| own.since.is_some()) {
             return Some(now);
         }
         let period = config.eviction_pressure_transition_period;
-        let ends = [self.memory.last, self.disk.last].into_iter().flatten();
+        let ends = all.into_iter().filter_map(|own| own.last);
         ends.map(|last| last + period).filter(|end| *end > now).min()
     }
 }
@@ -166,7 +186,9 @@ impl Contender {
 /// Who goes first: whoever nobody knows anything of, then whoever uses more than he asked for, then the
 /// less important, then whoever is furthest above his request.
 ///
-/// Source: helpers.go `rankMemoryPressure`, `rankDiskPressureFunc`.
+/// Nobody can ask for inodes or process numbers, so that of them only the last two tell pods apart.
+///
+/// Source: helpers.go `rankMemoryPressure`, `rankDiskPressureFunc`, `rankPIDPressure`.
 pub fn rank(contenders: &mut [Contender]) {
     contenders.sort_by_key(|own| {
         let above = i128::from(own.used.unwrap_or_default()) - i128::from(own.requested);
@@ -206,7 +228,11 @@ pub(super) fn why_evicted(demand: Demand, spec: &PodSpec, used: Option<&PodUse>)
     );
     for own in used.iter().flat_map(|own| &own.containers) {
         let Some(container) = own.index.of(spec) else { continue };
-        let used = if demand.resource == Resource::Memory { own.memory } else { own.disk };
+        let used = match demand.resource {
+            Resource::Memory => own.memory,
+            Resource::Disk => own.disk,
+            Resource::Inodes | Resource::Pids => continue,
+        };
         let request = container.resources.requests.get(&name).copied().unwrap_or_default();
         if used > amount(&container.resources.requests, &name) {
             message.push_str(&format!(
@@ -257,7 +283,7 @@ fn exceeds(held: u64, limit: Quantity) -> bool {
 mod tests {
     use super::*;
     use crate::wire::cri::ContainerIndex;
-    use crate::wire::node_use::{ContainerUse, Share};
+    use crate::wire::node_use::ContainerUse;
 
     fn contender(pod: u64, priority: i32, used: u64, requested: u64) -> Contender {
         Contender { pod: Uid::new(pod), priority, used: Some(used), requested }
@@ -278,7 +304,7 @@ mod tests {
 
     fn found(memory_left: u64, disk_left: u64) -> NodeUse {
         let share = |left: u64| Share { capacity: 1000 << 20, used: (1000 << 20) - (left << 20) };
-        NodeUse { memory: share(memory_left), disk: share(disk_left), pods: Vec::new() }
+        NodeUse { memory: share(memory_left), disk: share(disk_left), ..NodeUse::default() }
     }
 
     #[test]
@@ -315,6 +341,26 @@ mod tests {
     }
 
     #[test]
+    fn inodes_are_always_watched_and_process_numbers_on_request() {
+        let short = |config: &Config, inodes: u64, processes: u64| {
+            let share = |used| Share { capacity: 1000, used };
+            let found =
+                NodeUse { inodes: share(inodes), processes: share(processes), ..found(500, 500) };
+            Pressure::default()
+                .observe(config, &found, SimTime::from_secs(1))
+                .map(|own| own.resource)
+        };
+        let (usual, careful) =
+            (Config::default(), Config { eviction_hard_pids: 10, ..Config::default() });
+        assert_eq!(short(&usual, 950, 1000), None);
+        assert_eq!(short(&usual, 951, 0), Some(Resource::Inodes));
+        assert_eq!(
+            (short(&careful, 0, 900), short(&careful, 0, 901)),
+            (None, Some(Resource::Pids))
+        );
+    }
+
+    #[test]
     fn what_a_pod_writes_has_three_limits() {
         let spec = serde_json::json!({
             "containers": [
@@ -325,7 +371,11 @@ mod tests {
         });
         let spec: PodSpec = serde_json::from_value(spec).expect("a pod's spec");
         let why = |a: u64, b: u64, tmp: u64| {
-            let own = |index, disk| ContainerUse { index: ContainerIndex(index), memory: 0, disk };
+            let own = |index, disk| ContainerUse {
+                index: ContainerIndex(index),
+                disk,
+                ..ContainerUse::default()
+            };
             let volumes = vec![("tmp".into(), tmp)];
             let used =
                 PodUse { containers: vec![own(0, a), own(1, b)], volumes, ..PodUse::default() };

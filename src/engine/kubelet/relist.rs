@@ -90,7 +90,7 @@ impl Hub {
         let id = self.container_name(container);
         let record = worker.record_mut(index);
         if record.launched {
-            record.launched = false;
+            (record.launched, record.reset) = (false, record.reset && record.anew);
             record.known.before = record.last_exit();
             record.known.attempt = record.next_attempt;
             record.known.id = id;

@@ -69,6 +69,10 @@ impl Hub {
             self.add_container(worker, index, &mut status);
         }
         status.phase = pod_phase(&pod.spec, &status, terminal, has_started(&status));
+        if is_final(status.phase) && !terminal && worker.records.iter().any(|own| own.reset) {
+            // Its containers have ended only to begin anew.
+            status.phase = shown.phase;
+        }
         if terminal {
             end_for_good(&mut status);
         }

@@ -38,11 +38,28 @@ pub const fn should_restart(newest: LastRun, policy: RestartPolicy, deleting: bo
     }
 }
 
+/// The action of the first of a container's rules that is about the exit code `code`.
+///
+/// Source: kubernetes/kubernetes:pkg/api/v1/pod/util.go `FindMatchingContainerRestartRule`.
+pub(super) fn action<'s>(spec: &'s PodSpec, container: &Container, code: i32) -> Option<&'s str> {
+    // Only a container with a policy of its own can have rules.
+    container.restart_policy?;
+    let lists = [("initContainers", &spec.init_containers), ("containers", &spec.containers)];
+    let rules = lists.into_iter().find_map(|(list, all)| {
+        let place = all.iter().position(|it| it.name == container.name)?;
+        spec.rest.at(&format!("/{list}/{place}/restartPolicyRules"))?.as_array()
+    })?;
+    let means = |rule: &&Value| {
+        let values = rule.pointer("/exitCodes/values").and_then(Value::as_array);
+        let has = values.is_some_and(|all| all.iter().any(|own| own.as_i64() == Some(code.into())));
+        has == (rule.pointer("/exitCodes/operator").and_then(Value::as_str) == Some("In"))
+    };
+    rules.iter().find(means)?.get("action")?.as_str()
+}
+
 /// By which policy a container is started again that ended with `code`: a rule of its own about that
 /// code, its own policy, its pod's.
 ///
-/// Simplified: in all versions, upstream since 1.35; the action `RestartAllContainers` starts this one
-/// only.
 /// Source: kubernetes/kubernetes:pkg/api/v1/pod/util.go `ContainerShouldRestart`.
 #[must_use]
 pub(super) fn policy_after(
@@ -51,20 +68,7 @@ pub(super) fn policy_after(
     code: Option<i32>,
 ) -> RestartPolicy {
     let Some(own) = container.restart_policy else { return spec.restart_policy };
-    let lists = [("initContainers", &spec.init_containers), ("containers", &spec.containers)];
-    let mut rules = lists.into_iter().filter_map(|(list, all)| {
-        let place = all.iter().position(|it| it.name == container.name)?;
-        spec.rest.at(&format!("/{list}/{place}/restartPolicyRules"))?.as_array()
-    });
-    let means = |rule: &Value| {
-        let values = rule.pointer("/exitCodes/values").and_then(Value::as_array);
-        let has = code.is_some_and(|code| {
-            values.is_some_and(|all| all.iter().any(|own| own.as_i64() == Some(code.into())))
-        });
-        let is_in = rule.pointer("/exitCodes/operator").and_then(Value::as_str) == Some("In");
-        code.is_some() && has == is_in
-    };
-    let is_met = rules.next().is_some_and(|all| all.iter().any(means));
+    let is_met = code.is_some_and(|code| action(spec, container, code).is_some());
     if is_met { RestartPolicy::Always } else { own }
 }
 

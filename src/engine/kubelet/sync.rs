@@ -37,7 +37,11 @@ impl Hub {
         if worker.deleting() {
             return self.begin_to_stop(cx, worker);
         }
+        let is_ending = self.restarts_all(cx, worker);
         let phase = self.report(cx, worker, false);
+        if is_ending {
+            return;
+        }
         let over = is_final(phase) || only_sidecars_are_left(worker);
         if over || self.is_past_deadline(cx, worker) {
             return self.begin_to_stop(cx, worker);
@@ -195,15 +199,18 @@ fn due(worker: &Worker) -> Option<ContainerIndex> {
         !record.is_up() && (record.anew || should_restart(record.known.newest, policy, false))
     };
     let mut indexes = worker.indexes();
-    let initialized =
-        worker.indexes().any(|index| !is_init(&index) && worker.record(index).container.is_some());
+    let was_made = |index: ContainerIndex| {
+        let record = worker.record(index);
+        record.container.is_some() && !(record.reset && record.anew)
+    };
+    let initialized = worker.indexes().any(|index| !is_init(&index) && was_made(index));
     if !initialized {
         for index in worker.indexes().filter(is_init) {
             let record = worker.record(index);
             let done = if worker.is_sidecar(index) {
                 record.is_running() && record.started
             } else {
-                record.exit().is_some_and(|(_, code)| code == 0)
+                !record.reset && record.exit().is_some_and(|(_, code)| code == 0)
             };
             if !done {
                 let policy = policy_of(worker, index);

@@ -139,8 +139,10 @@ pub(super) struct Record {
     pub(super) pull_asked: SimTime,
     /// When to try again to start it.
     pub(super) retry_at: SimTime,
-    /// It was ended to start with other resources, whatever the pod's restart policy says.
+    /// It was ended to start again (with other resources), whatever the pod's restart policy says.
     pub(super) anew: bool,
+    /// The whole pod begins anew: its last run counts for nothing, until the next one is seen.
+    pub(super) reset: bool,
     /// It was tried in the present look at the pod.
     pub(super) tried: bool,
     /// The attempt that is being made.

@@ -4,6 +4,9 @@
 //! knows nothing until its first round is over. A node that does not answer drops out: its
 //! window is told until the round that missed it must have ended, and then no longer.
 //!
+//! It stands for the adapters of custom and external metrics, too (Prometheus' adapter, KEDA): their values
+//! come from outside, and are told as they were last set.
+//!
 //! Simplified: it is given the list of kubelets instead of watching Nodes; it takes the kubelets'
 //! averages as they are, where upstream subtracts two readings of a counter; it answers the
 //! controller manager directly, where upstream is reached through the API server.
@@ -33,6 +36,8 @@ pub struct MetricsServer {
     kubelets: Vec<Slot>,
     windows: OrderedMap<Str, Window>,
     round: Timer,
+    /// Custom and external metrics. They lie outside the cluster, and outlast this process.
+    served: Arc<OrderedMap<Str, i64>>,
 }
 
 /// What the pods of a node used, as the node's kubelet last told.
@@ -46,7 +51,13 @@ impl MetricsServer {
     /// A metrics server that asks `kubelets`.
     #[must_use]
     pub fn new(config: Config, kubelets: Vec<Slot>) -> Self {
-        MetricsServer { config, kubelets, windows: OrderedMap::new(), round: Timer::default() }
+        MetricsServer {
+            config,
+            kubelets,
+            windows: OrderedMap::new(),
+            round: Timer::default(),
+            served: Arc::default(),
+        }
     }
 
     /// Begins with a first round at once.
@@ -71,6 +82,9 @@ impl MetricsServer {
             MetricsIn::Query { id, pods } => {
                 let usage = self.usage(cx.now(), id, &pods);
                 cx.stream(from, ControllersIn::Metrics(Arc::new(usage)));
+            }
+            MetricsIn::Set { name, milli } => {
+                Arc::make_mut(&mut self.served).insert(name, milli);
             }
             MetricsIn::Timer(MetricsTimer::Scrape(ticket)) => {
                 if self.round.rings(ticket) {
@@ -109,7 +123,7 @@ impl MetricsServer {
                 samples.push(Measured { at: Time(window.at), sample: sample.clone() });
             }
         }
-        Usage { id, samples: samples.into() }
+        Usage { id, samples: samples.into(), served: Arc::clone(&self.served) }
     }
 }
 

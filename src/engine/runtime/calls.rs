@@ -83,7 +83,7 @@ impl Runtime {
             self.end_process(cx, container, end);
             // What it wrote beside its volumes goes with the pod.
             if let Some(process) = self.containers.get_mut(&container) {
-                process.disk = 0;
+                (process.disk, process.files) = (0, 0);
             }
         }
         let reply = RuntimeReply::SandboxStopped { pod, sandbox: id };

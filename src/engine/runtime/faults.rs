@@ -87,6 +87,8 @@ impl Runtime {
                 }
                 self.weigh(cx);
             }
+            Behaviour::MoreFiles(count) => self.make_files(cx, pod, count),
+            Behaviour::MoreProcesses(count) => self.start_processes(cx, pod, count),
         }
     }
 
@@ -98,7 +100,10 @@ impl Runtime {
             Behaviour::CpuLoad(milli) => process.burn(now, milli),
             Behaviour::Memory(bytes) => process.memory = bytes,
             Behaviour::MoreMemory(bytes) => process.memory = process.memory.saturating_add(bytes),
-            Behaviour::Slow(_) | Behaviour::NotReady(_) => {}
+            Behaviour::Slow(_)
+            | Behaviour::NotReady(_)
+            | Behaviour::MoreFiles(_)
+            | Behaviour::MoreProcesses(_) => {}
         }
         if process.is_out_of_memory() {
             self.end_process(cx, id, End { at: now, code: SIGKILLED, oom: true });

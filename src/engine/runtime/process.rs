@@ -43,6 +43,10 @@ pub(super) struct Process {
     memory_limit: u64,
     /// What it has written into its own layer \[bytes\].
     pub(super) disk: u64,
+    /// How many files it has made there.
+    pub(super) files: u32,
+    /// How many other processes it has started.
+    pub(super) children: u32,
     /// Rings when the next request is done.
     pub(super) done: Timer,
     pub(super) queue: VecDeque<Request>,
@@ -114,6 +118,8 @@ impl Process {
             proven: false,
             memory,
             disk: 0,
+            files: 0,
+            children: 0,
             memory_limit: Process::memory_limit_of(spec),
             done: Timer::default(),
             queue: VecDeque::new(),

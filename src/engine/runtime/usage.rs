@@ -1,10 +1,11 @@
 //! What a machine has left: memory that runs short, disks that fill, and the kernel's last resort.
 //!
-//! Simplified: the operating system itself takes nothing, and there are no inodes and process numbers
-//! to run out of.
+//! Simplified: the operating system itself takes nothing, and images take no inodes. Where inodes or
+//! process numbers have run out, only the program that asks for more gets none.
 
 use std::sync::Arc;
 
+use crate::api::ObjectKey;
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, RuntimeReply};
 use crate::wire::node_use::{ContainerUse, NodeUse, PodUse, Share};
@@ -15,6 +16,12 @@ use super::oom_score::{oom_score_adj, permille};
 use super::process::{End, Process};
 use super::sandbox::Sandbox;
 use super::tmpfs;
+
+/// A file system is made with one inode for so many bytes. Source: e2fsprogs, mke2fs.conf `inode_ratio`.
+const BYTES_PER_INODE: u64 = 16 << 10;
+/// The kernel allows one task for so much memory: their stacks may take an eighth of it.
+/// Source: Linux, Documentation/admin-guide/sysctl/kernel.rst `threads-max`.
+const MEMORY_PER_PROCESS: u64 = 128 << 10;
 
 /// Memory and disk of a machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,6 +85,38 @@ impl Runtime {
         worst.map(|(id, _)| *id)
     }
 
+    fn inodes(&self) -> Share {
+        let used = self.containers.values().map(|process| u64::from(process.files)).sum();
+        Share { capacity: self.machine.stock.disk / BYTES_PER_INODE, used }
+    }
+
+    fn processes(&self) -> Share {
+        let used = self.containers.values().map(|process| process.count()).sum();
+        Share { capacity: self.machine.stock.memory / MEMORY_PER_PROCESS, used }
+    }
+
+    /// The programs of a pod make empty files, as long as there are inodes.
+    pub(super) fn make_files(&mut self, cx: &mut Cx<'_>, pod: &ObjectKey, count: u64) {
+        for id in self.containers_of(pod, None) {
+            let more = u32::try_from(count.min(self.inodes().available())).unwrap_or(u32::MAX);
+            if let Some(process) = self.containers.get_mut(&id) {
+                process.files = process.files.saturating_add(more);
+            }
+        }
+        self.announce(cx, RuntimeReply::Scarce);
+    }
+
+    /// The programs of a pod start processes, as long as there are numbers for them.
+    pub(super) fn start_processes(&mut self, cx: &mut Cx<'_>, pod: &ObjectKey, count: u64) {
+        for id in self.containers_of(pod, None) {
+            let more = u32::try_from(count.min(self.processes().available())).unwrap_or(u32::MAX);
+            if let Some(process) = self.containers.get_mut(&id) {
+                process.children = process.children.saturating_add(more);
+            }
+        }
+        self.announce(cx, RuntimeReply::Scarce);
+    }
+
     /// An image came: does the disk have room for many more?
     pub(super) fn weigh_disk(&mut self, cx: &mut Cx<'_>) {
         let watched = self.machine.stock.disk_watched;
@@ -93,7 +132,7 @@ impl Runtime {
     }
 
     /// A program writes; a full disk takes no more.
-    pub(super) fn fill(&mut self, cx: &mut Cx<'_>, pod: &crate::api::ObjectKey, what: Written) {
+    pub(super) fn fill(&mut self, cx: &mut Cx<'_>, pod: &ObjectKey, what: Written) {
         let room = self.machine.stock.disk.saturating_sub(self.held_disk());
         let first = self.containers_of(pod, None).first().copied();
         let Some(process) = first.and_then(|id| self.containers.get_mut(&id)) else { return };
@@ -140,6 +179,8 @@ impl Runtime {
         let found = NodeUse {
             memory: Share { capacity: stock.memory, used: memory },
             disk: Share { capacity: stock.disk, used: disk },
+            inodes: self.inodes(),
+            processes: self.processes(),
             pods: pods.map(|sandbox| self.pod_use(sandbox)).collect(),
         };
         self.reply(cx, self.config.call, RuntimeReply::NodeUse(Arc::new(found)));
@@ -151,6 +192,9 @@ impl Runtime {
             index: process.index,
             memory: if process.is_running() { process.memory } else { 0 },
             disk: process.disk,
+            // Its layer is a folder itself.
+            inodes: u64::from(process.files) + 1,
+            processes: process.count(),
         });
         let volumes = sandbox.volumes.iter().map(|(name, bytes)| (name.clone(), *bytes));
         let pod = sandbox.pod.metadata.uid;
@@ -162,7 +206,7 @@ impl Runtime {
     /// Source: kubernetes/kubernetes:pkg/kubelet/eviction/helpers.go `buildSignalToNodeReclaimFuncs`.
     fn remove_unused(&mut self) {
         for process in self.containers.values_mut().filter(|process| !process.is_running()) {
-            process.disk = 0;
+            (process.disk, process.files) = (0, 0);
         }
         let ready = self.sandboxes.values().filter(|sandbox| sandbox.ready);
         let used = ready.flat_map(|sandbox| {
@@ -170,6 +214,13 @@ impl Runtime {
             spec.init_containers.iter().chain(&*spec.containers).map(|own| own.image.clone())
         });
         self.images.keep_only(&used.collect());
+    }
+}
+
+impl Process {
+    /// How many processes run in its container.
+    fn count(&self) -> u64 {
+        if self.is_running() { u64::from(self.children) + 1 } else { 0 }
     }
 }
 

@@ -164,6 +164,7 @@ impl Scheduler {
 
     /// Begins a life: watches at once, works as soon as it leads.
     pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
+        self.snapshot.devices.ignores_extended = !self.config.extended_resources_by_class;
         self.client.start(cx);
         self.owners.start(cx, &mut self.client);
         self.client.inform(cx, &self.nodes);
@@ -351,6 +352,7 @@ impl Scheduler {
             && self.classes.has_synced()
             && self.drivers.has_synced()
             && self.budgets.has_synced()
+            && self.knows_devices()
     }
 
     /// Decides on the next pod, unless a decision is under way.

@@ -7,10 +7,17 @@ use std::sync::Arc;
 
 use crate::api::persistent_volume::ClaimReference;
 use crate::api::persistent_volume_claim::SELECTED_NODE;
+use crate::api::storage_capacity::{Capacity, is_tracked, wanted};
 use crate::api::{
-    CSINode, Labels, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass, Str,
+    CSINode, Kind, Labels, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass,
+    Str,
 };
 use crate::kernel::OrderedMap;
+
+use super::followed::Followed;
+
+/// The kinds that say how much room drivers have.
+pub(super) const CAPACITY_KINDS: [Kind; 2] = [Kind::CSIDriver, Kind::CSIStorageCapacity];
 
 /// What the scheduler knows of storage.
 #[derive(Clone, Debug, Default)]
@@ -20,6 +27,8 @@ pub struct Claims {
     classes: OrderedMap<Str, Arc<StorageClass>>,
     /// What the drivers of each machine say.
     drivers: OrderedMap<Str, Arc<CSINode>>,
+    /// The objects of [`CAPACITY_KINDS`].
+    pub(super) capacities: Followed,
 }
 
 /// The names of the claims that a pod mounts.
@@ -65,6 +74,8 @@ pub struct Waiting {
     volumes: Vec<Arc<PersistentVolume>>,
     /// Who makes one otherwise.
     class: Arc<StorageClass>,
+    /// The room that its driver has, where that is to be heeded.
+    room: Vec<Capacity>,
 }
 
 /// What a claim gets on a machine.
@@ -107,9 +118,54 @@ impl Wishes {
         }
         Some(choices)
     }
+
+    /// Whether there is room near a machine for the volumes that would be made there.
+    #[must_use]
+    pub fn have_room(&self, choices: &[Choice], labels: &Labels) -> bool {
+        self.waiting.iter().zip(choices).all(|(own, choice)| {
+            matches!(choice, Choice::Volume(_))
+                || own.room.is_empty()
+                || own.room_near(labels).is_some()
+        })
+    }
+
+    /// Whether machines can differ in how full the claims would make their volumes or drivers.
+    #[must_use]
+    pub fn can_be_weighed(&self) -> bool {
+        self.waiting.iter().any(|own| !own.volumes.is_empty() || !own.room.is_empty())
+    }
+
+    /// What is asked for and what there is on a machine, by class \[bytes\]: of the volumes that are there,
+    /// or, if no claim gets such a one, of the room for new ones.
+    ///
+    /// Source: volume_binding.go `Score`.
+    #[must_use]
+    pub fn use_by_class(&self, node: &str, labels: &Labels) -> OrderedMap<Str, (i64, i64)> {
+        let choices = self.choose(node, labels).unwrap_or_default();
+        let has_volume = choices.iter().any(|own| matches!(own, Choice::Volume(_)));
+        let mut classes: OrderedMap<Str, (i64, i64)> = OrderedMap::new();
+        for (own, choice) in self.waiting.iter().zip(&choices) {
+            let class = &own.class.metadata.name;
+            let (asked, there) = classes.get(class).copied().unwrap_or_default();
+            let there = match (choice, own.room_near(labels)) {
+                (Choice::Volume(volume), _) => there.saturating_add(
+                    volume.spec.capacity.get("storage").map_or(0, |own| own.value()),
+                ),
+                // The claims of a class share one room.
+                (Choice::Provision, Some(room)) if !has_volume => room.left.unwrap_or(0),
+                (Choice::Provision, _) => continue,
+            };
+            classes.insert(class.clone(), (asked.saturating_add(wanted(&own.claim)), there));
+        }
+        classes
+    }
 }
 
 impl Waiting {
+    fn room_near(&self, labels: &Labels) -> Option<&Capacity> {
+        self.room.iter().find(|own| own.offers(wanted(&self.claim)) && own.is_near(labels))
+    }
+
     /// The volume that the claim gets on a machine, if any. One that is kept for it is the only one that
     /// it can get.
     fn volume_near(
@@ -236,7 +292,13 @@ impl Claims {
             self.volumes.values().filter(fits).cloned().collect();
         let size = |own: &PersistentVolume| own.spec.capacity.get("storage").map(|own| own.nano);
         volumes.sort_by_key(|own| (!own.is_kept_for(claim), size(own)));
-        Waiting { claim: claim.clone(), volumes, class: class.clone() }
+        let driver = self.capacities.get(Kind::CSIDriver, &ObjectKey::new("", class.driver()));
+        let all = self
+            .capacities
+            .all(Kind::CSIStorageCapacity)
+            .filter(|_| driver.is_some_and(is_tracked));
+        let room = all.filter_map(|own| Capacity::of(own, &class.metadata.name)).collect();
+        Waiting { claim: claim.clone(), volumes, class: class.clone(), room }
     }
 
     /// Takes a choice for done, until the API server shows it; gives what has to be written.

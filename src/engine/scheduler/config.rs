@@ -33,6 +33,8 @@ pub struct Config {
     pub pod_max_in_unschedulable: Span,
     /// Whether back-offs are cut short when nothing else waits. Default: true (since 1.33).
     pub pop_from_backoff: bool,
+    /// Whether a DeviceClass can serve extended resources. Default: true (since 1.36).
+    pub extended_resources_by_class: bool,
     /// Calls per second. Default: 50.
     pub kube_api_qps: u32,
     /// Calls at once. Default: 100.
@@ -65,6 +67,7 @@ impl Default for Config {
             pod_max_backoff_seconds: 10,
             pod_max_in_unschedulable: MAX_IN_UNSCHEDULABLE,
             pop_from_backoff: true,
+            extended_resources_by_class: true,
             kube_api_qps: 50,
             kube_api_burst: 100,
             leader_elect_lease_duration: Span::secs(15),
@@ -201,6 +204,9 @@ impl SettingValue for Strategy {
     }
 }
 
+/// Where the weights of the plugins stand.
+const PLUGINS: &str = "kubernetes/kubernetes:pkg/scheduler/apis/config/v1/default_plugins.go";
+
 /// What a scenario can change.
 pub const SETTINGS: &[Setting<Config>] = &[
     setting!(
@@ -284,41 +290,11 @@ pub const SETTINGS: &[Setting<Config>] = &[
         "profiles",
         "kubernetes/kubernetes:pkg/scheduler/apis/config/types.go (there a list in a file)"
     ),
-    setting!(
-        Config,
-        weights.taint_toleration,
-        "TaintToleration.weight",
-        "kubernetes/kubernetes:pkg/scheduler/apis/config/v1/default_plugins.go",
-        "0"
-    ),
-    setting!(
-        Config,
-        weights.node_affinity,
-        "NodeAffinity.weight",
-        "kubernetes/kubernetes:pkg/scheduler/apis/config/v1/default_plugins.go",
-        "0"
-    ),
-    setting!(
-        Config,
-        weights.node_resources_fit,
-        "NodeResourcesFit.weight",
-        "kubernetes/kubernetes:pkg/scheduler/apis/config/v1/default_plugins.go",
-        "0"
-    ),
-    setting!(
-        Config,
-        weights.pod_topology_spread,
-        "PodTopologySpread.weight",
-        "kubernetes/kubernetes:pkg/scheduler/apis/config/v1/default_plugins.go",
-        "0"
-    ),
-    setting!(
-        Config,
-        weights.inter_pod_affinity,
-        "InterPodAffinity.weight",
-        "kubernetes/kubernetes:pkg/scheduler/apis/config/v1/default_plugins.go",
-        "0"
-    ),
+    setting!(Config, weights.taint_toleration, "TaintToleration.weight", PLUGINS, "0"),
+    setting!(Config, weights.node_affinity, "NodeAffinity.weight", PLUGINS, "0"),
+    setting!(Config, weights.node_resources_fit, "NodeResourcesFit.weight", PLUGINS, "0"),
+    setting!(Config, weights.pod_topology_spread, "PodTopologySpread.weight", PLUGINS, "0"),
+    setting!(Config, weights.inter_pod_affinity, "InterPodAffinity.weight", PLUGINS, "0"),
     setting!(
         Config,
         hard_pod_affinity_weight,
@@ -330,15 +306,17 @@ pub const SETTINGS: &[Setting<Config>] = &[
         Config,
         weights.node_resources_balanced_allocation,
         "NodeResourcesBalancedAllocation.weight",
-        "kubernetes/kubernetes:pkg/scheduler/apis/config/v1/default_plugins.go",
+        PLUGINS,
         "0"
     ),
+    setting!(Config, weights.image_locality, "ImageLocality.weight", PLUGINS, "0"),
+    setting!(Config, weights.volume_binding, "VolumeBinding.weight", PLUGINS, "0"),
+    setting!(Config, weights.dynamic_resources, "DynamicResources.weight", PLUGINS, "0"),
     setting!(
         Config,
-        weights.image_locality,
-        "ImageLocality.weight",
-        "kubernetes/kubernetes:pkg/scheduler/apis/config/v1/default_plugins.go",
-        "0"
+        extended_resources_by_class,
+        "DRAExtendedResource",
+        "kubernetes/kubernetes:pkg/features/kube_features.go"
     ),
 ];
 

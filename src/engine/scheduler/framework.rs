@@ -158,6 +158,10 @@ pub struct Weights {
     pub node_affinity: i64,
     /// NodeResourcesFit. Default: 1.
     pub node_resources_fit: i64,
+    /// VolumeBinding. Default: 1.
+    pub volume_binding: i64,
+    /// DynamicResources. Default: 2.
+    pub dynamic_resources: i64,
     /// PodTopologySpread. Default: 2.
     pub pod_topology_spread: i64,
     /// InterPodAffinity. Default: 2.
@@ -174,6 +178,8 @@ impl Default for Weights {
             taint_toleration: PluginId::TaintToleration.entry().weight,
             node_affinity: PluginId::NodeAffinity.entry().weight,
             node_resources_fit: PluginId::NodeResourcesFit.entry().weight,
+            volume_binding: PluginId::VolumeBinding.entry().weight,
+            dynamic_resources: PluginId::DynamicResources.entry().weight,
             pod_topology_spread: PluginId::PodTopologySpread.entry().weight,
             inter_pod_affinity: PluginId::InterPodAffinity.entry().weight,
             node_resources_balanced_allocation: PluginId::NodeResourcesBalancedAllocation
@@ -396,8 +402,10 @@ scores! {
     taint_toleration: TaintToleration,
     node_affinity: NodeAffinity,
     node_resources_fit: NodeResourcesFit,
+    volume_binding: VolumeBinding,
     pod_topology_spread: PodTopologySpread,
     inter_pod_affinity: InterPodAffinity,
+    dynamic_resources: DynamicResources,
     node_resources_balanced_allocation: NodeResourcesBalancedAllocation,
     image_locality: ImageLocality,
 }

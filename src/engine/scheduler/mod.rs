@@ -28,6 +28,7 @@ pub mod cycle;
 mod deciding;
 pub mod devices;
 pub mod events;
+pub mod followed;
 pub mod framework;
 mod held;
 pub mod images;

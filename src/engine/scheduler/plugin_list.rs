@@ -75,7 +75,8 @@ use Point::{Bind, Filter, NormalizeScore, PreFilter, PreScore, QueueSort, Score}
 
 /// The default profile, in upstream's order.
 ///
-/// Later: DefaultPreemption.
+/// SchedulingGates and DefaultPreemption have no column in a decision: they stand in `watching` and
+/// `preemption`. NodeDeclaredFeatures refuses no node, since all kubelets here have the cluster's version.
 /// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/default_plugins.go.
 pub const PLUGINS: &[PluginEntry] = &[
     entry(PluginId::PrioritySort, "PrioritySort", 0, &[QueueSort]),
@@ -97,7 +98,7 @@ pub const PLUGINS: &[PluginEntry] = &[
     entry(PluginId::NodeResourcesFit, "NodeResourcesFit", 1, &[PreFilter, Filter, PreScore, Score]),
     entry(PluginId::VolumeRestrictions, "VolumeRestrictions", 0, &[PreFilter, Filter]),
     entry(PluginId::NodeVolumeLimits, "NodeVolumeLimits", 0, &[PreFilter, Filter]),
-    entry(PluginId::VolumeBinding, "VolumeBinding", 0, &[PreFilter, Filter]),
+    entry(PluginId::VolumeBinding, "VolumeBinding", 1, &[PreFilter, Filter, PreScore, Score]),
     entry(PluginId::VolumeZone, "VolumeZone", 0, &[PreFilter, Filter]),
     entry(
         PluginId::PodTopologySpread,
@@ -111,8 +112,12 @@ pub const PLUGINS: &[PluginEntry] = &[
         2,
         &[PreFilter, Filter, PreScore, Score, NormalizeScore],
     ),
-    entry(PluginId::DynamicResources, "DynamicResources", 0, &[PreFilter, Filter]),
-    // Later: DefaultPreemption.
+    entry(
+        PluginId::DynamicResources,
+        "DynamicResources",
+        2,
+        &[PreFilter, Filter, Score, NormalizeScore],
+    ),
     entry(
         PluginId::NodeResourcesBalancedAllocation,
         "NodeResourcesBalancedAllocation",
@@ -192,7 +197,7 @@ impl PluginSet {
 mod tests {
     use super::*;
 
-    /// Upstream's default profile; those that do not exist here yet have no weight entry.
+    /// Upstream's default profile; those that stand elsewhere have no weight entry.
     const UPSTREAM: &[(&str, Option<i64>)] = &[
         ("SchedulingGates", None),
         ("PrioritySort", Some(0)),
@@ -204,12 +209,12 @@ mod tests {
         ("NodeResourcesFit", Some(1)),
         ("VolumeRestrictions", Some(0)),
         ("NodeVolumeLimits", Some(0)),
-        ("VolumeBinding", Some(0)),
+        ("VolumeBinding", Some(1)),
         ("VolumeZone", Some(0)),
         ("PodTopologySpread", Some(2)),
         ("InterPodAffinity", Some(2)),
         // Upstream puts it there by a gate that is on.
-        ("DynamicResources", Some(0)),
+        ("DynamicResources", Some(2)),
         ("DefaultPreemption", None),
         ("NodeResourcesBalancedAllocation", Some(1)),
         ("ImageLocality", Some(1)),

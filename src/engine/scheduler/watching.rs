@@ -12,6 +12,7 @@ use crate::api::{
 use crate::kernel::SimTime;
 
 use super::actor::Scheduler;
+use super::devices::asks_for_extended;
 use super::events::ClusterEvent;
 use super::node_info::PodInfo;
 
@@ -65,7 +66,8 @@ impl Scheduler {
         }
         match (is, new) {
             (Situation::Waits, Some(pod)) => {
-                self.reserving.are_wanted |= pod.spec.rest.get("resourceClaims").is_some();
+                self.reserving.devices.is_wanted |= pod.spec.rest.get("resourceClaims").is_some()
+                    || self.config.extended_resources_by_class && asks_for_extended(&pod);
                 // An assumed pod only looks as if it waited: its binding is on the way.
                 if !self.snapshot.is_assumed(uid) {
                     if old.is_none() {
@@ -162,6 +164,8 @@ impl Scheduler {
     /// A class came, changed or went.
     pub(super) fn on_class(&mut self, name: &Str, class: Option<Arc<StorageClass>>, now: SimTime) {
         let there = class.is_some();
+        self.reserving.capacities.is_wanted |=
+            class.as_ref().is_some_and(|own| own.waits() && own.has_csi_driver());
         self.snapshot.claims.set_class(name, class);
         if there {
             self.queue.on_event(&ClusterEvent::Storage(None), &self.profile, now);

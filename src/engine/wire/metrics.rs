@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::api::{ObjectKey, Str, Time};
-use crate::kernel::{Digest, Span, Ticket};
+use crate::kernel::{Digest, OrderedMap, Span, Ticket};
 
 use super::api::{ApiReply, ClientTimer};
 
@@ -32,6 +32,13 @@ pub enum MetricsIn {
         /// The pods, with the node of each.
         pods: Arc<[PodPlace]>,
     },
+    /// A metric of the world outside (the length of a queue) has this value from now on. Sent from outside.
+    Set {
+        /// Its name.
+        name: Str,
+        /// Its value \[thousandths\].
+        milli: i64,
+    },
     /// A timer of the metrics server's own.
     Timer(MetricsTimer),
 }
@@ -59,6 +66,8 @@ pub struct Usage {
     pub id: u64,
     /// One measurement for each pod of the query that has one, in the order of the query.
     pub samples: Arc<[Measured]>,
+    /// The custom and external metrics that are served, by their names \[thousandths\].
+    pub served: Arc<OrderedMap<Str, i64>>,
 }
 
 /// A sample, and when it was taken.
@@ -105,6 +114,7 @@ impl MetricsIn {
             MetricsIn::Client(_) => "ClientTimer",
             MetricsIn::Samples { .. } => "Samples",
             MetricsIn::Query { .. } => "MetricsQuery",
+            MetricsIn::Set { .. } => "SetMetric",
             MetricsIn::Timer(MetricsTimer::Scrape(_)) => "Timer",
         }
     }
@@ -118,6 +128,10 @@ impl MetricsIn {
             MetricsIn::Query { id, pods } => {
                 digest.fold(*id);
                 digest.fold((pods.len() as u64) << 8 | 0xd2);
+            }
+            MetricsIn::Set { name, milli } => {
+                name.bytes().for_each(|byte| digest.fold(u64::from(byte)));
+                digest.fold(milli.cast_unsigned() << 8 | 0xd4);
             }
             MetricsIn::Timer(MetricsTimer::Scrape(ticket)) => {
                 digest.fold(u64::from(ticket.0) << 8 | 0xd3);

@@ -14,6 +14,10 @@ pub struct NodeUse {
     pub memory: Share,
     /// Disk for images, layers, logs and emptyDir \[bytes\].
     pub disk: Share,
+    /// The inodes of that disk.
+    pub inodes: Share,
+    /// Process numbers.
+    pub processes: Share,
     /// One entry per pod that has not ended.
     pub pods: Vec<PodUse>,
 }
@@ -55,6 +59,10 @@ pub struct ContainerUse {
     pub memory: u64,
     /// What it has written beside its volumes \[bytes\].
     pub disk: u64,
+    /// How many files that is.
+    pub inodes: u64,
+    /// How many processes run in it.
+    pub processes: u64,
 }
 
 impl PodUse {

@@ -293,6 +293,10 @@ pub enum Behaviour {
     Memory(u64),
     /// The process holds so much more memory than now \[bytes\]; a restart cures it.
     MoreMemory(u64),
+    /// The process makes so many empty files in its own layer.
+    MoreFiles(u64),
+    /// The process starts so many others; a restart cures it.
+    MoreProcesses(u64),
 }
 
 /// How the process in a container behaves.

@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use crate::api::PodSpec;
 use crate::api::names::{SUBDOMAIN_LENGTH_MAX, is_dns1123_label, is_dns1123_subdomain};
+use crate::api::priority_class::check_preemption_policy;
 
 use super::addresses::ip_fault;
 use super::meta::{no_label, no_subdomain};
@@ -54,6 +55,11 @@ pub(super) fn check_host(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError
         }
     }
     check_dns(text("dnsPolicy"), spec.rest.get("dnsConfig"), path, errors);
+    check_preemption_policy(
+        text("preemptionPolicy"),
+        || format!("{path}.preemptionPolicy"),
+        errors,
+    );
     if is("hostUsers", false) {
         // Upstream writes two of them with capitals.
         let shared = [

@@ -20,8 +20,14 @@ const ANNOTATIONS_BYTES_MAX: usize = 256 * 1024;
 
 /// Kinds whose names only have to fit into a path.
 /// Source: kubernetes/kubernetes:pkg/apis/rbac/validation/validation.go, `ValidateRBACName`.
-const PATH_SEGMENTS: [Kind; 4] =
-    [Kind::Role, Kind::RoleBinding, Kind::ClusterRole, Kind::ClusterRoleBinding];
+/// A trust bundle is called after its signer, with colons; its own rules look at the rest.
+const PATH_SEGMENTS: [Kind; 5] = [
+    Kind::Role,
+    Kind::RoleBinding,
+    Kind::ClusterRole,
+    Kind::ClusterRoleBinding,
+    Kind::ClusterTrustBundle,
+];
 
 /// Source: kubernetes/apimachinery:pkg/api/validation/path/name.go.
 pub(super) fn is_path_segment(name: &str) -> bool {

@@ -26,10 +26,12 @@
 //! | `stored` | kinds that are kept as they were written |
 //! | `admission` `policies` | of them: webhooks; policies |
 //! | `extensions` | of them: APIs, runtimes, devices, certificates |
+//! | `certificates` `drivers` | of them: trust bundles; what drivers of storage and devices say |
+//! | `event` | Event |
 //! | `gateway` | the Gateway API |
 //! | `flow_control` | whose turn it is at the API server |
 //! | `forgive` | what may stay wrong when an object changes |
-//! | `older` | what older versions refuse besides |
+//! | `older` | what older versions refuse besides, and what they drop |
 //!
 //! Simplified: fields that are not simulated are not there to be checked.
 //! Source: kubernetes/kubernetes:pkg/apis/*/validation/validation.go.
@@ -38,11 +40,14 @@ pub(super) mod addresses;
 mod admission;
 pub(crate) mod affinity;
 pub(super) mod autoscaler;
+mod certificates;
 pub(super) mod configuration;
 mod containers;
+mod drivers;
 mod drives;
 mod endpoints;
 mod error;
+pub(super) mod event;
 mod extensions;
 mod flow_control;
 mod forgive;
@@ -91,6 +96,16 @@ pub fn create(object: &Object) -> Vec<FieldError> {
     object.check(&mut errors);
     storage::check(object, &mut errors);
     admission::check_reserved(object, &mut errors);
+    errors
+}
+
+/// The same for one that is sent in `api_version`, which may have rules of its own.
+#[must_use]
+pub fn create_as(object: &Object, api_version: &str) -> Vec<FieldError> {
+    let mut errors = create(object);
+    if let (Object::Event(own), event::STRICT) = (object, api_version) {
+        event::check_strictly(own, &mut errors);
+    }
     errors
 }
 

@@ -8,10 +8,15 @@ use serde_json::Value;
 
 use crate::api::gateway::GROUP;
 use crate::api::names::{is_dns1123_subdomain, is_wildcard_subdomain};
-use crate::api::{Kind, LabelSelector, Stored};
+use crate::api::{Kind, LabelSelector, Object, Stored};
 
 use super::addresses::{check_parent, check_ranges, check_ranges_update, keeps};
 use super::admission::check_webhooks;
+use super::certificates::{check_pod_request, check_trust_bundle};
+use super::drivers::{
+    check_attributes_class, check_capacity, check_csi_driver, check_device_class,
+    check_device_slice, check_migration,
+};
 use super::endpoints::check_endpoints;
 use super::extensions::{
     check_api_service, check_certificate_request, check_device_claim, check_runtime_class,
@@ -22,6 +27,7 @@ use super::meta::{check_key, check_value, no_path_segment, no_subdomain};
 use super::network::{
     check_ingress, check_ingress_class, check_policy, forgive_ingress, forgive_policy,
 };
+use super::pod::check_spec;
 use super::policies::{
     check_admission_policy, check_mutating_binding, check_mutating_policy, check_policy_binding,
 };
@@ -34,13 +40,17 @@ const WILDCARD: &str = "a wildcard DNS-1123 subdomain must start with '*.', foll
 /// The rules of one kind.
 type Rules = fn(&Stored, &mut Vec<FieldError>);
 
-/// Who knows the rules of which kinds; those that are not here are kept unchecked.
+/// Who knows the rules of which kind.
 const RULES: &[(Kind, Rules)] = &[
     (Kind::APIService, check_api_service),
     (Kind::CertificateSigningRequest, check_certificate_request),
     (Kind::ClusterRole, check_role),
     (Kind::ClusterRoleBinding, check_binding),
+    (Kind::ClusterTrustBundle, check_trust_bundle),
+    (Kind::CSIDriver, check_csi_driver),
+    (Kind::CSIStorageCapacity, check_capacity),
     (Kind::CustomResourceDefinition, check_definition),
+    (Kind::DeviceClass, check_device_class),
     (Kind::Endpoints, check_endpoints),
     (Kind::FlowSchema, check_schema),
     (Kind::Ingress, check_ingress_and_hosts),
@@ -50,16 +60,21 @@ const RULES: &[(Kind, Rules)] = &[
     (Kind::MutatingAdmissionPolicyBinding, check_mutating_binding),
     (Kind::MutatingWebhookConfiguration, check_webhooks),
     (Kind::NetworkPolicy, check_policy),
+    (Kind::PodCertificateRequest, check_pod_request),
+    (Kind::PodTemplate, check_pod_template),
     (Kind::PriorityLevelConfiguration, check_level),
     (Kind::ResourceClaim, check_device_claim),
     (Kind::ResourceClaimTemplate, check_device_claim),
+    (Kind::ResourceSlice, check_device_slice),
     (Kind::Role, check_role),
     (Kind::RoleBinding, check_binding),
     (Kind::RuntimeClass, check_runtime_class),
     (Kind::ServiceCIDR, check_ranges),
+    (Kind::StorageVersionMigration, check_migration),
     (Kind::ValidatingAdmissionPolicy, check_admission_policy),
     (Kind::ValidatingAdmissionPolicyBinding, check_policy_binding),
     (Kind::ValidatingWebhookConfiguration, check_webhooks),
+    (Kind::VolumeAttributesClass, check_attributes_class),
 ];
 
 /// The rules for changes of one kind.
@@ -67,6 +82,11 @@ type UpdateRules = fn(&Stored, &Stored, &mut Vec<FieldError>);
 
 /// Kinds that forgive what was wrong before, or that keep some of their fields.
 const UPDATES: &[(Kind, UpdateRules)] = &[
+    (Kind::CSIStorageCapacity, |new, old, errors| {
+        keeps("nodeTopology", new, old, errors);
+        keeps("storageClassName", new, old, errors);
+        check(new, errors);
+    }),
     (Kind::CustomResourceDefinition, |new, old, errors| {
         check(new, errors);
         crate::api::custom::check_change(new, old, errors);
@@ -111,6 +131,18 @@ pub(crate) fn check(object: &Stored, errors: &mut Vec<FieldError>) {
     }
     if let Some((_, rules)) = RULES.iter().find(|(kind, _)| *kind == object.kind) {
         rules(object, errors);
+    }
+}
+
+/// Checks the spec of a template that stands alone.
+///
+/// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidatePodTemplate`.
+fn check_pod_template(own: &Stored, errors: &mut Vec<FieldError>) {
+    let template = own.at("/template").cloned().unwrap_or_else(|| serde_json::json!({}));
+    let Ok(mut pod) = Object::from_json(Kind::Pod, template) else { return };
+    pod.complete();
+    if let Some(spec) = pod.pod_spec() {
+        check_spec(spec, "template.spec", errors);
     }
 }
 
@@ -285,5 +317,19 @@ pub(super) fn check_host(host: &str, path: &str, errors: &mut Vec<FieldError>) {
         errors.push(FieldError::invalid_text(path, host, WILDCARD));
     } else if !host.is_empty() && !host.contains('*') && !is_dns1123_subdomain(host) {
         no_subdomain(path, host, errors);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_kind_without_a_type_has_rules() {
+        for kind in Kind::ALL {
+            let object = Object::from_json(kind, serde_json::json!({}));
+            let has_rules = RULES.iter().any(|(own, _)| *own == kind);
+            assert_eq!(matches!(object, Ok(Object::Stored(_))), has_rules, "{kind}");
+        }
     }
 }

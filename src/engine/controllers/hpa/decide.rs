@@ -12,7 +12,8 @@ use crate::wire::metrics::Usage;
 
 use super::super::reconcile::Said;
 use super::behavior::{Directions, Limited, Range, ScaleEvents, limit, limit_plainly};
-use super::metric::{Failure, Source, unserved};
+use super::custom;
+use super::metric::{Failure, Source};
 use super::replica_calc::Scene;
 use super::stabilize::{Recommendation, stabilize, stabilize_down};
 
@@ -31,6 +32,7 @@ const SCALED_TO_ZERO: Str = arcstr::literal!("ScaledToZero");
 
 const READY_FOR_NEW_SCALE: Str = arcstr::literal!("ReadyForNewScale");
 const MATCHES: Str = arcstr::literal!("recommended size matches current size");
+const BELOW_MIN: Str = arcstr::literal!("Current number of replicas below Spec.MinReplicas");
 const FAILED_COMPUTE: Str = arcstr::literal!("FailedComputeMetricsReplicas");
 
 /// What a look has come to so far.
@@ -62,6 +64,8 @@ pub struct Memory {
 pub struct Target<'a> {
     /// Its pods, and how many it is to have.
     pub scene: Scene<'a>,
+    /// How many pods its status counts.
+    pub existing: i32,
     /// What its pods use, or why nobody knows.
     pub usage: Result<&'a Usage, &'a str>,
 }
@@ -89,6 +93,16 @@ impl Draft {
         self.scaler.status.conditions.set(Condition::new(kind, status, reason, message), now);
     }
 
+    /// The target has its new number: says whether that is none, for only then does it ever get pods again.
+    pub fn note_zero(&mut self, now: Time) {
+        let spec = &self.scaler.spec;
+        let is_zero = self.desired == 0 && spec.min_replicas == 0 && spec.measures_without_pods();
+        let (reason, did) =
+            if is_zero { ("ScaledToZero", "scaled") } else { ("NotScaledToZero", "did not scale") };
+        let message = format!("the HPA controller {did} the workload to zero");
+        self.set(SCALED_TO_ZERO, is_zero.into(), (reason.into(), message.into()), now);
+    }
+
     /// Tells something good about the autoscaler.
     pub fn tell(&mut self, reason: Str, message: impl Into<Str>) {
         let about = ObjectReference::to(Kind::HorizontalPodAutoscaler, &self.scaler.metadata);
@@ -107,14 +121,13 @@ impl Draft {
 /// A target without pods is looked at only if the autoscaler itself had left none; whoever takes them
 /// away by hand switches it off.
 ///
-/// Simplified: no autoscaler here ever leaves none, since that takes an Object or an External metric; so
-/// the condition is never set, only heeded.
+/// Source: as above, `shouldComputeMetricsForZeroReplicas`.
 #[must_use]
 pub fn without_metrics(draft: &mut Draft, now: Time) -> Option<()> {
     let (min, max) = (draft.scaler.spec.min_replicas, draft.scaler.spec.max_replicas);
     let left_none = draft.scaler.status.conditions.get(&SCALED_TO_ZERO);
     let left_none = left_none.is_some_and(|own| own.status == ConditionStatus::True);
-    if draft.current == 0 && left_none {
+    if draft.current == 0 && left_none && (min != 0 || draft.scaler.spec.measures_without_pods()) {
         return None;
     }
     if draft.current == 0 {
@@ -127,7 +140,7 @@ pub fn without_metrics(draft: &mut Draft, now: Time) -> Option<()> {
         draft.rescale = Some("Current number of replicas above Spec.MaxReplicas".into());
     } else if draft.current < min {
         draft.desired = min;
-        draft.rescale = Some("Current number of replicas below Spec.MinReplicas".into());
+        draft.rescale = Some(BELOW_MIN);
     } else {
         return None;
     }
@@ -160,13 +173,18 @@ pub fn by_metrics(draft: &mut Draft, memory: &mut Memory, target: &Target<'_>) {
         return;
     };
     let desired = proposed.max(0);
-    let limited = normalize(draft, memory, desired, &target.scene);
+    let mut limited = normalize(draft, memory, desired, &target.scene);
+    if draft.current == 0 {
+        // `minReplicas` may have been raised while there were no pods.
+        limited = limited.max(draft.scaler.spec.min_replicas);
+    }
     draft.desired = limited;
     if limited != draft.current {
         // The reason speaks of the proposal, before it was held back.
         draft.rescale = Some(match desired.cmp(&draft.current) {
             std::cmp::Ordering::Greater => format!("{metric} above target").into(),
             std::cmp::Ordering::Less => "All metrics below target".into(),
+            std::cmp::Ordering::Equal if draft.current == 0 => BELOW_MIN,
             std::cmp::Ordering::Equal => Str::new(),
         });
     }
@@ -179,24 +197,18 @@ fn propose(draft: &mut Draft, target: &Target<'_>) -> Option<(i32, Str)> {
     let mut best: Option<(i32, Str)> = None;
     let mut first: Option<Failure> = None;
     let mut invalid = 0;
-    // Only the use of the first measured one is shown.
-    let shown = metrics.iter().position(|spec| Source::of(spec).is_some());
+    draft.scaler.status.current_metrics.clear();
     for (place, spec) in metrics.iter().enumerate() {
-        let source = Source::of(spec);
-        let proposed = match &source {
+        let reading = match Source::of(spec) {
             Some(source) => source.propose(target),
-            None => Err(unserved(&spec.kind, &written(&draft.scaler, place), draft.namespace())),
+            None => custom::propose(&written(&draft.scaler, place), draft.namespace(), target),
         };
-        if shown == Some(place) {
-            let percent = source.and_then(|source| source.target.average_utilization);
-            let usage = proposed.as_ref().ok().filter(|_| percent.is_some());
-            draft.scaler.status.current_utilization =
-                usage.and_then(|(proposal, _)| i32::try_from(proposal.usage).ok());
-        }
-        match proposed {
-            Ok((proposal, name)) => {
-                if best.as_ref().is_none_or(|(replicas, _)| proposal.replicas > *replicas) {
-                    best = Some((proposal.replicas, name));
+        let shown = reading.as_ref().map_or_else(|_| json!({"type": ""}), |own| own.status.clone());
+        draft.scaler.status.current_metrics.push(shown);
+        match reading {
+            Ok(reading) => {
+                if best.as_ref().is_none_or(|(replicas, _)| reading.replicas > *replicas) {
+                    best = Some((reading.replicas, reading.name));
                 }
             }
             Err(failure) => {
@@ -271,7 +283,7 @@ mod tests {
         let (now, tolerances) = (Time::default(), Tolerances::of(None, &config));
         let scene = Scene { now, config: &config, pods: &[], current: 3, tolerances };
         let mut draft = Draft::new(&scaler, 3);
-        let target = Target { scene, usage: Err("nobody answers") };
+        let target = Target { scene, existing: 3, usage: Err("nobody answers") };
         by_metrics(&mut draft, &mut Memory::default(), &target);
         assert_eq!((draft.desired, draft.rescale), (4, None));
         assert!(!draft.events.is_empty());

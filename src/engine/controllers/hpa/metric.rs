@@ -1,16 +1,14 @@
-//! What one metric proposes, or why it says nothing.
-//!
-//! Simplified: nobody here serves the APIs of custom and external metrics, as in a cluster without an
-//! adapter for them.
+//! What a metric of CPU or memory proposes, or why it says nothing.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go `computeReplicasForMetric`
 //! `computeStatusForResourceMetricGeneric`, metrics/client.go `GetResourceMetric`.
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::api::autoscaling::{MetricSpec, MetricTarget};
+use crate::api::quantity::Format;
 use crate::api::reasons::{CPU, MEMORY};
-use crate::api::{ObjectKey, Str};
+use crate::api::{ObjectKey, Quantity, Str};
 
 use super::decide::Target;
 use super::replica_calc::{self, Metrics, PodMetric, Proposal};
@@ -20,7 +18,18 @@ use super::replica_calc::{self, Metrics, PodMetric, Proposal};
 pub(super) struct Source<'a> {
     resource: &'a Str,
     container: Option<&'a Str>,
-    pub(super) target: &'a MetricTarget,
+    target: &'a MetricTarget,
+}
+
+/// What a metric says.
+#[derive(Clone, Debug)]
+pub(super) struct Reading {
+    /// So many replicas.
+    pub(super) replicas: i32,
+    /// How Events and conditions call the metric.
+    pub(super) name: Str,
+    /// Its entry in `status.currentMetrics`.
+    pub(super) status: Value,
 }
 
 /// Why a metric says nothing.
@@ -46,8 +55,8 @@ impl<'a> Source<'a> {
         Some(Source { resource: &own.name, container: None, target: &own.target })
     }
 
-    /// The proposal and the name of the metric.
-    pub(super) fn propose(&self, of: &Target<'_>) -> Result<(Proposal, Str), Failure> {
+    /// What it says of a target.
+    pub(super) fn propose(&self, of: &Target<'_>) -> Result<Reading, Failure> {
         let Source { resource, container, target } = *self;
         let scene = &of.scene;
         if let Some(average) = &target.average_value {
@@ -56,7 +65,7 @@ impl<'a> Source<'a> {
             });
             let proposal = proposal
                 .map_err(|why| self.failed(format!("failed to get {resource} usage: {why}")))?;
-            return Ok((proposal, format!("{resource} resource").into()));
+            return Ok(self.reading(proposal, format!("{resource} resource")));
         }
         let Some(percent) = target.average_utilization else {
             let why = "invalid resource metric source: neither an average utilization target nor \
@@ -69,7 +78,24 @@ impl<'a> Source<'a> {
         let proposal = proposal
             .map_err(|why| self.failed(format!("failed to get {resource} utilization: {why}")))?;
         let what = if container.is_some() { "container resource" } else { "resource" };
-        Ok((proposal, format!("{resource} {what} utilization (percentage of request)").into()))
+        let name = format!("{resource} {what} utilization (percentage of request)");
+        Ok(self.reading(proposal, name))
+    }
+
+    fn reading(&self, proposal: Proposal, name: String) -> Reading {
+        let format = if *self.resource == MEMORY { Format::BinarySI } else { Format::DecimalSI };
+        let average = Quantity { format, ..Quantity::from_milli(proposal.raw) };
+        let mut source = json!({"name": self.resource, "current": {"averageValue": average}});
+        if self.target.average_value.is_none() {
+            source["current"]["averageUtilization"] = proposal.usage.into();
+        }
+        let status = if let Some(container) = self.container {
+            source["container"] = container.as_str().into();
+            json!({"type": "ContainerResource", "containerResource": source})
+        } else {
+            json!({"type": "Resource", "resource": source})
+        };
+        Reading { replicas: proposal.replicas, name: name.into(), status }
     }
 
     fn failed(&self, why: String) -> Failure {
@@ -119,62 +145,4 @@ impl<'a> Source<'a> {
 fn not_measured((resource, container): (&Str, &Str), pod: &ObjectKey) -> Str {
     let why = format!("container {container} not present in metrics for pod {pod}");
     replica_calc::no_metrics(resource, &format!("failed to get container metrics: {why}"))
-}
-
-/// Why a metric that an adapter would have to serve says nothing; `written` is all of the metric.
-///
-/// The kind and the name of an Object stand where upstream's own sentence puts them.
-pub(super) fn unserved(kind: &str, written: &Value, namespace: &Str) -> Failure {
-    let text = |pointer: &str| written.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
-    let custom = "unable to fetch metrics from custom metrics API: no custom metrics API \
-                  (custom.metrics.k8s.io) registered";
-    let by_average = |source: &str| text(&format!("/{source}/target/type")) == "AverageValue";
-    let (why, name, before) = match kind {
-        "Object" => {
-            let (name, of) = (text("/object/metric/name"), "/object/describedObject");
-            let (kind, object) = (text(&format!("{of}/kind")), text(&format!("{of}/name")));
-            let why =
-                format!("unable to get metric {name}: {kind} on {namespace} {object}/{custom}");
-            let before = format!("failed to get {name} object metric: ");
-            (why, "object".to_owned(), by_average("object").then_some(before))
-        }
-        "Pods" => {
-            let why = format!("unable to get metric {}: {custom}", text("/pods/metric/name"));
-            (why, "pods".to_owned(), None)
-        }
-        "External" => {
-            let name = text("/external/metric/name");
-            let selector = selector(written.pointer("/external/metric/selector"));
-            let why = format!(
-                "unable to get external metric {namespace}/{name}/{selector}: unable to fetch metrics \
-                 from external metrics API: the server could not find the requested resource (get \
-                 {name}.external.metrics.k8s.io)"
-            );
-            let before = if by_average("external") {
-                format!("failed to get {name} external metric: ")
-            } else {
-                format!("failed to get external metric {name}: ")
-            };
-            (why, format!("{name} external"), Some(before))
-        }
-        _ => {
-            let why = format!("unknown metric source type {kind:?}");
-            let reason = arcstr::literal!("InvalidMetricSourceType");
-            return Failure { reason, why: why.as_str().into(), whole: why };
-        }
-    };
-    let whole = format!("failed to get {name} metric value: {}{why}", before.unwrap_or_default());
-    Failure { reason: format!("FailedGet{kind}Metric").into(), why: why.into(), whole }
-}
-
-/// A selector as Go prints it. Simplified: without its expressions.
-fn selector(written: Option<&Value>) -> String {
-    let Some(written) = written.filter(|own| own.is_object()) else { return "nil".to_owned() };
-    let labels = written.get("matchLabels").and_then(Value::as_object).into_iter().flatten();
-    let labels = labels.map(|(key, value)| format!("{key}: {},", value.as_str().unwrap_or("")));
-    let labels: String = labels.collect();
-    format!(
-        "&LabelSelector{{MatchLabels:map[string]string{{{labels}}},\
-         MatchExpressions:[]LabelSelectorRequirement{{}},}}"
-    )
 }

@@ -3,7 +3,7 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `scale` | how many replicas the target has, and which pods |
-//! | `metric` | what one metric proposes |
+//! | `metric` `custom` | what one metric proposes: CPU or memory; one that an adapter serves |
 //! | `replica_calc` `requests` | from measurements to a number; what pods ask for |
 //! | `stabilize` | proposals of the last minutes |
 //! | `behavior` | how fast it may go |
@@ -18,13 +18,14 @@
 //! Soft state: proposals and changes of the past. A new manager takes the present number as the
 //! only proposal, so it does not go down for the whole window of stabilisation.
 //!
-//! Simplified: only cpu and memory of pods and containers are measured; the target's scale is read from
-//! the cache.
+//! Simplified: the target's scale is read from the cache; the condition ScaledToZero is written in all
+//! versions.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go.
 
 pub mod behavior;
 mod config;
+mod custom;
 pub mod decide;
 mod metric;
 pub mod replica_calc;
@@ -185,7 +186,8 @@ impl Controller for HorizontalPodAutoscalerController {
         let tolerances = Tolerances::of(scaler.spec.behavior.as_ref(), config);
         let (now, current) = (view.now, scale.replicas);
         let scene = Scene { now, config, pods: &pods, current, tolerances };
-        let target = Target { scene, usage: usage.as_deref().map_err(|why| *why) };
+        let target =
+            Target { scene, existing: scale.existing, usage: usage.as_deref().map_err(|why| *why) };
         decide::by_metrics(&mut draft, &mut known.memory, &target);
         act(view, key, scaler, draft)
     }
@@ -215,6 +217,7 @@ impl Controller for HorizontalPodAutoscalerController {
                     let change = (draft.current, desired);
                     known.memory.events.store(rules.as_ref(), change, now);
                 }
+                draft.note_zero(now);
                 draft.scaler.status.last_scale_time = Some(now);
             }
             Some(status) => {

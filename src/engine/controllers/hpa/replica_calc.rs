@@ -204,8 +204,9 @@ pub fn whole_per_pod(scene: &Scene<'_>, existing: i32, target: i64, usage: i64) 
     let ratio = usage as f64 / (target as f64 * f64::from(existing));
     let replicas =
         if scene.tolerances.allow(ratio) { existing } else { ceil(usage as f64 / target as f64) };
+    // Without a pod there is no average; the whole is shown then.
     #[expect(clippy::cast_possible_truncation, reason = "the cast keeps within the bounds of i64")]
-    let usage = (usage as f64 / f64::from(existing)).ceil() as i64;
+    let usage = (usage as f64 / f64::from(existing.max(1))).ceil() as i64;
     Proposal { replicas, usage, raw: usage }
 }
 

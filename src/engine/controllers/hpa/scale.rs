@@ -25,6 +25,8 @@ use super::super::caches::Caches;
 /// A target, as far as it can be scaled.
 pub(super) struct Scale<'a> {
     pub(super) replicas: i32,
+    /// How many pods its status counts.
+    pub(super) existing: i32,
     pub(super) selector: Cow<'a, LabelSelector>,
 }
 
@@ -45,26 +47,30 @@ pub(super) fn scale_of<'a>(
 ) -> Result<Scale<'a>, NoScale> {
     let key = ObjectKey { namespace: namespace.clone(), name: target.name.clone() };
     let missing = |what: &str| NoScale::Refused(format!("{what} \"{}\" not found", target.name));
-    let (replicas, selector) = if target.kind == Kind::Deployment {
+    let (replicas, existing, selector) = if target.kind == Kind::Deployment {
         let found = caches.get::<Deployment>(&key);
         let found = found.ok_or_else(|| missing("deployments/scale.apps"))?;
-        (found.spec.replicas, Cow::Borrowed(&found.spec.selector))
+        (found.spec.replicas, found.status.replicas, Cow::Borrowed(&found.spec.selector))
     } else if target.kind == Kind::ReplicaSet {
         let found = caches.get::<ReplicaSet>(&key);
         let found = found.ok_or_else(|| missing("replicasets/scale.apps"))?;
-        (found.spec.replicas, Cow::Borrowed(&found.spec.selector))
+        (found.spec.replicas, found.status.replicas, Cow::Borrowed(&found.spec.selector))
     } else if target.kind == Kind::StatefulSet {
         let found = caches.get::<StatefulSet>(&key);
         let found = found.ok_or_else(|| missing("statefulsets.apps"))?;
-        (found.spec.replicas, Cow::Borrowed(&found.spec.selector))
+        (found.spec.replicas, found.status.replicas, Cow::Borrowed(&found.spec.selector))
     } else if target.kind == Kind::ReplicationController {
         let found = caches.get::<ReplicationController>(&key);
         let found = found.ok_or_else(|| missing("replicationcontrollers/scale.autoscaling"))?;
-        (found.spec.replicas, Cow::Owned(LabelSelector::of(found.spec.selector.clone())))
+        (
+            found.spec.replicas,
+            found.status.replicas,
+            Cow::Owned(LabelSelector::of(found.spec.selector.clone())),
+        )
     } else {
         return Err(of_another_kind(caches, &key, target.kind));
     };
-    Ok(Scale { replicas, selector })
+    Ok(Scale { replicas, existing, selector })
 }
 
 /// Why the scale of an object of any other kind cannot be read.

@@ -6,14 +6,17 @@
 //! |---|---|
 //! | `mod` | claims, classes and slices; what a pod wants |
 //! | `requests` | what a claim asks for, and whether a device is meant |
+//! | `extended` | extended resources that the devices of a class serve |
 //! | `search` | which devices a claim gets |
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/dynamicresources;
 //! kubernetes/dynamic-resource-allocation:structured.
 
+mod extended;
 mod requests;
 mod search;
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use serde_json::{Value, json};
@@ -23,20 +26,29 @@ use crate::api::devices::{
     reserved_for, with_status,
 };
 use crate::api::{Kind, Labels, Object, ObjectKey, Pod, Str};
-use crate::kernel::{OrderedMap, OrderedSet};
+use crate::kernel::OrderedSet;
 
+use super::followed::Followed;
+use super::resource::Resources;
+use extended::Extended;
+pub(super) use extended::asks_for_extended;
 use requests::Request;
 use search::Pick;
 
 /// The kinds that say which devices there are, and whose.
 pub(super) const KINDS: [Kind; 3] = [Kind::DeviceClass, Kind::ResourceClaim, Kind::ResourceSlice];
 
+/// Most choices of one request. Source: kubernetes/api:resource/v1/types.go
+/// `FirstAvailableDeviceRequestMaxSize`.
+const ALTERNATIVES_MAX: i64 = 8;
+
 /// What the scheduler knows of devices.
 #[derive(Clone, Debug, Default)]
 pub struct Devices {
-    objects: OrderedMap<(Kind, ObjectKey), Object>,
-    /// The kinds whose first list is here.
-    listed: OrderedSet<Kind>,
+    /// Classes, claims and slices.
+    pub objects: Followed,
+    /// Whether classes serve no extended resources, as before 1.36.
+    pub(super) ignores_extended: bool,
 }
 
 /// A device that a driver offers.
@@ -57,33 +69,43 @@ pub struct Wishes {
     settled: Vec<(Object, Allocated)>,
     /// Claims that get theirs with the pod.
     open: Vec<(Object, Vec<Request>)>,
+    /// Extended resources that devices serve where a machine has none of its own.
+    extended: Vec<Extended>,
     devices: Arc<[Device]>,
 }
 
 impl Devices {
-    /// An object came, changed or went.
-    pub fn set(&mut self, kind: Kind, key: ObjectKey, object: Option<Object>) {
-        match object {
-            Some(object) => drop(self.objects.insert((kind, key), object)),
-            None => drop(self.objects.remove(&(kind, key))),
-        }
-    }
-
-    /// All objects of a kind are here: what was known of it and is not among them is gone.
-    pub fn replace(&mut self, kind: Kind, items: &[Object]) {
-        self.objects.retain(|(own, _), _| *own != kind);
-        self.objects.extend(items.iter().map(|own| ((kind, own.key()), own.clone())));
-        self.listed.insert(kind);
-    }
-
     /// A claim.
     #[must_use]
     pub fn claim(&self, key: &ObjectKey) -> Option<&Object> {
-        self.objects.get(&(Kind::ResourceClaim, key.clone()))
+        self.objects.get(Kind::ResourceClaim, key)
     }
 
     fn all(&self, kind: Kind) -> impl Iterator<Item = &Object> {
-        self.objects.iter().filter(move |((own, _), _)| *own == kind).map(|(_, object)| object)
+        self.objects.all(kind)
+    }
+
+    fn requests(&self, claim: &Object) -> Result<Vec<Request>, String> {
+        Request::all(claim, |class| {
+            self.objects.get(Kind::DeviceClass, &ObjectKey::new("", class.clone()))
+        })
+    }
+
+    /// Adds a claim of a pod to its wishes.
+    fn wish(&self, claim: &Object, pod: &Pod, wishes: &mut Wishes) -> Result<(), String> {
+        if claim.meta().is_terminating() {
+            return Err(format!("resourceclaim \"{}\" is being deleted", claim.meta().name));
+        }
+        match allocated(claim) {
+            Some(_)
+                if !can_be_reserved(claim) && !reserved_for(claim).contains(&pod.metadata.uid) =>
+            {
+                return Err("resourceclaim in use".to_owned());
+            }
+            Some(allocation) => wishes.settled.push((claim.clone(), allocation)),
+            None => wishes.open.push((claim.clone(), self.requests(claim)?)),
+        }
+        Ok(())
     }
 
     /// What a pod wants of devices; none: nothing.
@@ -91,21 +113,20 @@ impl Devices {
     /// Errors: no machine could give it, in Kubernetes' words.
     pub fn wishes(&self, pod: &Pod) -> Result<Option<Wishes>, String> {
         let wanted = pod_claims(pod);
-        if wanted.is_empty() {
+        let served = self.served_by_classes(pod);
+        if wanted.is_empty() && served.is_empty() {
             return Ok(None);
         }
         let mut wishes = Wishes::default();
         let meta = &pod.metadata;
-        if KINDS.iter().any(|kind| !self.listed.contains(kind)) {
+        if !self.objects.has_listed(&KINDS) {
             return Err("the device claims of the cluster are not known yet".to_owned());
         }
         for wish in &wanted {
             let claim = match named(pod, wish) {
-                Some(key) => {
-                    self.objects.get(&(Kind::ResourceClaim, key.clone())).ok_or_else(|| {
-                        format!("resourceclaim.resource.k8s.io \"{}\" not found", key.name)
-                    })?
-                }
+                Some(key) => self.claim(&key).ok_or_else(|| {
+                    format!("resourceclaim.resource.k8s.io \"{}\" not found", key.name)
+                })?,
                 None => {
                     let made =
                         self.all(Kind::ResourceClaim).find(|own| is_made_for(own, pod, wish));
@@ -117,24 +138,12 @@ impl Devices {
                     })?
                 }
             };
-            if claim.meta().is_terminating() {
-                return Err(format!("resourceclaim \"{}\" is being deleted", claim.meta().name));
-            }
-            match allocated(claim) {
-                Some(_) if !can_be_reserved(claim) && !reserved_for(claim).contains(&meta.uid) => {
-                    return Err("resourceclaim in use".to_owned());
-                }
-                Some(allocation) => wishes.settled.push((claim.clone(), allocation)),
-                None => {
-                    let requests = Request::all(claim, |class| {
-                        let key = (Kind::DeviceClass, ObjectKey::new("", class.clone()));
-                        self.objects.get(&key)
-                    })?;
-                    wishes.open.push((claim.clone(), requests));
-                }
-            }
+            self.wish(claim, pod, &mut wishes)?;
         }
-        if !wishes.open.is_empty() {
+        if !served.is_empty() {
+            self.wish_extended(pod, &served, &mut wishes)?;
+        }
+        if !wishes.open.is_empty() || !wishes.extended.is_empty() {
             let mut devices = self.offered();
             // Those that every machine reaches come first, then those of one machine after the other.
             devices.sort_by(|one, other| one.node.cmp(&other.node));
@@ -197,6 +206,41 @@ impl Wishes {
             all.push(picks);
         }
         Ok(Some(all))
+    }
+
+    /// The same wishes on a machine that `has` so much by itself: the extended resources that it lacks are a
+    /// claim, the last one, which is not made yet.
+    #[must_use]
+    pub fn on(&self, pod: &Pod, has: &Resources) -> Cow<'_, Wishes> {
+        let Some(claim) = extended::claim(pod, &self.extended, has) else {
+            return Cow::Borrowed(self);
+        };
+        let mut wishes = self.clone();
+        wishes.open.push(claim);
+        Cow::Owned(wishes)
+    }
+
+    /// Whether some request has a second choice.
+    #[must_use]
+    pub fn have_alternatives(&self) -> bool {
+        self.open.iter().flat_map(|(_, requests)| requests).any(|own| own.alternatives.len() > 1)
+    }
+
+    /// How good the choices are that the claims get on a machine: the earlier in its list, the more.
+    ///
+    /// Source: dynamicresources.go `computeScore`.
+    #[must_use]
+    pub fn rank(&self, node: &str) -> i64 {
+        let chosen = self.choose(node).ok().flatten().unwrap_or_default();
+        let mut rank = 0;
+        for ((_, requests), picks) in self.open.iter().zip(&chosen) {
+            let listed = requests.iter().flat_map(|own| own.alternatives.iter().zip(0..));
+            let met = listed.filter(|(own, _)| {
+                own.name.contains('/') && picks.iter().any(|pick| pick.request == own.name)
+            });
+            rank += met.map(|(_, place)| ALTERNATIVES_MAX - place).sum::<i64>();
+        }
+        rank
     }
 
     /// The claims as they must be written before the pod is bound: with their devices, and kept for it.

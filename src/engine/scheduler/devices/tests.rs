@@ -24,10 +24,10 @@ fn known(claims: &[Value]) -> Devices {
     let expression = json!({"cel": {"expression": "device.driver == 'gpu.example.com'"}});
     let class = json!({"metadata": {"name": "gpu"}, "spec": {"selectors": [expression]}});
     let mut devices = Devices::default();
-    devices.replace(Kind::DeviceClass, &[object(Kind::DeviceClass, class)]);
+    devices.objects.replace(Kind::DeviceClass, &[object(Kind::DeviceClass, class)]);
     let small = [card("gpu-0", "16Gi", 1), card("gpu-1", "16Gi", 2), card("gpu-2", "40Gi", 2)];
     let slices = [slice("a", json!(small)), slice("b", json!([card("gpu-0", "40Gi", 1)]))];
-    devices.replace(Kind::ResourceSlice, &slices);
+    devices.objects.replace(Kind::ResourceSlice, &slices);
     let claims: Vec<Object> = claims
         .iter()
         .zip(1..)
@@ -36,7 +36,7 @@ fn known(claims: &[Value]) -> Devices {
             object(Kind::ResourceClaim, json!({"metadata": meta, "spec": {"devices": spec}}))
         })
         .collect();
-    devices.replace(Kind::ResourceClaim, &claims);
+    devices.objects.replace(Kind::ResourceClaim, &claims);
     devices
 }
 
@@ -116,7 +116,7 @@ fn what_a_claim_has_nobody_else_gets_and_only_its_machine_reaches_it() {
     let wishes = devices.wishes(&first).expect("it can be had").expect("a claim");
     let chosen = wishes.choose("b").expect("no error").expect("a device");
     for claim in wishes.reserved(&first, "b", &chosen) {
-        devices.set(Kind::ResourceClaim, claim.key(), Some(claim));
+        devices.objects.set(Kind::ResourceClaim, claim.key(), Some(claim));
     }
     let again = devices.wishes(&first).expect("it is there").expect("a claim");
     assert!(again.are_near("b", &Labels::default()) && !again.are_near("a", &Labels::default()));

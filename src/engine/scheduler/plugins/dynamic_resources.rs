@@ -1,15 +1,17 @@
 //! Lets a pod wait until its device claims are there and can be served, and keeps it to the machines
-//! that have such devices.
+//! that have such devices; those that have its first choice are preferred.
 //!
 //! Simplified: upstream does not even try a pod whose claims are not made yet (`PreEnqueue`); here an
 //! Event says so.
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/dynamicresources/dynamicresources.go.
 
 use crate::api::devices::pod_claims;
-use crate::scheduler::devices::Wishes;
+use crate::scheduler::devices::{Wishes, asks_for_extended};
 use crate::scheduler::events::ClusterEvent;
-use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
-use crate::scheduler::node_info::{NodeInfo, PodInfo};
+use crate::scheduler::framework::{
+    FilterPlugin, PluginId, PreFiltered, ScorePlugin, default_normalize,
+};
+use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::scheduler::snapshot::Snapshot;
 use crate::scheduler::verdict::{Reason, Rejection};
 
@@ -38,13 +40,18 @@ impl FilterPlugin for DynamicResources {
         }
     }
 
-    fn filter(&self, wishes: &Self::State, _: &PodInfo, info: &NodeInfo) -> Result<(), Rejection> {
+    fn filter(
+        &self,
+        wishes: &Self::State,
+        pod: &PodInfo,
+        info: &NodeInfo,
+    ) -> Result<(), Rejection> {
         let Some(node) = &info.node else { return Err(refused(Reason::Plain(NO_DEVICE))) };
         let meta = &node.metadata;
         if !wishes.are_near(&meta.name, &meta.labels) {
             return Err(refused(Reason::Plain(FAR_AWAY)));
         }
-        match wishes.choose(&meta.name) {
+        match wishes.on(&pod.pod, &info.allocatable).choose(&meta.name) {
             Ok(Some(_)) => Ok(()),
             Ok(None) => Err(refused(Reason::Plain(NO_DEVICE))),
             Err(why) => Err(refused(Reason::Text(why.into()))),
@@ -53,7 +60,9 @@ impl FilterPlugin for DynamicResources {
 
     fn hint(&self, info: &PodInfo, event: &ClusterEvent) -> bool {
         match event {
-            ClusterEvent::Devices | ClusterEvent::Node { .. } => !pod_claims(&info.pod).is_empty(),
+            ClusterEvent::Devices | ClusterEvent::Node { .. } => {
+                !pod_claims(&info.pod).is_empty() || asks_for_extended(&info.pod)
+            }
             ClusterEvent::Storage(_)
             | ClusterEvent::NodeDeleted(_)
             | ClusterEvent::PodAdded(_)
@@ -61,5 +70,22 @@ impl FilterPlugin for DynamicResources {
             | ClusterEvent::PodDeleted(_)
             | ClusterEvent::PodScaledDown => false,
         }
+    }
+}
+
+impl ScorePlugin for DynamicResources {
+    type State = Wishes;
+
+    fn pre_score(&self, info: &PodInfo, _: &[NodeId], snapshot: &mut Snapshot) -> Option<Wishes> {
+        info.pod.spec.rest.get("resourceClaims")?;
+        snapshot.devices.wishes(&info.pod).ok().flatten().filter(Wishes::have_alternatives)
+    }
+
+    fn score(&self, wishes: &Wishes, node: &NodeInfo, _: &Snapshot) -> i64 {
+        wishes.rank(&node.name)
+    }
+
+    fn normalize(&self, _: &Wishes, scores: &mut [i64]) {
+        default_normalize(scores, false);
     }
 }

@@ -4,6 +4,7 @@
 //! least_allocated,most_allocated,requested_to_capacity_ratio}.go.
 
 use crate::api::{Node, Str};
+use crate::scheduler::devices::asks_for_extended;
 use crate::scheduler::events::ClusterEvent;
 use crate::scheduler::framework::{
     FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin,
@@ -147,18 +148,36 @@ impl NodeResourcesFit {
     }
 
     /// Whether the pod asks for more than the whole node has: no eviction helps then.
-    fn exceeds(&self, pod: &PodInfo, has: &Resources) -> bool {
+    fn exceeds(&self, pod: &PodInfo, has: &Resources, by_devices: &[&Str]) -> bool {
         let asked = &pod.requests.requested;
         asked.milli_cpu > has.milli_cpu
             || asked.memory > has.memory
             || asked.ephemeral_storage > has.ephemeral_storage
             || asked.scalar.iter().any(|(name, amount)| {
-                !self.is_ignored(name) && *amount > has.scalar(name).unwrap_or(0)
+                !self.is_ignored(name)
+                    && !by_devices.contains(&name)
+                    && *amount > has.scalar(name).unwrap_or(0)
             })
     }
 
-    fn refuse(&self, pod: &PodInfo, node: &NodeInfo, short: Shortage) -> Result<(), Rejection> {
-        let resolvable = !self.exceeds(pod, &node.allocatable);
+    /// Refuses a node for what is short, unless devices serve all of that.
+    fn refuse(
+        &self,
+        (pod, served): (&PodInfo, &[Str]),
+        node: &NodeInfo,
+        mut short: Shortage,
+    ) -> Result<(), Rejection> {
+        let by_devices: Vec<&Str> =
+            served.iter().filter(|name| node.allocatable.amount(name) == 0).collect();
+        if let Some(names) = short.scalar.take_if(|_| !by_devices.is_empty()) {
+            let left: Vec<Str> =
+                names.iter().filter(|name| !by_devices.contains(name)).cloned().collect();
+            short.scalar = (!left.is_empty()).then(|| left.into());
+        }
+        if short.is_none() {
+            return Ok(());
+        }
+        let resolvable = !self.exceeds(pod, &node.allocatable, &by_devices);
         let reason = Reason::Insufficient(short);
         Err(Rejection { plugin: PluginId::NodeResourcesFit, resolvable, reason })
     }
@@ -166,7 +185,7 @@ impl NodeResourcesFit {
     fn node_change_helps(&self, pod: &PodInfo, old: Option<&Node>, new: &Node) -> bool {
         let has = Resources::of(&new.status.allocatable);
         let pods = |node: &Node| node.status.allocatable.get("pods").map_or(0, |p| p.value());
-        if self.exceeds(pod, &has) || pods(new) < 1 {
+        if self.exceeds(pod, &has, &[]) || pods(new) < 1 {
             return false;
         }
         let Some(old) = old else { return true };
@@ -183,20 +202,21 @@ impl NodeResourcesFit {
 }
 
 impl FilterPlugin for NodeResourcesFit {
-    /// The requests were added up when the pod came.
-    type State = ();
+    /// The extended resources that devices serve on a node that has none of its own. The requests were added
+    /// up when the pod came.
+    type State = Vec<Str>;
 
-    fn pre_filter(&self, _: &PodInfo, _: &mut Snapshot) -> PreFiltered<()> {
-        PreFiltered::Ready(())
+    fn pre_filter(&self, pod: &PodInfo, snapshot: &mut Snapshot) -> PreFiltered<Vec<Str>> {
+        PreFiltered::Ready(snapshot.devices.served_by_classes(&pod.pod))
     }
 
     #[inline]
-    fn filter(&self, (): &(), pod: &PodInfo, node: &NodeInfo) -> Result<(), Rejection> {
+    fn filter(&self, served: &Vec<Str>, pod: &PodInfo, node: &NodeInfo) -> Result<(), Rejection> {
         let short = self.shortage(pod, node);
         if short.is_none() {
             return Ok(());
         }
-        self.refuse(pod, node, short)
+        self.refuse((pod, served), node, short)
     }
 
     fn hint(&self, pod: &PodInfo, event: &ClusterEvent) -> bool {
@@ -206,8 +226,8 @@ impl FilterPlugin for NodeResourcesFit {
             ClusterEvent::NodeDeleted(_)
             | ClusterEvent::PodAdded(_)
             | ClusterEvent::PodChanged { .. }
-            | ClusterEvent::Storage(_)
-            | ClusterEvent::Devices => false,
+            | ClusterEvent::Storage(_) => false,
+            ClusterEvent::Devices => asks_for_extended(&pod.pod),
         }
     }
 }

@@ -1,12 +1,15 @@
 //! Lets a pod wait until its claims are there and have their volumes, and keeps it to the machines that
-//! reach them. Claims that wait for their first pod get volumes where it shall run.
+//! reach them. Claims that wait for their first pod get volumes where it shall run, if their driver
+//! has room there; machines on which most room is left are preferred.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/volumebinding/volume_binding.go.
 
 use crate::scheduler::claims::{Obstacle, Wishes, claimed};
 use crate::scheduler::events::ClusterEvent;
-use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
-use crate::scheduler::node_info::{NodeInfo, PodInfo};
+use crate::scheduler::framework::{
+    FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin,
+};
+use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::scheduler::snapshot::Snapshot;
 use crate::scheduler::verdict::{Reason, Rejection};
 
@@ -18,6 +21,9 @@ const FAR_AWAY: &str = "node(s) didn't match PersistentVolume's node affinity";
 
 /// A claim would get no volume here.
 const NO_VOLUME: &str = "node(s) didn't find available persistent volumes to bind";
+
+/// The driver has no room for a new volume near this machine.
+const NO_ROOM: &str = "node(s) did not have enough free storage";
 
 /// A claim had a volume, and it is gone.
 const GONE: &str = "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)";
@@ -75,11 +81,12 @@ impl FilterPlugin for VolumeBinding {
         let Some(node) = &info.node else { return Err(refused(Reason::Plain(NO_VOLUME))) };
         let meta = &node.metadata;
         let is_near = wishes.are_near(&meta.name, &meta.labels);
-        let has_choice =
-            wishes.waiting.is_empty() || wishes.choose(&meta.name, &meta.labels).is_some();
+        let choices = wishes.choose(&meta.name, &meta.labels);
+        let has_room = choices.as_ref().is_none_or(|own| wishes.have_room(own, &meta.labels));
         // Source: binder.go `FindPodVolumes`.
-        let reason = match (is_near, has_choice, wishes.misses_volume) {
-            (true, true, false) => return Ok(()),
+        let reason = match (is_near, choices.is_some(), wishes.misses_volume) {
+            (true, true, false) if has_room => return Ok(()),
+            (true, true, false) => Reason::Plain(NO_ROOM),
             (false, true, _) => Reason::Plain(FAR_AWAY),
             (false, false, _) => Reason::Several(&[FAR_AWAY, NO_VOLUME]),
             (true, false, false) => Reason::Plain(NO_VOLUME),
@@ -106,6 +113,31 @@ impl FilterPlugin for VolumeBinding {
     }
 }
 
+impl ScorePlugin for VolumeBinding {
+    type State = Wishes;
+
+    fn pre_score(&self, info: &PodInfo, _: &[NodeId], snapshot: &mut Snapshot) -> Option<Wishes> {
+        claimed(&info.pod).next()?;
+        snapshot.claims.wishes(&info.pod).ok().filter(Wishes::can_be_weighed)
+    }
+
+    /// The part that stays free, as a mean over the classes.
+    ///
+    /// Source: scorer.go `buildScorerFunction`; the default shape is in
+    /// kubernetes/kubernetes:pkg/scheduler/apis/config/v1/defaults.go `SetDefaults_VolumeBindingArgs`.
+    fn score(&self, wishes: &Wishes, node: &NodeInfo, _: &Snapshot) -> i64 {
+        let Some(labels) = node.labels() else { return 0 };
+        let free = |(asked, there): &(i64, i64)| {
+            let used = asked.saturating_mul(MAX_NODE_SCORE).checked_div(*there);
+            used.map_or(0, |used| (MAX_NODE_SCORE - used).max(0))
+        };
+        let classes = wishes.use_by_class(&node.name, labels);
+        let (sum, count) =
+            classes.values().fold((0, 0), |(sum, count), own| (sum + free(own), count + 1));
+        if count == 0 { 0 } else { (2 * sum + count) / (2 * count) }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use std::sync::Arc;
@@ -114,7 +146,6 @@ mod tests {
     use crate::api::{
         Labels, Node, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass,
     };
-    use crate::scheduler::node_info::NodeId;
 
     fn read<T: serde::de::DeserializeOwned>(json: serde_json::Value) -> T {
         serde_json::from_value(json).expect("an object")

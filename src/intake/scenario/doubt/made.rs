@@ -29,11 +29,12 @@ const VARIABLES: &[&str] = &["METALLB_ML_SECRET_NAME"];
 /// What stands for the contents that such a program makes.
 const CONTENTS: &str = "made";
 
+/// The annotation of a Secret that stands for one that a program makes.
+const STAND_IN: &str = "prova/stand-in";
+
 /// Whether a Secret stands for one that a program makes: which files it has, nobody here knows.
 pub(super) fn is_made(object: &Object) -> bool {
-    let Object::Secret(own) = object else { return false };
-    let mut values = own.string_data.iter();
-    own.data.is_empty() && !own.string_data.is_empty() && values.all(|(_, own)| own == CONTENTS)
+    object.kind() == Kind::Secret && object.meta().annotations.get(STAND_IN).is_some()
 }
 
 /// A Secret that comes while the run lasts.
@@ -53,7 +54,8 @@ impl Made {
         let data: String = self.keys.iter().map(|key| format!("  {key:?}: {CONTENTS}\n")).collect();
         let data = if data.is_empty() { format!("  made: {CONTENTS}\n") } else { data };
         format!(
-            "apiVersion: v1\nkind: Secret\nmetadata: {{name: {:?}, namespace: {:?}}}\nstringData:\n{data}",
+            "apiVersion: v1\nkind: Secret\nmetadata: {{name: {:?}, namespace: {:?}, annotations: {{{STAND_IN}: ''}}}}\n\
+             stringData:\n{data}",
             self.name, self.namespace
         )
     }

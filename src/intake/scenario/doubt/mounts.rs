@@ -377,9 +377,10 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
 
     #[test]
     fn nobody_knows_the_files_of_a_secret_that_a_program_makes() {
-        let told = |value: &str| {
+        let told = |mark: &str| {
             let text = format!(
-                "apiVersion: v1\nkind: Secret\nmetadata: {{name: s}}\nstringData: {{a: {value}}}\n---\n\
+                "apiVersion: v1\nkind: Secret\nmetadata: {{name: s, annotations: {{{mark}: x}}}}\n\
+                 stringData: {{a: made}}\n---\n\
                  apiVersion: v1\nkind: Pod\nmetadata: {{name: p}}\nspec:\n  containers: [{{name: c, image: \
                  shop/web:1, args: [--tls-cert-file=/certs/tls.crt], volumeMounts: [{{name: s, mountPath: \
                  /certs}}, {{name: s, mountPath: /ca.crt, subPath: ca.crt}}]}}]\n  volumes: [{{name: s, \
@@ -387,6 +388,6 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
             );
             doubts(text).len()
         };
-        assert_eq!((told("made"), told("other")), (0, 2));
+        assert_eq!((told("prova/stand-in"), told("other")), (0, 2));
     }
 }

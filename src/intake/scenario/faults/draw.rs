@@ -71,6 +71,11 @@ impl Targets {
         Some(Spanned::bare(target))
     }
 
+    /// The name of a node.
+    pub fn node(&self, chance: &mut Stream) -> Option<Spanned<String>> {
+        one_of(chance, &self.nodes).map(Spanned::bare)
+    }
+
     /// A member of etcd, or its leader.
     pub fn member(&self, chance: &mut Stream) -> Spanned<Target> {
         let leader = chance.happens(250_000);
@@ -123,6 +128,11 @@ pub fn lasting(chance: &mut Stream) -> Option<Duration> {
 pub fn shorter(lasting: Option<Duration>) -> Option<Duration> {
     let half = lasting?.0.as_secs() / 2;
     (half > 0).then(|| Duration(Span::secs(half)))
+}
+
+/// Half of an amount; none when that would be less than `least`.
+pub fn half(amount: u64, least: u64) -> Option<u64> {
+    Some(amount / 2).filter(|half| *half >= least)
 }
 
 /// A call in a scenario's words: `crash(target: node("n1"), for: "30s")`.

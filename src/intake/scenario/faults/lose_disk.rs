@@ -3,7 +3,9 @@
 use serde::Deserialize;
 
 use crate::cluster::Role;
+use crate::kernel::Stream;
 use crate::scenario::check::Check;
+use crate::scenario::faults::{Fault, Targets, call};
 use crate::scenario::hands::Hands;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::target::Target;
@@ -64,6 +66,21 @@ impl Act for LoseDisk {
         let Chosen::Member { number, .. } = on else { return Vec::new() };
         let words = format!("lose_disk(etcd({number}))");
         vec![Offer::new("diskini yok et", "destroy its disk", words)]
+    }
+}
+
+impl Fault for LoseDisk {
+    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
+        Some(LoseDisk { target: Some(on.member(chance)) })
+    }
+
+    fn simpler(&self) -> Vec<Self> {
+        let first = LoseDisk { target: Some(Spanned::bare(Target::Etcd(Spanned::bare(1)))) };
+        self.target.is_none().then_some(first).into_iter().collect()
+    }
+
+    fn written(&self) -> String {
+        call("lose_disk", [self.target.as_ref().map(|own| format!("target: {}", own.value))])
     }
 }
 

@@ -8,6 +8,7 @@ pub mod container_crash;
 pub mod crash;
 pub mod draw;
 pub mod fill_disk;
+pub mod fill_inodes;
 pub mod hang;
 pub mod heal;
 pub mod image_pull_failure;
@@ -16,6 +17,7 @@ pub mod memory_leak;
 pub mod not_ready;
 pub mod partition;
 pub mod pause;
+pub mod process_leak;
 pub mod recover;
 pub mod resume;
 pub mod shut_down;
@@ -28,7 +30,7 @@ use crate::kernel::Stream;
 use super::steps::Act;
 
 pub use draw::Targets;
-use draw::{arg, call, lasting, quoted, shorter};
+use draw::{arg, call, half, lasting, quoted, shorter};
 
 /// A step that breaks something; a storm is made of them.
 pub trait Fault: Act + Sized {

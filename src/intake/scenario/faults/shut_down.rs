@@ -2,8 +2,9 @@
 
 use serde::Deserialize;
 
-use crate::kernel::ActorState;
+use crate::kernel::{ActorState, Stream};
 use crate::scenario::check::Check;
+use crate::scenario::faults::{Fault, Targets, call, lasting, quoted, shorter};
 use crate::scenario::hands::Hands;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::target::Target;
@@ -59,5 +60,20 @@ impl Act for ShutDown {
         let Chosen::Node { name, state: ActorState::Running, .. } = on else { return Vec::new() };
         let words = format!("shut_down(node: \"{name}\")");
         vec![Offer::new("düzgünce kapat", "shut down in order", words)]
+    }
+}
+
+impl Fault for ShutDown {
+    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
+        Some(ShutDown { node: on.node(chance)?, lasting: lasting(chance) })
+    }
+
+    fn simpler(&self) -> Vec<Self> {
+        let shorter = shorter(self.lasting).into_iter();
+        shorter.map(|lasting| ShutDown { lasting: Some(lasting), ..self.clone() }).collect()
+    }
+
+    fn written(&self) -> String {
+        call("shut_down", [quoted("node", Some(&self.node.value)), quoted("for", self.lasting)])
     }
 }

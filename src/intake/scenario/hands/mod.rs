@@ -35,6 +35,7 @@ use crate::wire::Note;
 use crate::wire::apiserver::{ApiServerIn, Outside};
 use crate::wire::kubectl::{Command, KubectlIn};
 use crate::wire::kubelet::KubeletIn;
+use crate::wire::metrics::MetricsIn;
 use crate::wire::runtime::{Behaviour, RuntimeFault, RuntimeIn};
 use crate::wire::traffic::{RateCurve, TrafficIn};
 
@@ -358,6 +359,12 @@ impl<'r> Hands<'r> {
         if let Some(slot) = self.sim.world().directory().find(&format!("client:{client}")) {
             self.sim.inject_because(because, slot, TrafficIn::SetRate(Box::new(curve)));
         }
+    }
+
+    /// A custom or external metric has another value \[thousandths\].
+    pub fn set_metric(&mut self, because: EventId, name: &str, milli: i64) {
+        let slot = self.sim.world().directory().slot(Role::Metrics);
+        self.sim.inject_because(because, slot, MetricsIn::Set { name: name.into(), milli });
     }
 
     /// Every API server hears of something that it depends on.

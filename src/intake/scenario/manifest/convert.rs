@@ -32,6 +32,10 @@ const READ_ALL_THE_SAME: &[&str] = &[
     "volumes[].nfs",
     "[].resizePolicy",
     "[].resources.claims",
+    "[].restartPolicyRules",
+    "spec.metrics[].external",
+    "spec.metrics[].object",
+    "spec.metrics[].pods",
     "spec.resourceClaims",
     "spec.resources",
     "spec.externalTrafficPolicy",
@@ -109,11 +113,13 @@ pub(super) fn object(
     Ok(as_applied(object, written))
 }
 
-/// The object alone, for the API server's rules; none when its type cannot take what is written.
-pub(super) fn view(row: &KindRow, mut json: Json) -> Option<Object> {
+/// The object alone, for the API server's rules.
+///
+/// Errors: its type cannot take what is written.
+pub(super) fn view(row: &KindRow, mut json: Json) -> Result<Object, String> {
     let kind = row.stored_as();
     prepare(kind, row, &mut json);
-    Object::from_json(kind, json).ok()
+    Object::from_json(kind, json).map_err(|error| error.to_string())
 }
 
 /// The object as `kubectl apply` sends it: with an annotation that holds what was written; and whether

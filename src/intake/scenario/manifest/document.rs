@@ -198,6 +198,7 @@ impl Reading<'_> {
         let is_namespaced =
             Kind::ALL.iter().all(|kind| kind.name() != row.kind || kind.is_namespaced());
         tidy::metadata(&mut root, is_namespaced);
+        tidy::typed(&mut root, &row.shape);
         tidy::values(&mut root, row.kind);
         let mut cx = Cx::new(self.file, self.id);
         cx.rules = Some(rules::check);

@@ -103,6 +103,16 @@ impl Type {
         }
     }
 
+    /// The type of what stands under `key` in a value of this type.
+    pub(super) fn under(&'static self, key: &str) -> Option<&'static Type> {
+        if let Type::Map(value) = self {
+            return Some(value);
+        }
+        let Type::Struct(name) = self else { return None };
+        let fields = SHAPES.structs.get(name)?;
+        fields.types.get(fields.names.iter().position(|own| *own == key)?)
+    }
+
     /// The name as Kubernetes spells it; it is what an error asks for.
     fn name(&self) -> &'static str {
         match self {
@@ -196,6 +206,9 @@ impl<'de> Visitor<'de> for Fits {
         if matches!(self.0, Type::Time(_)) && !is_time(value) {
             return Err(E::custom("no time"));
         }
+        if matches!(self.0, Type::Time("MicroTime")) && !has_microseconds(value) {
+            return Err(E::custom("no time with six decimals"));
+        }
         if matches!(self.0, Type::Bytes) && !is_base64(value) {
             return Err(E::custom("illegal base64 data"));
         }
@@ -259,6 +272,14 @@ fn is_time(text: &str) -> bool {
         2001
     };
     Time::unix_nanos(&format!("{same}{rest}")).is_some()
+}
+
+/// Whether a time has exactly six decimals, as those of Leases and Events must.
+///
+/// Source: kubernetes/apimachinery:pkg/apis/meta/v1/micro_time.go `RFC3339Micro`.
+fn has_microseconds(time: &str) -> bool {
+    let fraction = time.split_once(['.', ',']).map_or("", |(_, fraction)| fraction);
+    fraction.bytes().take_while(u8::is_ascii_digit).count() == 6
 }
 
 #[cfg(test)]

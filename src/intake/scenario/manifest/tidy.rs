@@ -3,6 +3,7 @@
 //! Most fields of Kubernetes' own types cannot tell an empty value from one that is not there.
 
 use super::document::FREE;
+use super::shapes::Type;
 use crate::scenario::tree::{Node, Value};
 
 /// Choices that may be left empty: what holds them, and their names. An empty text (of a port also 0)
@@ -86,6 +87,43 @@ pub(super) fn values(node: &mut Node, owner: &str) {
     }
 }
 
+/// What Go makes of values of the type `of`: `1.0` is a whole number, since kubectl sends it as `1`; and in a
+/// list or a map `null` is the zero of its type.
+///
+/// Source: kubernetes-sigs/yaml:yaml.go `YAMLToJSON`; kubernetes/apimachinery:pkg/api/resource/quantity.go
+/// `UnmarshalJSON`.
+pub(super) fn typed(node: &mut Node, of: &'static Type) {
+    let is_whole = matches!(of, Type::Int32 | Type::Int64 | Type::IntOrText);
+    if let (Value::Float(number), true) = (&node.value, is_whole)
+        && let Ok(whole) = number.to_string().parse()
+    {
+        node.value = Value::Int(whole);
+    }
+    if let (Value::Seq(items), Type::List(item)) = (&mut node.value, of) {
+        items.iter_mut().for_each(|own| member(own, item));
+    }
+    let Value::Map(entries) = &mut node.value else { return };
+    for entry in entries {
+        match of.under(&entry.key) {
+            Some(inner) if matches!(of, Type::Map(_)) => member(&mut entry.value, inner),
+            Some(inner) => typed(&mut entry.value, inner),
+            None => {}
+        }
+    }
+}
+
+/// The same for an item of a list or a value of a map.
+fn member(node: &mut Node, of: &'static Type) {
+    if node.value == Value::Null && node.id != Node::BROKEN {
+        if matches!(of, Type::Text | Type::Bytes) {
+            node.value = Value::Str(String::new());
+        } else if matches!(of, Type::Int32 | Type::Int64 | Type::Quantity) {
+            node.value = Value::Int(0);
+        }
+    }
+    typed(node, of);
+}
+
 fn may_be_empty(owner: &str, key: &str) -> bool {
     MAY_BE_EMPTY.iter().any(|(owners, fields)| owners.contains(&owner) && fields.contains(&key))
 }
@@ -163,6 +201,54 @@ mod tests {
             assert!(without.as_ref().is_some_and(|objects| objects.len() == 1), "{text}");
             assert_eq!(read(&text.replace('@', &format!(", {empty}"))), without, "{text}: {empty}");
         }
+    }
+
+    #[test]
+    fn values_are_read_as_go_reads_them() {
+        let sized =
+            "metadata: {name: a}, spec: {replicas: @, selector: {matchLabels: {a: b}}, TEMPLATE}";
+        let pod = |fields: &str| {
+            format!(
+                "metadata: {{name: a}}, spec: {{containers: [{{name: c, image: x, {fields}}}]}}"
+            )
+        };
+        let (args, limits) = (pod("args: [a, @]"), pod("resources: {limits: {cpu: @}}"));
+        for (kind, body, written, meant) in [
+            ("Deployment", sized, "2.0", "2"),
+            ("Pod", &args, "null", "''"),
+            ("Pod", &limits, "null", "0"),
+        ] {
+            let text = of(kind, body);
+            assert!(read(&text.replace('@', meant)).is_some(), "{text}");
+            assert_eq!(
+                read(&text.replace('@', written)),
+                read(&text.replace('@', meant)),
+                "{text}"
+            );
+        }
+        assert_eq!(read(&of("Deployment", sized).replace('@', "2.5")), None);
+    }
+
+    #[test]
+    fn leases_and_events_have_their_times_to_the_microsecond() {
+        let lease = |time: &str| {
+            read(&format!(
+                "{{apiVersion: coordination.k8s.io/v1, kind: Lease, metadata: {{name: a}}, \
+                spec: {{renewTime: '2026-01-01T00:00:00{time}Z'}}}}"
+            ))
+            .is_some()
+        };
+        assert_eq!([".000000", "", ".123", ".1234567"].map(lease), [true, false, false, false]);
+        let event = |series: &str| {
+            read(&format!("{{apiVersion: events.k8s.io/v1, kind: Event, metadata: {{name: a}}, type: Normal, \
+                eventTime: '2026-01-01T00:00:00.000000Z', reportingController: a.b/c, reportingInstance: c, \
+                action: Look, reason: Seen, regarding: {{kind: Node, name: n1}}, {series}}}")).is_some()
+        };
+        let whole = "series: {count: 2, lastObservedTime: '2026-01-01T00:01:00.000000Z'}";
+        assert_eq!(
+            ["", whole, "series: {count: 2}", "deprecatedCount: 2"].map(event),
+            [true, true, false, false]
+        );
     }
 
     #[test]

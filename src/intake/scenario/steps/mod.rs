@@ -26,6 +26,7 @@ pub mod resume_rollout;
 pub mod rollback;
 pub mod scale;
 pub mod set_image;
+pub mod set_metric;
 pub mod snapshot_restore;
 pub mod snapshot_save;
 pub mod taint;
@@ -183,14 +184,17 @@ actions! {
         Hang "hang" (faults::hang::Hang),
         SlowApp "slow_app" (faults::slow_app::SlowApp),
         NotReady "not_ready" (faults::not_ready::NotReady),
+        MemoryLeak "memory_leak" (faults::memory_leak::MemoryLeak),
+        ProcessLeak "process_leak" (faults::process_leak::ProcessLeak),
+        FillDisk "fill_disk" (faults::fill_disk::FillDisk),
+        FillInodes "fill_inodes" (faults::fill_inodes::FillInodes),
+        ShutDown "shut_down" (faults::shut_down::ShutDown),
+        LoseDisk "lose_disk" (faults::lose_disk::LoseDisk),
     }
     steps {
         Recover "recover" (faults::recover::Recover),
         Resume "resume" (faults::resume::Resume),
         Heal "heal" (faults::heal::Heal),
-        MemoryLeak "memory_leak" (faults::memory_leak::MemoryLeak),
-        FillDisk "fill_disk" (faults::fill_disk::FillDisk),
-        ShutDown "shut_down" (faults::shut_down::ShutDown),
         Apply "apply" (apply::ApplyManifest),
         Delete "delete" (delete::Delete),
         CreateJob "create_job" (create_job::CreateJob),
@@ -207,13 +211,13 @@ actions! {
         Taint "taint" (taint::TaintNode),
         Untaint "untaint" (untaint::Untaint),
         LoadChange "load_change" (load_change::LoadChange),
+        SetMetric "set_metric" (set_metric::SetMetric),
         UseContext "use_context" (use_context::UseContext),
         CreateToken "create_token" (create_token::CreateToken),
         RenewCertificates "renew_certificates" (renew_certificates::RenewCertificates),
         Flood "flood" (flood::Flood),
         AuthorizationWebhook "authorization_webhook" (authorization_webhook::AuthorizationWebhook),
         Write "write" (write::Write),
-        LoseDisk "lose_disk" (faults::lose_disk::LoseDisk),
         SnapshotSave "snapshot_save" (snapshot_save::SnapshotSave),
         SnapshotRestore "snapshot_restore" (snapshot_restore::SnapshotRestore),
         EncryptionConfig "encryption_config" (encryption_config::EncryptionConfig),

@@ -33,6 +33,8 @@ pub struct Neighbours {
     unwanted: OrderedSet<(KeyId, ValueId)>,
     /// Where pods are that do not want the pod near.
     unwilling: OrderedSet<(KeyId, ValueId)>,
+    /// The labels of the places in `unwanted` and `unwilling`.
+    apart: OrderedSet<KeyId>,
 }
 
 impl InterPodAffinity {
@@ -108,7 +110,8 @@ impl FilterPlugin for InterPodAffinity {
             let plugin = PluginId::InterPodAffinity;
             return PreFiltered::Rejected(Rejection::unresolvable(plugin, reason));
         }
-        let found = InterPodAffinity::neighbours(&info.pod, snapshot);
+        let mut found = InterPodAffinity::neighbours(&info.pod, snapshot);
+        found.apart = found.unwanted.iter().chain(&found.unwilling).map(|(key, _)| *key).collect();
         let (near, away) = terms(&info.pod);
         if near.is_empty() && away.is_empty() && found.unwilling.is_empty() {
             return PreFiltered::Skip;
@@ -125,7 +128,7 @@ impl FilterPlugin for InterPodAffinity {
             return Err(Rejection::unresolvable(plugin, Reason::Plain(NO_AFFINITY)));
         }
         let meets = |places: &OrderedSet<(KeyId, ValueId)>| {
-            places.iter().any(|(key, value)| node.value(*key) == *value)
+            found.apart.iter().any(|key| places.contains(&(*key, node.value(*key))))
         };
         if meets(&found.unwanted) {
             return Err(Rejection::unschedulable(plugin, Reason::Plain(ANTI_AFFINITY)));

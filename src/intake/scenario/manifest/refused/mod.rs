@@ -5,10 +5,12 @@
 //!
 //! | file | what lives there |
 //! |---|---|
+//! | `choices` | words for which a type has no variant |
 //! | `defined` | what a CustomResourceDefinition refuses |
 //! | `place` | from `spec.containers[0].name` to a node of the text |
 //! | `words` | rules that are told in words of their own |
 
+mod choices;
 mod defined;
 mod place;
 mod words;
@@ -30,6 +32,9 @@ use crate::texts::diagnostics::{kubernetes, shape};
 pub(crate) use defined::check_defined;
 use place::Spot;
 
+/// So many unknown words of one object are told.
+const WRONG_WORDS_MAX: usize = 20;
+
 /// An error of the API server and the place that it is about.
 struct Refusal<'n> {
     error: FieldError,
@@ -43,19 +48,26 @@ struct Refusal<'n> {
 /// What has no right shape was told before and is left out, so that one slip does not hide another.
 /// Then only rules with words of their own speak: others may break for what is left out.
 pub(super) fn tell(row: &KindRow, root: &Node, cx: &mut Cx<'_>) {
+    for _ in 0..WRONG_WORDS_MAX {
+        let Some(json) = written(row, root, cx) else { return };
+        match convert::view(row, json.clone()) {
+            Ok(object) => return judge(object, row.kind, root, cx),
+            Err(error) if choices::tell(&error, (row, root, &json), cx) => {}
+            Err(_) => return,
+        }
+    }
+}
+
+/// What of a document can be read.
+fn written(row: &KindRow, root: &Node, cx: &mut Cx<'_>) -> Option<serde_json::Value> {
     let rules = cx.rules.take();
     let json: Option<serde_json::Value> = de::read(root, row.kind, cx);
     cx.rules = rules;
     // A map with a key that is no text cannot be read at all; these kinds have little else.
     let is_flat = ["ConfigMap", "Secret"].contains(&row.kind);
-    let json = json.or_else(|| is_flat.then(|| serde_json::Map::new().into()));
-    let json = json.map(|mut json| {
-        keep_keys((row.kind, root), &mut json);
-        json
-    });
-    if let Some(object) = json.and_then(|json| convert::view(row, json)) {
-        judge(object, row.kind, root, cx);
-    }
+    let mut json = json.or_else(|| is_flat.then(|| serde_json::Map::new().into()))?;
+    keep_keys((row.kind, root), &mut json);
+    Some(json)
 }
 
 /// The same for an object that has been read.
@@ -73,7 +85,7 @@ pub(super) fn judge(mut object: Object, kind: &str, root: &Node, cx: &mut Cx<'_>
     }
     let mut of_others = Vec::new();
     let version = root.get("apiVersion").and_then(Node::text).unwrap_or_default();
-    let mut errors = validation::create(&object);
+    let mut errors = validation::create_as(&object, version);
     for error in &mut errors {
         error.path = convert::as_written(version, &error.path);
     }
@@ -90,7 +102,12 @@ pub(super) fn judge(mut object: Object, kind: &str, root: &Node, cx: &mut Cx<'_>
         let refusal = Refusal { error: error.clone(), spot, root, kind };
         let own = words::own(&refusal, cx);
         if !own.is_empty() {
-            cx.found.extend(own);
+            // Many rules break for one struct that is missing.
+            for found in own {
+                if !cx.found.iter().any(|told| *told == found) {
+                    cx.found.push(found);
+                }
+            }
         } else if is_whole && (refusal.is_written() || refusal.is_alone(&errors)) {
             let found = refusal.plain(cx);
             cx.found.push(found);
@@ -176,13 +193,19 @@ impl Refusal<'_> {
         serde_json::from_str(value).unwrap_or_else(|_| value.trim_matches('"').to_owned())
     }
 
+    /// That the first field on the way is not written.
+    fn missing(&self, cx: &Cx<'_>) -> Diagnostic {
+        let path = self.spot.first_missing();
+        let (owner, field) = path.rsplit_once('.').unwrap_or((self.kind, path));
+        let missing = Diagnostic::error(&shape::MISSING_FIELD, cx.place(self.spot.head()));
+        missing.arg("owner", owner).arg("field", if field.is_empty() { self.kind } else { field })
+    }
+
     /// The refusal in the words that fit every rule.
     fn plain(&self, cx: &Cx<'_>) -> Diagnostic {
         let path = if self.spot.path.is_empty() { self.kind } else { &self.spot.path };
         if self.error.kind == ErrorType::Required {
-            let (owner, field) = path.rsplit_once('.').unwrap_or((self.kind, path));
-            let missing = Diagnostic::error(&shape::MISSING_FIELD, cx.place(self.spot.head()));
-            return missing.arg("owner", owner).arg("field", field);
+            return self.missing(cx);
         }
         if self.error.kind == ErrorType::NotSupported {
             let known = self.error.detail.trim_start_matches("supported values: ");

@@ -13,6 +13,8 @@ pub(super) struct Spot<'n> {
     key: Option<&'n Entry>,
     /// How many steps of the way are not written.
     missing: usize,
+    /// How much of `path` leads to the first of these.
+    first_missing: usize,
 }
 
 /// One step: a field, or what stands in a bracket.
@@ -50,7 +52,13 @@ fn steps(path: &str) -> impl Iterator<Item = Step<'_>> {
 impl<'n> Spot<'n> {
     /// Follows a way from the root of an object.
     pub(super) fn find(root: &'n Node, path: &str) -> Spot<'n> {
-        let mut spot = Spot { path: String::new(), trail: vec![root], key: None, missing: 0 };
+        let mut spot = Spot {
+            path: String::new(),
+            trail: vec![root],
+            key: None,
+            missing: 0,
+            first_missing: 0,
+        };
         let odd = ODD.iter().find(|(told, _)| path.contains(told));
         let path = odd.map_or(path.into(), |(told, written)| path.replacen(told, written, 1));
         for step in steps(&path) {
@@ -87,7 +95,7 @@ impl<'n> Spot<'n> {
                 self.key = Some(entry);
                 self.trail.push(&entry.value);
             }
-            None => self.missing += 1,
+            None => self.miss(),
         }
     }
 
@@ -98,8 +106,20 @@ impl<'n> Spot<'n> {
                 self.key = None;
                 self.trail.push(item);
             }
-            None => self.missing += 1,
+            None => self.miss(),
         }
+    }
+
+    fn miss(&mut self) {
+        if self.missing == 0 {
+            self.first_missing = self.path.len();
+        }
+        self.missing += 1;
+    }
+
+    /// The way as far as its first step that is not written; all of it if all are.
+    pub(super) fn first_missing(&self) -> &str {
+        self.path.get(..self.first_missing).filter(|_| self.missing > 0).unwrap_or(&self.path)
     }
 
     /// The value, if it is written.

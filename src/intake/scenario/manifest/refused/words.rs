@@ -57,11 +57,13 @@ const WORDS: &[(ErrorType, &str, &str, Tell)] = &[
     (Required, "Probe", "must specify a handler type", no_handler),
     (Required, "restartPolicy", "", job_restart_policy),
     (NotSupported, "restartPolicy", "", restart_policy),
+    (NotSupported, "", "", choice),
     (Required, "spec.ports", "", service_ports),
     (Required, "spec.externalName", "", external_name),
     (Required, ".name", "", service_port_name),
     (Required, "]", "", secret_lacks),
     (Required, "", "", missing),
+    (Invalid, "", "", unwritten),
 ];
 
 /// The refusal in its own words, if its rule has some.
@@ -409,16 +411,29 @@ fn secret_lacks(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
     vec![bad.arg("kind", kind.text().unwrap_or_default()).arg("key", key)]
 }
 
-/// What is missing was told with the shape of the struct that lacks it; so was a struct that is
-/// missing altogether, or a key that is nearly right.
+/// A word that is none of those that there are; an empty one that nobody wrote is missing.
+fn choice(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+    if it.spot.node().is_some() { vec![it.plain(cx)] } else { unwritten(it, cx) }
+}
+
+/// The server takes what is missing for zero or for an empty text, and refuses that.
+fn unwritten(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+    let is_zero = ["0", "\"\""].contains(&it.error.value.as_str());
+    let is_missing = is_zero && it.spot.node().is_none() && !it.spot.is_far();
+    if is_missing { missing(it, cx) } else { Vec::new() }
+}
+
+/// What is missing, unless that is only so because of a slip that was told: a value of another shape where
+/// its struct should be, or a key that is nearly right.
 fn missing(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
-    let field = it.spot.path.rsplit('.').next().unwrap_or_default();
+    let field = it.spot.first_missing().rsplit('.').next().unwrap_or_default();
     let owner = it.spot.above(1);
-    let is_near = |key: &str| key != field && !nearest(key, [field]).is_empty();
-    let told = it.spot.is_far()
-        || !matches!(owner.value, Value::Map(_))
+    // `path` is a field of its own beside `pathType`.
+    let is_near = |key: &str| key != field && key != "path" && !nearest(key, [field]).is_empty();
+    let told = !matches!(owner.value, Value::Map(_))
+        || cx.is_spoiled(owner)
         || owner.entries().iter().any(|entry| is_near(&entry.key));
-    if told && cx.found.has_errors() { Vec::new() } else { vec![it.plain(cx)] }
+    if told && cx.found.has_errors() { Vec::new() } else { vec![it.missing(cx)] }
 }
 
 #[cfg(test)]

@@ -1,15 +1,12 @@
-//! What belongs to the shape of a manifest and `shapes` does not say: required fields, lists of words, the
-//! size of ports.
+//! What keeps a manifest from ever reaching the API server's rules, or is none of them: an object without a
+//! name, bytes that are no base64, a node port that its allocator refuses.
 //!
-//! Rules are looked up by the name of Kubernetes' own struct (`Container`, `DeploymentSpec`), so a
-//! rule about containers holds in pods, Deployments and Jobs alike. Whatever breaks one is left out
-//! when the object is held to the API server's rules (see `refused`), where all others stand.
+//! They are looked up by the name of Kubernetes' own struct (`ServicePort`). Every other rule stands in
+//! [`crate::api::validation`] alone (see `refused`).
 
 mod names;
 mod ports;
-mod required;
 mod secret;
-mod words;
 
 pub use crate::api::names::{
     is_dns1123_subdomain as is_dns_subdomain, is_label_value, is_qualified_name as is_label_key,
@@ -21,23 +18,25 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::tree::Node;
 use crate::scenario::tree::de::Cx;
 use crate::scenario::tree::path::Path;
+use crate::texts::diagnostics::shape;
 
 /// Applies every rule for the struct called `owner` to its node.
 pub fn check(owner: &str, node: &Node, path: &Path<'_>, cx: &mut Cx<'_>) {
-    let at = At { node, path };
-    required::check(owner, at, cx);
-    words::check(owner, at, cx);
-    ports::check(owner, at, cx);
-    if owner == "Secret" {
-        secret::data(at, cx);
+    match owner {
+        "ServicePort" => ports::node_port(node, cx),
+        "Secret" => secret::data(node, cx),
+        "Taint" => taint(node, path, cx),
+        _ => {}
     }
 }
 
-/// A struct and the way to it.
-#[derive(Clone, Copy)]
-struct At<'a> {
-    node: &'a Node,
-    path: &'a Path<'a>,
+/// A stored taint always has an effect, so no rule of the API server can miss it.
+fn taint(node: &Node, path: &Path<'_>, cx: &mut Cx<'_>) {
+    if node.get("effect").and_then(Node::text).is_none_or(str::is_empty) {
+        let head = node.entries().first().map_or(node.span, |entry| entry.key_span);
+        let missing = Diagnostic::error(&shape::MISSING_FIELD, cx.place(head));
+        push(cx, missing.arg("owner", path.to_string()).arg("field", "effect"));
+    }
 }
 
 /// Keeps a finding.

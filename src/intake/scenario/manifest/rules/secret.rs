@@ -1,13 +1,13 @@
 //! Rules of Secrets.
 
-use super::{At, Cx, push};
+use super::{Cx, push};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::tree::Node;
 use crate::texts::diagnostics::kubernetes;
 
 /// Values under `data` are base64; plain text belongs under `stringData`.
-pub(super) fn data(at: At<'_>, cx: &mut Cx<'_>) {
-    for entry in at.node.get("data").map(Node::entries).unwrap_or_default() {
+pub(super) fn data(secret: &Node, cx: &mut Cx<'_>) {
+    for entry in secret.get("data").map(Node::entries).unwrap_or_default() {
         let Some(text) = entry.value.text().filter(|text| !is_base64(text)) else { continue };
         cx.spoil(&entry.value);
         let bad = Diagnostic::error(&kubernetes::BAD_BASE64, cx.place(entry.value.span));

@@ -1,0 +1,84 @@
+//! A program leaves so many small files that the disk of its node has no inode left.
+
+use serde::Deserialize;
+
+use crate::kernel::{Span, Stream};
+use crate::scenario::check::Check;
+use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted};
+use crate::scenario::hands::Hands;
+use crate::scenario::steps::{Act, Chosen, Offer, Telling};
+use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::values::{Duration, ObjectRef};
+use crate::texts::Pair;
+use crate::wire::FaultEffect;
+use crate::wire::runtime::{Behaviour, RuntimeFault};
+
+/// `fill_inodes(of: "deployment/sessions", by: 6500000, over: "2m")`: the program makes so many empty files
+/// in its container. A disk has an inode for every 16 KiB; when fewer than 5 % of them are free, the node has
+/// DiskPressure however much room there is, and pods are evicted by the number of their files.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+pub struct FillInodes {
+    /// Whose pods: a pod, or whatever made them.
+    pub of: Spanned<ObjectRef>,
+    /// How many files each container makes.
+    pub by: u32,
+    /// How long it takes. Default: no time at all.
+    #[serde(default)]
+    pub over: Option<Duration>,
+    /// In how many of the pods (the first by name). Default: all.
+    #[serde(default)]
+    pub pods: Option<u32>,
+}
+
+impl Act for FillInodes {
+    const NAME: Pair = Pair { tr: "inode tükenmesi", en: "no inodes left" };
+    const TOLD: &'static [Telling] = &[Telling {
+        name: "fill_inodes",
+        effect: FaultEffect::Harms,
+        text: Pair {
+            tr: "arıza: program sayısız küçük dosya bırakıyor: {target}",
+            en: "fault: a program leaves countless small files: {target}",
+        },
+    }];
+    const OF_OBJECTS: bool = true;
+
+    fn check(&self, check: &mut Check<'_>) {
+        check.pod_owner(&self.of);
+    }
+
+    fn carry_out(&self, hands: &mut Hands<'_>) {
+        let over = self.over.map_or(Span::ZERO, |over| over.0);
+        hands.grows(
+            &Self::TOLD[0],
+            (&self.of.value, self.pods),
+            (u64::from(self.by), over),
+            |pod, count| RuntimeFault::Behave { pod, change: Behaviour::MoreFiles(count) },
+        );
+    }
+
+    fn offers(on: &Chosen) -> Vec<Offer> {
+        let Chosen::Pod { object, .. } = on else { return Vec::new() };
+        let words = format!("fill_inodes(of: \"{object}\", by: 6500000, over: \"2m\")");
+        vec![Offer::open("inode'ları tüket …", "use up the inodes …", words)]
+    }
+}
+
+impl Fault for FillInodes {
+    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
+        let pods = chance.happens(500_000).then_some(1);
+        let by = u32::try_from(chance.between(1, 100) * 100_000).ok()?;
+        Some(FillInodes { of: on.workload(chance)?, by, over: lasting(chance), pods })
+    }
+
+    fn simpler(&self) -> Vec<Self> {
+        let fewer = self.pods.is_none().then(|| FillInodes { pods: Some(1), ..self.clone() });
+        let less = (self.by > 1).then(|| FillInodes { by: self.by / 2, ..self.clone() });
+        fewer.into_iter().chain(less).collect()
+    }
+
+    fn written(&self) -> String {
+        let (of, pods) =
+            (quoted("of", Some(&self.of)), self.pods.and_then(|pods| arg("pods", pods)));
+        call("fill_inodes", [of, arg("by", self.by), quoted("over", self.over), pods])
+    }
+}

@@ -1,0 +1,85 @@
+//! A program starts ever more processes and threads.
+
+use serde::Deserialize;
+
+use crate::kernel::{Span, Stream};
+use crate::scenario::check::Check;
+use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted};
+use crate::scenario::hands::Hands;
+use crate::scenario::steps::{Act, Chosen, Offer, Telling};
+use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::values::{Duration, ObjectRef};
+use crate::texts::Pair;
+use crate::wire::FaultEffect;
+use crate::wire::runtime::{Behaviour, RuntimeFault};
+
+/// `process_leak(of: "deployment/report", by: 60000, over: "2m")`: the program starts so many processes that
+/// never end. A machine has room for one in every 128 KiB of its memory. Only with
+/// `kubelet.evictionHard.pid.available` does the node get PIDPressure; pods are evicted then, the least
+/// important first. A restart of the container ends them all.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+pub struct ProcessLeak {
+    /// Whose pods: a pod, or whatever made them.
+    pub of: Spanned<ObjectRef>,
+    /// How many processes each container starts.
+    pub by: u32,
+    /// How long it takes. Default: no time at all.
+    #[serde(default)]
+    pub over: Option<Duration>,
+    /// In how many of the pods (the first by name). Default: all.
+    #[serde(default)]
+    pub pods: Option<u32>,
+}
+
+impl Act for ProcessLeak {
+    const NAME: Pair = Pair { tr: "süreç sızıntısı", en: "process leak" };
+    const TOLD: &'static [Telling] = &[Telling {
+        name: "process_leak",
+        effect: FaultEffect::Harms,
+        text: Pair {
+            tr: "arıza: program giderek daha çok süreç başlatıyor: {target}",
+            en: "fault: a program starts ever more processes: {target}",
+        },
+    }];
+    const OF_OBJECTS: bool = true;
+
+    fn check(&self, check: &mut Check<'_>) {
+        check.pod_owner(&self.of);
+    }
+
+    fn carry_out(&self, hands: &mut Hands<'_>) {
+        let over = self.over.map_or(Span::ZERO, |over| over.0);
+        hands.grows(
+            &Self::TOLD[0],
+            (&self.of.value, self.pods),
+            (u64::from(self.by), over),
+            |pod, count| RuntimeFault::Behave { pod, change: Behaviour::MoreProcesses(count) },
+        );
+    }
+
+    fn offers(on: &Chosen) -> Vec<Offer> {
+        let Chosen::Pod { object, .. } = on else { return Vec::new() };
+        let words = format!("process_leak(of: \"{object}\", by: 60000, over: \"2m\")");
+        vec![Offer::open("süreç sızdır …", "leak processes …", words)]
+    }
+}
+
+impl Fault for ProcessLeak {
+    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
+        let pods = chance.happens(500_000).then_some(1);
+        let by = u32::try_from(chance.between(1, 100) * 1000).ok()?;
+        Some(ProcessLeak { of: on.workload(chance)?, by, over: lasting(chance), pods })
+    }
+
+    fn simpler(&self) -> Vec<Self> {
+        let fewer = self.pods.is_none().then(|| ProcessLeak { pods: Some(1), ..self.clone() });
+        let less = (self.by > 1).then(|| ProcessLeak { by: self.by / 2, ..self.clone() });
+        fewer.into_iter().chain(less).collect()
+    }
+
+    fn written(&self) -> String {
+        let (of, pods) =
+            (quoted("of", Some(&self.of)), self.pods.and_then(|pods| arg("pods", pods)));
+        call("process_leak", [of, arg("by", self.by), quoted("over", self.over), pods])
+    }
+}
