@@ -96,6 +96,7 @@ fn kinds(all: &mut SchemaGenerator) -> String {
         row::<admission::MutatingAdmissionPolicyBinding>,
         row::<certificates::CertificateSigningRequest>,
         row::<resource::DeviceClass>,
+        row::<resource::DeviceTaintRule>,
         row::<resource::ResourceClaim>,
         row::<resource::ResourceClaimTemplate>,
         row::<resource::ResourceSlice>,

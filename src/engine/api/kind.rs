@@ -32,7 +32,7 @@ macro_rules! each_kind {
                 ConfigMap, Secret, HorizontalPodAutoscaler, ServiceAccount, PriorityClass,
                 PersistentVolume, PersistentVolumeClaim, StatefulSet, DaemonSet, ControllerRevision,
                 Job, CronJob, ReplicationController, LimitRange, ResourceQuota, PodDisruptionBudget,
-                StorageClass, VolumeAttachment, CSINode,
+                StorageClass, VolumeAttachment, CSINode, DeviceTaintRule,
             }
             stored {
                 PodTemplate("podtemplates", [], "v1", NAMESPACED, "podtemplates", COUNTED, Stored),
