@@ -237,6 +237,7 @@ fn is_followed(kind: Kind) -> bool {
 /// namespace goes.
 const UNWATCHED: &[Kind] = &[
     Kind::ClusterTrustBundle,
+    Kind::DeviceTaintRule,
     Kind::PodCertificateRequest,
     Kind::StorageVersionMigration,
 ];
