@@ -10,6 +10,7 @@ use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
 
+mod explained;
 mod judged;
 
 /// Two pods of one Deployment, ready within seconds.

@@ -235,6 +235,10 @@ fn the_network_tells_endpoints_rules_and_lost_requests() {
     let net = page(&run, "net", &Choice { inside: Some(service), ..english() });
     says(&net, &["Endpoints of frontend", "n1 | ● up to date | 2", "n2 | ✖ machine is off"]);
     says(&page(&run, "net", &english()), &["müşteriler"]);
+    says(&net, &["frontend.default.svc.cluster.local", "30 IN A 10."]);
+    let client = Some(Target::Named("müşteriler".to_owned()));
+    let way = page(&run, "net", &Choice { inside: client, ..english() });
+    says(&way, &["The last request that was lost", "at random", "Which pod answered?"]);
 }
 
 #[test]

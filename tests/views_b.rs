@@ -234,6 +234,11 @@ fn a_created_pods_call_passes_all_stages() {
     };
     assert!(did("ServiceAccount", "spec.serviceAccountName: \"default\""), "{plugins:?}");
     assert!(did("DefaultTolerationSeconds", "spec.tolerations: "), "{plugins:?}");
+    let fields: Vec<_> = rows(&request, "Alan").into_iter().map(cells).collect();
+    assert!(
+        fields.iter().any(|own| own == &["spec.serviceAccountName", "-", "default"]),
+        "{fields:?}"
+    );
     let list = page(&run, "request", &filtered("create Pod ilk-pod"));
     assert!(rows(&list, "Zaman").iter().any(|row| row.target == Some(Target::Call(id))));
     says(&list, &["✔ tamam"]);

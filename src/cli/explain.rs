@@ -1,5 +1,5 @@
 //! `prova explain`: how an object stands at a moment, and the chain of causes behind it; or what
-//! stands under a key of etcd; or who may do something, and who did.
+//! stands under a key of etcd; or who may do something, and who did; or which way a request takes.
 
 use serde_json::{Value, json};
 
@@ -20,6 +20,7 @@ use crate::texts::verdict::Explains;
 use super::audit::Audit;
 use super::etcd;
 use super::exit::Exit;
+use super::network::Network;
 use super::play::play;
 use super::rights::WhoCan;
 use super::screen::{Paint, Screen};
@@ -64,6 +65,9 @@ pub(super) fn explain(wishes: &ExplainWishes, screen: &mut Screen) -> Exit {
     play(&mut run, Some(at), &mut []);
     if let Some(who_can) = who_can {
         return who_can.answer(&run, wishes.json, screen);
+    }
+    if let Some(network) = wishes.object.as_deref().and_then(Network::read) {
+        return network.answer(&run, wishes.json, screen);
     }
     if let Some(audit) = audit {
         return audit.answer(&run, wishes.json, screen);
@@ -117,8 +121,10 @@ fn question(wishes: &ExplainWishes, lang: Lang) -> Result<Question, String> {
     let Some(word) = wishes.object.clone() else {
         return Err(Talk::Missing.fill(lang, &[("word", "pod/…")]));
     };
-    // Who may do something, and who did it, is asked of no object.
-    let of_nobody = WhoCan::read(&word).is_some() || Audit::read(&word).is_some();
+    // Who may do something, who did it, and which way a request takes, is asked of no object.
+    let of_nobody = WhoCan::read(&word).is_some()
+        || Audit::read(&word).is_some()
+        || Network::read(&word).is_some();
     let word = if of_nobody { "pod".to_owned() } else { word };
     // A key of etcd is no object: it is looked up as it is.
     let name = if word.starts_with('/') { "*" } else { word.trim_end_matches(['*', '…', '.']) };

@@ -46,6 +46,7 @@ mod frame;
 mod learn;
 mod lines;
 mod narrate;
+mod network;
 mod new;
 mod plain;
 mod play;

@@ -1,10 +1,11 @@
 //! `prova explain FILE "who-can delete pods -n shop"`: who may do something at a moment, and by which
-//! binding. `kubectl auth can-i` asks the same for one person.
+//! binding. `"can-i delete pods -n shop --as ayse"` asks the same for one person.
 
 use serde_json::json;
 
 use crate::kernel::SimTime;
-use crate::lab::{Run, policy_of, rule_target};
+use crate::lab::{Run, can, policy_of, rule_target};
+use crate::scenario::expect::predicate::Access;
 use crate::texts::Key as _;
 use crate::texts::verdict::Explains;
 
@@ -12,8 +13,9 @@ use super::exit::Exit;
 use super::form;
 use super::screen::{Paint, Screen};
 
-/// How the question begins.
+/// How the questions begin.
 const WHO_CAN: &str = "who-can";
+const CAN_I: &str = "can-i";
 
 /// Who may do this?
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,29 +24,43 @@ pub(super) struct WhoCan {
     resource: String,
     /// Empty for the whole cluster.
     namespace: String,
+    /// Of whom alone it is asked, with his groups.
+    user: Option<(String, Vec<String>)>,
 }
 
 impl WhoCan {
-    /// Reads `who-can VERB RESOURCE [-n NAMESPACE | -A]`; none for any other question.
+    /// Reads `who-can VERB RESOURCE [-n NAMESPACE | -A]`, or `can-i` with the same and `--as USER
+    /// [--as-group GROUP]…`; none for any other question.
     pub(super) fn read(text: &str) -> Option<WhoCan> {
-        let words: Vec<&str> = text.split_whitespace().collect();
-        let (verb, resource, rest) = match words.as_slice() {
-            [WHO_CAN, verb, resource, rest @ ..] => (*verb, *resource, rest),
-            _ => return None,
-        };
-        let namespace = match rest {
-            [] => "default",
-            ["-n" | "--namespace", namespace] => namespace,
-            ["-A" | "--all-namespaces"] => "",
-            _ => return None,
-        };
+        let mut words = text.split([' ', '=']).filter(|word| !word.is_empty());
+        let asked = words.next().filter(|word| [WHO_CAN, CAN_I].contains(word))?;
+        let (verb, resource) = (words.next()?, words.next()?);
+        let (mut namespace, mut user, mut groups) = ("default", None, Vec::new());
+        while let Some(flag) = words.next() {
+            match (asked, flag) {
+                (_, "-n" | "--namespace") => namespace = words.next()?,
+                (_, "-A" | "--all-namespaces") => namespace = "",
+                (CAN_I, "--as") => user = Some(words.next()?.to_owned()),
+                (CAN_I, "--as-group") => groups.push(words.next()?.to_owned()),
+                _ => return None,
+            }
+        }
+        let user = if asked == CAN_I { Some((user?, groups)) } else { None };
         let [verb, resource, namespace] = [verb, resource, namespace].map(str::to_owned);
-        Some(WhoCan { verb, resource, namespace })
+        Some(WhoCan { verb, resource, namespace, user })
     }
 
     /// Answers it from the roles and bindings of this moment.
     pub(super) fn answer(&self, run: &Run, as_json: bool, screen: &mut Screen) -> Exit {
         let Some(seen) = run.seen() else { return Exit::Fine };
+        if let Some((user, groups)) = self.user.clone() {
+            let WhoCan { verb, resource, namespace, .. } = self.clone();
+            let asked = Access { user, verb, resource, namespace, groups, name: String::new() };
+            let (allowed, said) = can(&asked, &seen.model);
+            let json = json!({"schema": "prova.can-i/1", "allowed": allowed, "said": said});
+            screen.line(&if as_json { json.to_string() } else { said });
+            return Exit::Fine;
+        }
         let policy = policy_of(&seen.model);
         let target = rule_target(&self.resource);
         let mut found = policy.who_can(&self.namespace, (&self.verb, target));
@@ -90,6 +106,8 @@ mod tests {
         assert_eq!(read("who-can delete pods"), Some("default".to_owned()));
         assert_eq!(read("who-can delete pods -n shop"), Some("shop".to_owned()));
         assert_eq!(read("who-can delete nodes -A"), Some(String::new()));
+        assert_eq!(read("can-i get pods --as=ayse -n shop"), Some("shop".to_owned()));
+        assert_eq!(read("can-i get pods"), None, "nobody is named");
         assert_eq!(read("pod/who-can"), None);
         assert_eq!(read("who-can delete"), None);
     }

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
+use std::sync::Arc;
 
 use super::dialogue;
 use super::stage::{Stage, describe};
@@ -14,6 +15,7 @@ use prova::kernel::Span;
 use prova::wire::api::{
     ApiCall, ApiOk, DeleteOptions, FieldSelector, Part, Patch, Propagation, Scope, Status,
 };
+use prova::wire::webhook::WebhookSaid;
 use serde_json::{Value, json};
 
 /// One dialogue's partner.
@@ -68,15 +70,45 @@ fn dialogues_with_an_api_server() {
     dialogue::hold("apiserver", begin, answer);
 }
 
+/// Refusals, word for word as Kubernetes words them; each names its source.
+#[test]
+fn refusals_of_an_api_server() {
+    let begin = || {
+        let deny = Some("no image may be called latest".into());
+        let denies = WebhookSaid { deny, ..WebhookSaid::default() };
+        let slow = WebhookSaid { latency: Some(Span::secs(3)), ..WebhookSaid::default() };
+        let said = [("deny.shop.example".into(), denies), ("slow.shop.example".into(), slow)];
+        let config = Config {
+            registrations: true,
+            webhooks: Arc::new(said.into_iter().collect()),
+            // One seat for writes, so that two are a crowd.
+            priority_and_fairness: false,
+            max_mutating_requests_inflight: 1,
+            ..Config::default()
+        };
+        let mut stage = Stage::new(1, 1, &config);
+        stage.settle();
+        stage.open(0, 0);
+        Partner { stage, user: "kubernetes-admin".to_owned(), seen: BTreeMap::new() }
+    };
+    dialogue::hold("refusals", begin, answer);
+}
+
 fn answer(partner: &mut Partner, line: &str) -> String {
     let words = Words::of(line);
     match words.plain[0] {
         "as" => {
-            partner.user = words.plain[1].to_owned();
+            partner.user = line.trim_start_matches("as ").to_owned();
             String::new()
         }
         "run" => {
             partner.stage.stay(0, words.plain[1].parse::<Span>().expect("a time"));
+            String::new()
+        }
+        "meanwhile" => {
+            let line = line.trim_start_matches("meanwhile");
+            let call = call(partner, &Words::of(line));
+            partner.stage.send((0, 0), &partner.user, call);
             String::new()
         }
         "repeat" => repeat(partner, &words),
@@ -157,6 +189,7 @@ fn call(partner: &Partner, words: &Words<'_>) -> ApiCall {
         }
         "update" => updated(partner, words, (kind, key)),
         "delete" => ApiCall::Delete { kind, key, options: options(words) },
+        "evict" => ApiCall::Evict { pod: key, options: options(words) },
         "bind" => {
             let uid = if words.named.contains_key("uid") { Uid::new(1) } else { Uid::new(0) };
             ApiCall::Bind { pod: key, uid, node: words.plain[3].into() }

@@ -165,7 +165,7 @@ impl Folder {
             "node.ready" => self.node_ready(page, at, (told, named)),
             "node.tainted" | "node.untainted" => self.taint(page, at, (told, named)),
             machine if machine.starts_with("machine.") => self.tell(page, at, told),
-            "pod.held" | "node.pressure" | "access.denied" | "etcd.restored" => {
+            "pod.held" | "node.pressure" | "access.denied" | "access.warned" | "etcd.restored" => {
                 self.tell(page, at, told);
             }
             "node.cordoned" | "deployment.template" => {

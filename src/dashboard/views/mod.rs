@@ -19,6 +19,7 @@
 //! | `scheduler` | Zamanlayıcı: decisions and their tables |
 //! | `net` | Ağ: Services, endpoints, rules, requests |
 //! | `request` | İstek: calls, and the stages of one |
+//! | `way` | a client's requests from name to answer; records of DNS; an object before and after |
 //! | `etcd` | etcd: its keys as a tree, and values as they lie on the disk |
 //! | `controllers` | Denetleyici: each controller with its queue |
 //! | `metrics` | Metrik: figures, and quantities over time |
@@ -51,6 +52,7 @@ mod raft;
 mod request;
 mod scheduler;
 mod tables;
+mod way;
 mod why;
 mod yaml;
 

@@ -34,11 +34,15 @@ const NODES_MAX: usize = 12;
 pub(super) const VIEW: View =
     View::new("net", Some('7'), (words::NAME, words::HINT), page).opening(inside);
 
-/// One Service with its endpoints and rules.
+/// One Service with its endpoints, rules and records, or the way of a client's requests.
 fn inside(scene: &Scene<'_>, target: &Target) -> Option<Page> {
+    if let Target::Named(client) = target {
+        return super::way::client(scene, client);
+    }
     let Target::Object(Kind::Service, key) = target else { return None };
     let mut blocks = vec![services(scene, Some(key))];
     blocks.extend(one(scene, key));
+    blocks.extend(super::way::records(scene, key));
     let title = Text::new(Role::Strong, format!("service/{}", shown(key)));
     Some(Page { title, blocks })
 }
@@ -138,7 +142,7 @@ fn clients(scene: &Scene<'_>) -> Block {
     ];
     let clients = scene.seen.metrics.clients.iter();
     let rows = clients.map(|(name, counts)| {
-        let target = scene.seen.directory.find(name).map(Target::Process);
+        let target = Some(Target::Named(name.to_string()));
         let lost_role = if counts.lost() == 0 { Role::Plain } else { Role::Bad };
         let share = share(scene.lang, counts.availability());
         let cells = vec![

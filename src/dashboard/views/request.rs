@@ -112,6 +112,7 @@ pub(super) fn one(scene: &Scene<'_>, id: EventId) -> Page {
     if !note.admitted.is_empty() {
         blocks.extend([heading(W::Plugins), plugins(scene, note)]);
     }
+    blocks.extend(super::way::change(scene, note));
     blocks.extend([heading(W::Further), Block::Chain(further(scene, call))]);
     Page { title: Text::new(Role::Strong, title), blocks }
 }

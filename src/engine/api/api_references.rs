@@ -1,8 +1,8 @@
-//! Whether a pod needs an API server to start: a static pod must not.
+//! What a pod needs of the API server: a static pod must need nothing, and a node may read no more.
 
 use serde_json::Value;
 
-use super::{Object, Pod};
+use super::{Kind, Object, Pod};
 
 /// Fields that name a Secret, wherever they stand in a pod.
 const SECRETS: [&str; 5] =
@@ -42,9 +42,9 @@ impl Pod {
         };
         if !text("serviceAccountName").is_empty() || !text("serviceAccount").is_empty() {
             Some("serviceaccounts")
-        } else if names(spec, &SECRETS) || !items(spec, "imagePullSecrets").is_empty() {
+        } else if names(spec, &SECRETS, None) || !items(spec, "imagePullSecrets").is_empty() {
             Some("secrets")
-        } else if names(spec, &CONFIG_MAPS) {
+        } else if names(spec, &CONFIG_MAPS, None) {
             Some("configmaps")
         } else if !items(spec, "resourceClaims").is_empty() {
             Some("resourceclaims")
@@ -52,17 +52,43 @@ impl Pod {
             asked()
         }
     }
+
+    /// Whether it uses an object of its namespace.
+    ///
+    /// Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/node/graph.go `AddPod`.
+    #[must_use]
+    pub fn uses(&self, kind: Kind, name: &str) -> bool {
+        let json = Object::from(self.clone()).to_json();
+        let lists = |pointer: &str, field: &str| {
+            let list = json.pointer(pointer).and_then(Value::as_array);
+            list.is_some_and(|list| list.iter().any(|own| own[field] == name))
+        };
+        if kind == Kind::Secret {
+            names(&json["spec"], &SECRETS, Some(name)) || lists("/spec/imagePullSecrets", "name")
+        } else if kind == Kind::ConfigMap {
+            names(&json["spec"], &CONFIG_MAPS, Some(name))
+        } else if kind == Kind::ResourceClaim {
+            let places = ["/spec/resourceClaims", "/status/resourceClaimStatuses"];
+            places.into_iter().any(|place| lists(place, "resourceClaimName"))
+        } else if kind == Kind::PersistentVolumeClaim {
+            self.claim_names().any(|own| own == name)
+        } else {
+            kind == Kind::ServiceAccount && self.spec.service_account_name == name
+        }
+    }
 }
 
-/// Whether one of these fields stands anywhere below, with a name in it.
-fn names(value: &Value, fields: &[&str]) -> bool {
+/// Whether one of these fields stands anywhere below, with this name in it or with any.
+fn names(value: &Value, fields: &[&str], wanted: Option<&str>) -> bool {
     let is_named = |own: &Value| {
         let text = |field: &str| own.get(field).and_then(Value::as_str);
-        ["name", "secretName"].into_iter().filter_map(text).any(|name| !name.is_empty())
+        let is_it = |name: &str| wanted.map_or(!name.is_empty(), |wanted| wanted == name);
+        ["name", "secretName"].into_iter().filter_map(text).any(is_it)
     };
+    let below = |own: &Value| names(own, fields, wanted);
     let mut entries = value.as_object().into_iter().flatten();
-    entries.any(|(key, own)| fields.contains(&key.as_str()) && is_named(own) || names(own, fields))
-        || value.as_array().into_iter().flatten().any(|own| names(own, fields))
+    entries.any(|(key, own)| fields.contains(&key.as_str()) && is_named(own) || below(own))
+        || value.as_array().into_iter().flatten().any(below)
 }
 
 #[cfg(test)]

@@ -197,6 +197,11 @@ impl ApiServer {
         let mut event = event((cx, level, stage), &deed, call.arrived);
         event.id.1 = call.cause;
         event.acts_as = acts_as;
+        for notice in call.notices() {
+            if let crate::wire::note::Notice::Audit(key, text) = notice {
+                event.annotations.push((key, text.clone()));
+            }
+        }
         event.request = (level >= AuditLevel::Request).then(|| request.clone());
         match outcome {
             None => {}
@@ -277,6 +282,7 @@ fn event(
         code: 0,
         refused: None,
         allowed_by: Str::new(),
+        annotations: Vec::new(),
         request: None,
         response: None,
     }

@@ -23,6 +23,8 @@ pub(super) struct Identity {
     pub(super) user: Str,
     /// What sort of user it is.
     pub(super) class: Class,
+    /// Whether it is a node's own kubelet, and not somebody who has its certificate.
+    pub(super) is_kubelet: bool,
     /// The groups of a person, as bindings name them; components have none here.
     groups: Vec<Str>,
 }
@@ -62,7 +64,7 @@ impl Identity {
     /// Nobody.
     fn anonymous() -> Identity {
         let groups = vec![UNAUTHENTICATED.into()];
-        Identity { user: ANONYMOUS.into(), class: Class::Anonymous, groups }
+        Identity { user: ANONYMOUS.into(), class: Class::Anonymous, is_kubelet: false, groups }
     }
 
     /// Somebody who has shown who he is, or whom somebody else may be, with his groups.
@@ -88,7 +90,7 @@ impl Identity {
         if !groups.iter().any(is_sorted) {
             groups.push(AUTHENTICATED.into());
         }
-        Identity { user, class, groups }
+        Identity { user, class, is_kubelet: false, groups }
     }
 
     /// The same for the authorizer.
@@ -122,7 +124,7 @@ impl Identity {
 
     /// Whether its reads accept the cache's present state, as informers' lists at version 0 do.
     pub(super) const fn reads_from_cache(&self) -> bool {
-        matches!(self.class, Class::Node | Class::Component)
+        self.is_kubelet || matches!(self.class, Class::Component)
     }
 }
 
@@ -166,7 +168,10 @@ pub(super) fn recognise(
 ) -> Result<Identity, Unknown> {
     let found = match login.map(|login| &login.credential) {
         None | Some(Credential::Own) => desk.own(subject),
-        Some(shown) => desk.look_at(shown),
+        Some(shown) => desk.look_at(shown).map(|who| Identity {
+            is_kubelet: who.class == Class::Node && subject.starts_with(NODE_PREFIX),
+            ..who
+        }),
     };
     found.map_err(|log| Unknown { status: unauthorized(), log })
 }
@@ -198,7 +203,9 @@ fn unauthorized() -> Status {
 pub(super) fn authenticate(subject: &Str) -> Result<Identity, Status> {
     let mut groups = Vec::new();
     let mut user = subject.clone();
-    if subject.starts_with('/') {
+    // Processes state their bare names. A person with the certificate of one has its roles, and no more.
+    let is_typed = subject.starts_with('/');
+    if is_typed {
         let part =
             |key: &'static str| subject.split('/').filter_map(move |it| it.strip_prefix(key));
         user = part("CN=").next().unwrap_or_default().into();
@@ -206,6 +213,8 @@ pub(super) fn authenticate(subject: &Str) -> Result<Identity, Status> {
     }
     let class = if user.is_empty() {
         return Err(unauthorized());
+    } else if is_typed && (user.starts_with(NODE_PREFIX) || COMPONENTS.contains(&user.as_str())) {
+        return Ok(Identity::known(user, groups));
     } else if user.starts_with(NODE_PREFIX) {
         Class::Node
     } else if user == ANONYMOUS {
@@ -223,7 +232,7 @@ pub(super) fn authenticate(subject: &Str) -> Result<Identity, Status> {
         groups.push(AUTHENTICATED.into());
         Class::Person
     };
-    Ok(Identity { user, class, groups })
+    Ok(Identity { user, class, is_kubelet: class == Class::Node, groups })
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@
 
 mod abac;
 mod evidence;
+mod node;
 mod webhook;
 
 use crate::api::Kind;
@@ -16,6 +17,7 @@ use crate::wire::api::{ApiCall, ApiRequest, FieldSelector, Scope, Status};
 use super::access::Access;
 use super::authenticate::{Class, Identity};
 use super::status::forbidden;
+use super::watchcache::KindCache;
 
 pub(super) use abac::PolicyFile;
 pub(super) use evidence::evidence;
@@ -59,7 +61,6 @@ pub(super) struct Attributes<'a> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Decision {
     Allow,
-    Deny,
     NoOpinion,
 }
 
@@ -67,7 +68,6 @@ impl Decision {
     const fn word(self) -> &'static str {
         match self {
             Decision::Allow => "allow",
-            Decision::Deny => "deny",
             Decision::NoOpinion => "no opinion",
         }
     }
@@ -84,6 +84,8 @@ pub(super) struct Rights<'a> {
     pub(super) before: Option<&'a Policy>,
     /// What the webhook has said.
     pub(super) remembered: &'a Remembered,
+    /// What the caches hold, by [`Kind::index`]: which pods run where.
+    pub(super) caches: &'a [KindCache],
     /// The moment.
     pub(super) now: SimTime,
 }
@@ -96,7 +98,7 @@ const WEBHOOK: &str = "Webhook";
 
 /// Every authorizer, by its name in `--authorization-mode`.
 const AUTHORIZERS: &[(&str, Authorizer)] = &[
-    ("Node", node),
+    ("Node", node::node),
     ("RBAC", rbac),
     ("ABAC", abac::abac),
     (WEBHOOK, webhook::webhook),
@@ -148,7 +150,7 @@ pub(super) fn authorize(
 ) -> Result<(), Status> {
     let is_master = || who.caller().groups.iter().any(|group| group == MASTERS);
     let allows = rights.ask(who, what).any(|(_, decision)| decision == Decision::Allow);
-    if allows || is_master() { Ok(()) } else { Err(refusal(who, what)) }
+    if allows || is_master() { Ok(()) } else { Err(refusal(who, what, rights)) }
 }
 
 /// The attributes of a call; `key` are its namespace and name.
@@ -167,74 +169,62 @@ pub(super) fn attributes<'a>(
         | ApiCall::Evict { .. }
         | ApiCall::Token { .. } => None,
     };
+    // The name of a new object stands in the body, which no authorizer reads.
+    let is_new = matches!(request.call, ApiCall::Create { .. });
+    let name = if is_new { "" } else { scope.map_or(name, name_in) };
     let (verb, resource) = (request.call.verb(), request.call.kind().into());
     Attributes { verb, resource, subresource: request.call.subresource(), namespace, name, scope }
 }
 
-fn refusal(who: &Identity, what: &Attributes<'_>) -> Status {
+/// The one object that a list or a watch is about; empty for many.
+///
+/// Source: kubernetes/apiserver:pkg/endpoints/request/requestinfo.go.
+pub(super) fn name_in(scope: &Scope) -> &str {
+    if let Some(FieldSelector::Name(name)) = &scope.field { name } else { "" }
+}
+
+/// Source: kubernetes/apiserver:pkg/endpoints/handlers/responsewriters/errors.go `Forbidden`,
+/// pkg/authorization/union/union.go.
+fn refusal(who: &Identity, what: &Attributes<'_>, rights: &Rights<'_>) -> Status {
     let Attributes { verb, resource, subresource, namespace, .. } = *what;
     let place = if namespace.is_empty() {
         "at the cluster scope".to_owned()
     } else {
         format!("in the namespace \"{namespace}\"")
     };
-    let why = format!(
+    let mut why = format!(
         "User \"{}\" cannot {verb} resource \"{}{}{subresource}\" in API group \"{}\" {place}",
         who.user,
         resource.plural,
         if subresource.is_empty() { "" } else { "/" },
         resource.group,
     );
+    let reasons = rights.ask(who, what).filter_map(|(name, _)| reason(name, who, what, rights));
+    let reasons: Vec<String> = reasons.collect();
+    if !reasons.is_empty() {
+        why = format!("{why}: {}", reasons.join("\n"));
+    }
     forbidden((resource.plural, resource.group), what.name, &why)
 }
 
-/// What a kubelet reads for its pods.
-const READ_BY_KUBELETS: [Kind; 11] = [
-    Kind::Service,
-    Kind::EndpointSlice,
-    Kind::ConfigMap,
-    Kind::Secret,
-    Kind::ServiceAccount,
-    Kind::PersistentVolume,
-    Kind::PersistentVolumeClaim,
-    Kind::VolumeAttachment,
-    Kind::CSIDriver,
-    Kind::CSINode,
-    Kind::RuntimeClass,
-];
-
-/// Kubelets do what a kubelet has to do.
-///
-/// Which object a write may touch (its own Node, its own Lease, Pods bound to it) is decided
-/// here where the name tells it, and by the admission plugin `NodeRestriction` where only the
-/// stored object tells it.
-/// Simplified: upstream reads secrets and config maps only of pods bound to the node.
-/// Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/node/node_authorizer.go.
-fn node(who: &Identity, what: &Attributes<'_>, _rights: &Rights<'_>) -> Decision {
-    let Some(name) = who.node() else { return Decision::NoOpinion };
-    let Some(kind) = what.resource.kind else { return Decision::Deny };
-    let reads = matches!(what.verb, "get" | "list" | "watch");
-    let writes = matches!(what.verb, "create" | "update" | "patch");
-    let allowed = if kind == Kind::Node {
-        reads || writes && what.name == name
-    } else if kind == Kind::Lease {
-        what.namespace == "kube-node-lease" && what.name == name
-    } else if kind == Kind::Pod {
-        what.scope.is_none_or(|scope| selects_node(scope, name))
-    } else if kind == Kind::Event {
-        writes
-    } else if kind == Kind::ResourceSlice {
-        true
-    } else if kind == Kind::CertificateSigningRequest {
-        matches!(what.verb, "create" | "get" | "list" | "watch")
-    } else {
-        reads && READ_BY_KUBELETS.contains(&kind)
-    };
-    if allowed { Decision::Allow } else { Decision::Deny }
-}
-
-fn selects_node(scope: &Scope, name: &str) -> bool {
-    matches!(&scope.field, Some(FieldSelector::NodeName(node)) if node.as_str() == name)
+/// What an authorizer that has not allowed something says of it.
+fn reason(
+    authorizer: &str,
+    who: &Identity,
+    what: &Attributes<'_>,
+    rights: &Rights<'_>,
+) -> Option<String> {
+    match authorizer {
+        "Node" => node::reason(who, what, rights),
+        "RBAC" => match rights.policy?.missing_roles(who.caller(), what.namespace).as_slice() {
+            [] => None,
+            [one] => Some(format!("RBAC: {one}")),
+            all => Some(format!("RBAC: [{}]", all.join(", "))),
+        },
+        "ABAC" => Some("No policy matched.".to_owned()),
+        "AlwaysDeny" => Some("Everything is forbidden.".to_owned()),
+        _ => None,
+    }
 }
 
 /// The verb and the thing, as roles name them.
@@ -288,7 +278,8 @@ mod tests {
     fn judge(who: &Identity, what: &Attributes<'_>) -> Result<(), Status> {
         let (access, policy) = (Access::default(), Policy::of([]));
         let (policy, remembered, now) = (Some(&policy), &Remembered::default(), SimTime::ZERO);
-        authorize(who, what, &Rights { access: &access, policy, before: None, remembered, now })
+        let (access, before, caches) = (&access, None, &[]);
+        authorize(who, what, &Rights { access, policy, before, remembered, caches, now })
     }
 
     fn check(user: &'static str, verb: &'static str, kind: Kind, key: (&str, &str)) -> bool {
@@ -302,7 +293,7 @@ mod tests {
     fn a_kubelet_writes_only_what_is_its_own() {
         let kubelet = "system:node:n1";
         assert!(check(kubelet, "patch", Kind::Node, ("", "n1")));
-        assert!(!check(kubelet, "patch", Kind::Node, ("", "n2")));
+        assert!(!check(kubelet, "get", Kind::Node, ("", "n2")));
         assert!(!check(kubelet, "delete", Kind::Node, ("", "n1")));
         assert!(check(kubelet, "update", Kind::Lease, ("kube-node-lease", "n1")));
         assert!(!check(kubelet, "update", Kind::Lease, ("kube-node-lease", "n2")));

@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use crate::api::{Kind, ObjectKey};
+use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::{EventId, FixedMap, SimTime, Slot, Span};
 use crate::wire::api::ApiRequest;
-use crate::wire::note::{CallNote, Denial};
+use crate::wire::note::{CallNote, Denial, Notice};
+use crate::wire::{Cx, Note};
 
-use super::authenticate::Identity;
+use super::authenticate::{Class, Identity};
 use super::authorize::MASTERS;
 use super::config::Config;
 use super::fairness::{Asked, Fairness, Seat};
@@ -46,6 +47,8 @@ pub(super) struct Call {
     pub(super) beside: super::admission::Beside,
     /// What its admission plugins did.
     pub(super) told: super::admission::Told,
+    /// Its object before and after, where observers want to know.
+    pub(super) change: Option<Arc<(Object, Object)>>,
 }
 
 /// How far a call has come, for the observers.
@@ -84,7 +87,7 @@ pub(super) enum Step {
 #[derive(Clone, Debug)]
 pub(super) struct Pending {
     pub(super) write: Write,
-    pub(super) shown: crate::api::Object,
+    pub(super) shown: Object,
 }
 
 /// All calls that are not answered yet.
@@ -211,6 +214,22 @@ impl Calls {
 }
 
 impl Call {
+    /// What admission plugins have against it, though they let it pass.
+    pub(super) fn notices(&self) -> impl Iterator<Item = &Notice> {
+        self.told.iter().flatten().flat_map(|plugin| &plugin.notices)
+    }
+
+    /// Tells the observers of the warnings that kubectl shows; components only write them into their logs.
+    pub(super) fn warn(&self, cx: &mut Cx<'_>) {
+        let is_person = |who: &Identity| who.class != Class::Component && !who.is_kubelet;
+        let is_typed = || self.who.as_ref().is_some_and(is_person);
+        for notice in self.notices().filter(|_| is_typed()) {
+            if let Notice::Warning(text) = notice {
+                cx.note(|| Note::Warned(text.clone()));
+            }
+        }
+    }
+
     /// What the observers are told when it ends.
     pub(super) fn note(
         &self,
@@ -231,6 +250,7 @@ impl Call {
             took: now.since(self.arrived),
             stages: self.stages(now, config),
             admitted: self.told.clone().unwrap_or_default(),
+            change: self.change.clone().filter(|_| refused.is_none()),
             refused: refused.map(|status| (status.reason, status.message.clone())),
             denial: self.denial.clone(),
         }

@@ -115,7 +115,7 @@ impl ApiServer {
         let policy = self.policy_for(who);
         let (access, remembered) = (&self.config.access, &self.remembered);
         let (policy, before) = (policy.as_deref(), self.found_policy.as_deref());
-        let rights = Rights { access, policy, before, remembered, now };
+        let rights = Rights { access, policy, before, remembered, caches: &self.caches, now };
         let goes_outside = rights.goes_outside(who, what);
         let decided = authorize(who, what, &rights).map_err(|status| {
             let mut denial = denial(&who.user, &status, status.message.clone());
@@ -162,7 +162,7 @@ impl ApiServer {
             return true;
         }
         // Kubelets ask for much that only their own authorizer refuses.
-        let is_kubelet = denial.user.starts_with("system:node:");
+        let is_kubelet = caller.starts_with("system:node:");
         let counts = denial.reason == StatusReason::Unauthorized || !is_kubelet;
         counts && self.turned_away.insert((denial.user.clone(), denial.reason))
     }

@@ -35,7 +35,7 @@ const MAKERS: [(Kind, &str); 6] = [
 impl ApiServer {
     /// The policy that holds now; none for those whom it does not concern.
     pub(super) fn policy_for(&mut self, who: &Identity) -> Option<Arc<Policy>> {
-        if who.class == Class::Node || who.class == Class::Component && self.has_kept_roles() {
+        if who.is_kubelet || who.class == Class::Component && self.has_kept_roles() {
             return None;
         }
         Some(self.present_policy())

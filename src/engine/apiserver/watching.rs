@@ -83,7 +83,7 @@ impl ApiServer {
     fn may_watch(&mut self, cx: &mut Cx<'_>, start: &WatchStart) -> bool {
         let scope = Some(&start.scope);
         let namespace = start.scope.namespace.as_deref().unwrap_or_default();
-        let (verb, subresource, name) = ("watch", "", "");
+        let (verb, subresource, name) = ("watch", "", super::authorize::name_in(&start.scope));
         let what =
             Attributes { verb, resource: start.kind.into(), subresource, namespace, name, scope };
         let caller = (&start.user, start.login.as_deref());

@@ -56,6 +56,7 @@ impl ApiServer {
             denial: None,
             beside: Default::default(),
             told: None,
+            change: None,
         });
         let identified = self.identify(cx, &mut call);
         self.audit(cx, &call, AuditStage::RequestReceived, None);
@@ -167,6 +168,7 @@ impl ApiServer {
     fn answer(&mut self, cx: &mut Cx<'_>, call: Box<Call>, result: Result<ApiOk, Status>) {
         let now = cx.now();
         self.audit(cx, &call, AuditStage::ResponseComplete, Some(&result));
+        call.warn(cx);
         cx.note_in_detail(|| {
             Note::Call(Box::new(call.note(now, &self.config, result.as_ref().err())))
         });

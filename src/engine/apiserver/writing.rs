@@ -1,5 +1,7 @@
 //! Writes: what is prepared before the transaction. `written` has what follows from its answer.
 
+use std::sync::Arc;
+
 use crate::api::{Kind, Object, Time, certificates, validation};
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk};
@@ -96,6 +98,7 @@ impl ApiServer {
         let ApiCall::Create { object: wanted } = &call.request.call else {
             return Err(status::bad_request("not a create").into());
         };
+        let sent = cx.tells_details().then(|| wanted.clone());
         self.know_rights();
         custom::look_up(&self.attributes(cx, call, None))?;
         let now = cx.now();
@@ -132,6 +135,7 @@ impl ApiServer {
         let admitted = admission::validate(&attributes, Some(&object), &mut told);
         call.told = told;
         admitted?;
+        call.change = sent.map(|sent| Arc::new((sent, object.clone())));
         call.key = key;
         self.specs.share(&mut object);
         Ok(object)
@@ -158,7 +162,7 @@ impl ApiServer {
         let disabled = &config.disabled_plugins;
         let (access, policy, now) = (&config.access, self.policy.as_deref(), cx.now());
         let (before, remembered) = (self.found_policy.as_deref(), &self.remembered);
-        let rights = Some(Rights { access, policy, before, remembered, now });
+        let rights = Some(Rights { access, policy, before, remembered, caches, now });
         Attributes {
             operation: Operation::of(wanted),
             subresource: wanted.subresource(),
@@ -168,6 +172,7 @@ impl ApiServer {
             old,
             now: Time(cx.now()),
             is_again: false,
+            answered: None,
             known: admission::Known {
                 tolerations,
                 caches,
@@ -298,6 +303,8 @@ impl ApiServer {
                 (Some(object.clone()), object)
             }
         };
+        let change = current.zip(object.as_ref()).filter(|_| cx.tells_details());
+        call.change = change.map(|(old, new)| Arc::new((old.clone(), new.clone())));
         let after = object.as_ref().map_or_else(Vec::new, claims::of);
         let mut write = Write::new(key, expected, object);
         write.releases = before.iter().filter(|claim| !after.contains(claim)).cloned().collect();

@@ -142,6 +142,12 @@ impl Cluster {
         self.runtime(name)?.rules(service)
     }
 
+    /// How long records of the cluster's DNS may be kept.
+    #[must_use]
+    pub fn dns_ttl(&self) -> crate::kernel::Span {
+        self.nodes.first().map(|node| node.runtime.dns_ttl()).unwrap_or_default()
+    }
+
     /// The pods on the machine of a node as they are at `now`, whoever knows of it.
     #[must_use]
     pub fn aboard(&self, name: &str, now: SimTime) -> Vec<(Arc<Pod>, Life)> {

@@ -2,11 +2,14 @@
 
 use crate::kernel::Span;
 use crate::setting;
+use crate::wire::proxy::Balancing;
 use crate::wire::setting::{Setting, SettingValue};
 
 /// The configuration of all proxies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
+    /// Which kind of rules it writes, and so how they choose a pod. Default: iptables, at random.
+    pub balancing: Balancing,
     /// Rules are not written more often than this. Default: 1 s.
     pub min_sync_period: Span,
     /// Syncs that may follow each other at once. Default: 2.
@@ -64,6 +67,7 @@ impl SettingValue for NetworkPlugin {
 impl Default for Config {
     fn default() -> Self {
         Config {
+            balancing: Balancing::default(),
             min_sync_period: Span::secs(1),
             sync_burst: 2,
             api_qps: 5,
@@ -105,6 +109,18 @@ pub const SETTINGS: &[Setting<Config>] = &[
         "clientConnection.burst",
         "kubernetes/kubernetes:pkg/proxy/apis/config/v1alpha1/defaults.go",
         "1"
+    ),
+    setting!(
+        Config,
+        balancing.mode,
+        "proxy-mode",
+        "kubernetes/kubernetes:cmd/kube-proxy/app/options.go"
+    ),
+    setting!(
+        Config,
+        balancing.ipvs_scheduler,
+        "ipvs-scheduler",
+        "kubernetes/kubernetes:cmd/kube-proxy/app/options.go"
     ),
     setting!(Config, network_plugin, "network-plugin", "Prova: who keeps the pods' network"),
     setting!(Config, restore_base, "iptablesRestoreTime", "Simplified: one iptables-restore", "0s"),

@@ -6,6 +6,7 @@ use crate::api::{Str, Uid};
 use crate::kernel::{OrderedMap, Span};
 use crate::runtime::shell::TERMINATED;
 use crate::setting;
+use crate::wire::proxy::Balancing;
 use crate::wire::runtime::{AppModel, AppSaid};
 use crate::wire::setting::Setting;
 
@@ -25,10 +26,16 @@ pub struct Config {
     pub create_container: Span,
     /// StartContainer. Default: 40 ms.
     pub start_container: Span,
-    /// How long programs believe what DNS told them of a name. Default: 0 s, as they do with glibc
-    /// and the configuration of kubeadm; a Java program or NodeLocal DNSCache keeps it for the 30 s
-    /// that the records allow.
+    /// The longest that a resolver keeps what DNS told it of a name. Default: 0 s, as with glibc; a Java
+    /// program or NodeLocal DNSCache keeps it for 30 s.
     pub name_cache: Span,
+    /// How long the records of the cluster's DNS may be kept. Default: 30 s, as kubeadm sets it.
+    pub dns_ttl: Span,
+    /// Whether questions for names travel to a pod of DNS and back, so that they take time and get lost.
+    /// Default: no.
+    pub dns_queries: bool,
+    /// How the rules of kube-proxy choose a pod; it is kube-proxy's setting.
+    pub balancing: Balancing,
     /// Whether names are known only while a pod of the cluster's DNS is ready. Default: no; without
     /// such pods every name is known.
     pub asks_dns: bool,
@@ -93,6 +100,9 @@ impl Default for Config {
             create_container: Span::millis(60),
             start_container: Span::millis(40),
             name_cache: Span::ZERO,
+            dns_ttl: Span::secs(30),
+            dns_queries: false,
+            balancing: Balancing::default(),
             asks_dns: false,
             images: ImageModel::default(),
             apps: AppModels::default(),
@@ -198,9 +208,17 @@ pub const SETTINGS: &[Setting<Config>] = &[
         Config,
         name_cache,
         "dns-cache",
-        "Prova: how long programs keep a name's addresses",
+        "Prova: the longest that a resolver keeps an answer",
         "0s"
     ),
+    setting!(
+        Config,
+        dns_ttl,
+        "dns-ttl",
+        "kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/dns/manifests.go",
+        "0s"
+    ),
+    setting!(Config, dns_queries, "dns-queries", "Prova: whether questions for names travel"),
     setting!(
         Config,
         images.size_min,

@@ -3,6 +3,7 @@
 use crate::api::service::{Endpoint, EndpointConditions, EndpointPort, ServicePort};
 use crate::api::service_reach::Hints;
 use crate::api::{ObjectKey, Str};
+use crate::wire::hop::{Choice, Chooser, Nearness};
 use crate::wire::runtime::{ServiceRules, Target};
 
 /// The endpoints that connections to one port of a Service may go to.
@@ -134,6 +135,18 @@ impl<'r> Ends<'r> {
     pub(super) fn at(&self, address: &str) -> Option<(Target, &'r Str)> {
         let is_it = |end: &Endpoint| end.addresses.first().is_some_and(|own| own == address);
         self.iter().find(|(end, _)| is_it(end)).and_then(target)
+    }
+
+    /// One that was found among them, with who chose it.
+    pub(super) fn choice(&self, by: Chooser, found: Option<(Target, &Str)>) -> Option<Choice> {
+        let reach = match self.reach {
+            Reach::Everywhere => Nearness::Everywhere,
+            Reach::Local(_) => Nearness::Local,
+            Reach::Node(_) => Nearness::Node,
+            Reach::Zone(_) => Nearness::Zone,
+        };
+        let (target, node) = found?;
+        Some(Choice { by, among: self.count, reach, target, node: node.clone() })
     }
 
     /// The port as clients call it, before any rule changes it.

@@ -1,13 +1,14 @@
 //! The half of an ingress controller that its pods do: a request that has come to one of them goes on to
 //! the Service that the rules of the Ingresses name, or those of the Gateway API.
 
-use crate::api::{ObjectKey, PodSpec, Service, Str};
+use crate::api::{ObjectKey, PodSpec, Service};
 use crate::kernel::Purpose;
 use crate::wire::Cx;
 use crate::wire::gateway::{Course, GatewayProgram};
+use crate::wire::hop::{Choice, Chooser};
 use crate::wire::ingress::{Led, Url, controller_of};
 use crate::wire::note::RequestLost;
-use crate::wire::runtime::{Rules, Target};
+use crate::wire::runtime::Rules;
 
 use super::Runtime;
 use super::ends::Ends;
@@ -21,8 +22,8 @@ const BACKEND: Purpose = Purpose::named("backend");
 pub(super) enum Lead {
     /// It answers itself: it is no ingress controller, or knows another address.
     Answers,
-    /// It sends it to a pod on the node of this name.
-    To(Led, Target, Str),
+    /// It sends it to a pod.
+    To(Led, Choice),
     /// It answers with an error.
     Lost(Option<Led>, RequestLost),
 }
@@ -85,8 +86,8 @@ fn send(cx: &mut Cx<'_>, rules: &Rules, led: Led, port: impl FnOnce(&Service) ->
         return Lead::Lost(Some(led), RequestLost::Unavailable);
     };
     let place = cx.chance(UPSTREAM).index(ends.count);
-    let Some((target, node)) = ends.pick(place) else {
-        return Lead::Lost(Some(led), RequestLost::Unavailable);
-    };
-    Lead::To(led, target, node.clone())
+    match ends.choice(Chooser::Controller, ends.pick(place)) {
+        Some(choice) => Lead::To(led, choice),
+        None => Lead::Lost(Some(led), RequestLost::Unavailable),
+    }
 }

@@ -24,7 +24,8 @@
 //! | `calls` `asks` | CRI, call by call; probes and hooks |
 //! | `requests` | rules, connections, requests |
 //! | `resize` | other limits for containers that run |
-//! | `ways` `ends` | where a connection goes: names, doors, policies |
+//! | `resolver` | names: the resolver's cache, questions to the cluster's DNS |
+//! | `ways` `ends` | where a connection goes: doors, policies, proxy modes |
 //! | `ingress` | where an ingress controller sends a request |
 //! | `kube_proxy` | its container, and the process that writes the rules |
 //! | `network_policy` | whom network policies keep out |
@@ -49,6 +50,7 @@ mod program;
 mod programs;
 mod requests;
 mod resize;
+mod resolver;
 mod sandbox;
 pub mod shell;
 mod standing;
@@ -142,6 +144,7 @@ pub struct Runtime {
     last_host: u8,
     rules: Arc<Rules>,
     memory: ways::Memory,
+    names: resolver::Cache,
     daemon_up: bool,
     /// The kubelet was told that something runs short, and has not looked since.
     told_scarce: bool,
@@ -165,6 +168,7 @@ impl Runtime {
             last_host: 1,
             rules: Arc::default(),
             memory: ways::Memory::default(),
+            names: resolver::Cache::default(),
             daemon_up: true,
             told_scarce: false,
             untold: Vec::new(),
@@ -189,6 +193,8 @@ impl Runtime {
             RuntimeIn::Cri(call) => self.call(cx, call),
             RuntimeIn::Rules(rules) => self.write_rules(cx, rules),
             RuntimeIn::Dial(dial) => self.dial(cx, &dial),
+            RuntimeIn::Query(query) => self.query(cx, from, query),
+            RuntimeIn::Resolved(query) => self.resolved(cx, *query),
             RuntimeIn::Serve(serve) => self.serve(cx, &serve),
             RuntimeIn::CheckHealth(service) => self.check_health(cx, from, &service),
             RuntimeIn::Fault(fault) => self.fault(cx, *fault),
@@ -209,6 +215,7 @@ impl Runtime {
         self.asking.clear();
         self.rules = Arc::default();
         self.memory = ways::Memory::default();
+        self.names = resolver::Cache::default();
         self.untold.clear();
         self.images.crash();
         self.daemon_up = true;
@@ -236,6 +243,12 @@ impl Runtime {
     #[must_use]
     pub fn rules(&self, service: &ObjectKey) -> Option<&ServiceRules> {
         self.rules.get(service)
+    }
+
+    /// How long records of the cluster's DNS may be kept.
+    #[must_use]
+    pub fn dns_ttl(&self) -> crate::kernel::Span {
+        self.config.dns_ttl
     }
 
     /// Answers the kubelet after `span`.

@@ -2,19 +2,21 @@
 
 use std::sync::Arc;
 
-use crate::api::{ObjectKey, Str};
-use crate::kernel::{Slot, Ticket};
-use crate::wire::Cx;
+use crate::api::ObjectKey;
+use crate::kernel::{SimTime, Slot, Ticket};
 use crate::wire::cri::ContainerId;
+use crate::wire::dns::Lookup;
+use crate::wire::hop::{Choice, Hop};
 use crate::wire::note::RequestLost;
 use crate::wire::runtime::{Dial, Rules, RuntimeIn, RuntimeTimer, Serve, Target};
 use crate::wire::traffic::TrafficIn;
+use crate::wire::{Cx, Note};
 
 use super::Runtime;
 use super::ingress::Lead;
 use super::program;
 use super::sandbox::Sandbox;
-use super::ways::Way;
+use super::ways::{self, Way};
 
 impl Runtime {
     /// `iptables-restore`: the rules are the kernel's from now on, whatever becomes of the proxy.
@@ -42,33 +44,63 @@ impl Runtime {
                     let led = led.map(Box::new);
                     cx.send(client, TrafficIn::Refused { request, why, led });
                 }
-                Lead::To(led, target, node) => {
+                Lead::To(led, choice) => {
+                    cx.note_in_detail(|| {
+                        let (called, choice) = (led.service.clone(), Some(choice.clone()));
+                        Note::Hop(Arc::new(Hop { called, choice, ..self.hop(dial) }))
+                    });
                     cx.send(client, TrafficIn::Led { request, way: Box::new(led) });
-                    self.send_to(cx, (&rules, dial), target, &node);
+                    self.send_to(cx, (&rules, dial), choice);
                 }
             };
         }
-        if let Some(by) = Runtime::bars_name(&rules, dial) {
+        if !ways::calls_name(&rules, dial) {
+            return self.connect(cx, dial, None);
+        }
+        let cached = self.cached(cx.now(), &dial.service);
+        if let Some(by) = Runtime::bars_name(&rules, dial).filter(|_| cached.is_none()) {
             return Runtime::drops(cx, (client, request), by);
         }
-        let (target, node) = match self.way(cx, &rules, dial) {
-            Way::To(target, node) => (target, node),
+        let lookup = cached.unwrap_or_else(|| self.look_up(cx, dial));
+        self.connect(cx, dial, Some(lookup));
+    }
+
+    /// A connection goes to the address that DNS gave, or through a door from outside.
+    pub(super) fn connect(&mut self, cx: &mut Cx<'_>, dial: &Dial, lookup: Option<Lookup>) {
+        let rules = self.rules.clone();
+        let answer = lookup.as_ref().map(|own| &own.answer);
+        let way = self.way(cx, (&rules, dial), answer);
+        cx.note_in_detail(|| {
+            let service = ways::called(&rules, dial, answer).map(|own| own.service.clone());
+            let choice = if let Way::To(choice) = &way { Some(choice.clone()) } else { None };
+            Note::Hop(Arc::new(Hop { lookup: lookup.clone(), service, choice, ..self.hop(dial) }))
+        });
+        match way {
+            Way::To(choice) => self.send_to(cx, (&rules, dial), choice),
             Way::Lost(why) => {
-                return cx.send(client, TrafficIn::Refused { request, why, led: None });
+                cx.send(dial.client, TrafficIn::Refused { request: dial.request, why, led: None });
             }
-            Way::Dropped => return,
-        };
-        self.send_to(cx, (&rules, dial), target, &node);
+            Way::Dropped => {}
+        }
+    }
+
+    /// What observers are told of any connection that comes here.
+    fn hop(&self, dial: &Dial) -> Hop {
+        Hop {
+            request: (dial.client, dial.request),
+            node: self.machine.node.clone(),
+            called: dial.service.clone(),
+            port: dial.port,
+            door: dial.door,
+            lookup: None,
+            service: None,
+            choice: None,
+        }
     }
 
     /// A connection goes to a pod on a node, if it may leave.
-    fn send_to(
-        &mut self,
-        cx: &mut Cx<'_>,
-        (rules, dial): (&Rules, &Dial),
-        target: Target,
-        node: &Str,
-    ) {
+    fn send_to(&mut self, cx: &mut Cx<'_>, (rules, dial): (&Rules, &Dial), choice: Choice) {
+        let (target, node) = (choice.target, &choice.node);
         let Dial { client, request, .. } = *dial;
         let machine = self.machine.routes.machine_of(node);
         let pod = Box::new(target.pod.clone());
@@ -118,6 +150,13 @@ impl Runtime {
                 RuntimeIn::Timer(RuntimeTimer::Done(id, ticket)).into()
             });
         }
+    }
+
+    /// Whether a program listens at an address and a port.
+    pub(super) fn listens_at(&self, now: SimTime, target: &Target) -> bool {
+        let found = self.sandboxes.values().find(|sandbox| sandbox.is_at(target));
+        let container = found.and_then(|sandbox| self.listener(sandbox, target.port));
+        container.and_then(|id| self.containers.get(&id)).is_some_and(|own| own.listens(now))
     }
 
     /// The container that listens on `port`: the one that says so. Where the whole pod names no

@@ -1,72 +1,106 @@
-//! The way of a connection: from a name through the Service's door to one of its pods.
-//!
-//! Simplified: this node's rules stand for the cluster's DNS, which takes no time; it answers as long as
-//! they lead to a pod of it. A resolver that calls one that is gone would wait 5 s and ask again.
+//! The way of a connection: from an address through the Service's door to one of its pods.
 
-use crate::api::service::{ServiceType, dns_service};
+use crate::api::service::ServiceType;
 use crate::api::{ObjectKey, Service, Str};
-use crate::kernel::{OrderedMap, Purpose, SimTime, Slot, Span};
+use crate::kernel::{Digest, OrderedMap, Purpose, SimTime, Slot, Span};
 use crate::wire::Cx;
+use crate::wire::dns::Answer;
+use crate::wire::hop::{Choice, Chooser};
 use crate::wire::note::RequestLost;
-use crate::wire::runtime::{Dial, Door, Rules, ServiceRules, Target};
+use crate::wire::proxy::IpvsScheduler;
+use crate::wire::runtime::{Dial, Door, Rules, ServiceRules};
 
 use super::ends::{Ends, Here};
+use super::resolver::named;
 use super::{Machine, Runtime};
 
 /// Which endpoint a connection goes to.
 const ENDPOINT: Purpose = Purpose::named("endpoint");
-/// Aliases that are followed one after the other.
-/// Source: coredns/coredns:plugin/pkg/upstream, `maxDepth` of CNAME chains.
-const ALIASES_MAX: usize = 8;
 
 /// Where a connection goes.
 pub(super) enum Way {
-    /// To this pod on the node of this name.
-    To(Target, Str),
+    /// To this pod.
+    To(Choice),
     /// Nowhere, and the client hears why.
     Lost(RequestLost),
     /// Nowhere, and the client hears nothing.
     Dropped,
 }
 
-/// What the machine keeps for clients of Services.
+/// What the machine's kernel keeps for clients of Services.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Memory {
     /// The address to which a client was last sent, and when: the module `recent` of iptables.
     clients: OrderedMap<Connected, (Str, SimTime)>,
-    /// What the resolver heard of headless Services, and until when it believes it.
-    names: OrderedMap<ObjectKey, (ServiceRules, SimTime)>,
+    /// Whose turn it is at a port of a Service, where IPVS takes one after the other.
+    turns: OrderedMap<(ObjectKey, i32), usize>,
 }
 
 /// A client as a Service sees it: the Service, its port, the client and which of its addresses.
 type Connected = (ObjectKey, i32, Slot, u32);
 
+/// Whether a client calls a name; from outside an address is called.
+pub(super) fn calls_name(rules: &Rules, dial: &Dial) -> bool {
+    match dial.door {
+        Door::Inside => true,
+        Door::Any => !named(rules, &dial.service).is_some_and(|own| own.service.is_on_nodes()),
+        Door::Outside | Door::NodePort => false,
+    }
+}
+
+/// The rules at the address that is called: the one that DNS gave, or else the Service's door.
+pub(super) fn called<'r>(
+    rules: &'r Rules,
+    dial: &Dial,
+    answer: Option<&Answer>,
+) -> Option<&'r ServiceRules> {
+    match answer {
+        None => named(rules, &dial.service).map(AsRef::as_ref),
+        Some(Answer::Found(found)) => {
+            let own = rules.get(&found.service.metadata.key());
+            own.filter(|own| own.service.spec.cluster_ip == found.service.spec.cluster_ip)
+        }
+        Some(Answer::NoName | Answer::NoServer | Answer::Awaited) => None,
+    }
+}
+
 impl Runtime {
-    /// Where a connection goes by the rules of this node.
-    pub(super) fn way(&mut self, cx: &mut Cx<'_>, rules: &Rules, dial: &Dial) -> Way {
-        let Some(own) = named(rules, &dial.service) else {
-            // From outside an address is called: nobody listens there.
-            let calls_name = matches!(dial.door, Door::Inside | Door::Any);
-            let why = match (calls_name, self.resolves()) {
-                (true, true) => RequestLost::NoName,
-                (true, false) => RequestLost::NoDns,
-                (false, _) => RequestLost::Refused,
-            };
-            return Way::Lost(why);
-        };
-        let outside = match comes_from_outside(&own.service, dial.door) {
-            Ok(outside) => outside,
-            Err(why) => return Way::Lost(why),
-        };
-        if !outside && !self.resolves() {
-            return Way::Lost(RequestLost::NoDns);
+    /// Where a connection goes by the rules of this node, with what DNS said if a name was called.
+    pub(super) fn way(
+        &mut self,
+        cx: &mut Cx<'_>,
+        (rules, dial): (&Rules, &Dial),
+        answer: Option<&Answer>,
+    ) -> Way {
+        let own = called(rules, dial, answer);
+        match answer {
+            None => match own.map(|own| (own, comes_from_outside(&own.service, dial.door))) {
+                None => Way::Lost(RequestLost::Refused),
+                Some((_, Err(why))) => Way::Lost(why),
+                Some((own, Ok(outside))) => self.by_rules(cx, (own, dial), outside),
+            },
+            Some(Answer::NoName) => Way::Lost(RequestLost::NoName),
+            Some(Answer::NoServer) => Way::Lost(RequestLost::NoDns),
+            Some(Answer::Awaited) => Way::Dropped,
+            Some(Answer::Found(found)) if found.service.spec.kind == ServiceType::ExternalName => {
+                Way::Lost(RequestLost::Leaves)
+            }
+            Some(Answer::Found(found)) if found.service.spec.is_headless() => {
+                by_name(cx, found, dial)
+            }
+            // No machine has a Service's address: without a rule for it nobody answers.
+            Some(Answer::Found(_)) => {
+                own.map_or(Way::Dropped, |own| self.by_rules(cx, (own, dial), false))
+            }
         }
-        if own.service.spec.kind == ServiceType::ExternalName {
-            return Way::Lost(RequestLost::Leaves);
-        }
-        if own.service.spec.is_headless() {
-            return self.by_name(cx, own, dial);
-        }
+    }
+
+    fn by_rules(
+        &mut self,
+        cx: &mut Cx<'_>,
+        (own, dial): (&ServiceRules, &Dial),
+        outside: bool,
+    ) -> Way {
         let ends = Ends::reachable(own, dial.port, (here(&self.machine), outside));
         if ends.count == 0 {
             // Pods elsewhere that a policy `Local` keeps out of reach: such packets are dropped.
@@ -74,44 +108,19 @@ impl Runtime {
             let elsewhere = Ends::of(own, dial.port).count > 0;
             return if elsewhere { Way::Dropped } else { Way::Lost(RequestLost::NoEndpoint) };
         }
-        let Some(stays) = own.service.affinity() else {
-            return to(ends.pick(cx.chance(ENDPOINT).index(ends.count)));
+        let balancing = self.config.balancing;
+        let choose = |memory: &mut Memory, cx: &mut Cx<'_>| {
+            let place = memory.place(cx, balancing.scheduler(), dial, ends.count);
+            ends.choice(Chooser::Rules(balancing), ends.pick(place))
         };
+        let Some(stays) = own.service.affinity() else { return to(choose(&mut self.memory, cx)) };
         let client = (dial.service.clone(), dial.port, dial.client, dial.source);
         let known = self.memory.kept(&client, (cx.now(), stays)).and_then(|own| ends.at(&own));
-        let found = known.or_else(|| ends.pick(cx.chance(ENDPOINT).index(ends.count)));
-        if let Some((target, _)) = &found {
-            self.memory.clients.insert(client, (target.address.clone(), cx.now()));
+        let found = ends.choice(Chooser::Affinity, known).or_else(|| choose(&mut self.memory, cx));
+        if let Some(choice) = &found {
+            self.memory.clients.insert(client, (choice.target.address.clone(), cx.now()));
         }
         to(found)
-    }
-
-    /// Whether programs here find the addresses of names.
-    pub(super) fn resolves(&self) -> bool {
-        let dns = || self.rules.get(&dns_service()).is_some_and(|own| Ends::of(own, 0).count > 0);
-        !self.config.asks_dns || dns()
-    }
-
-    /// A headless Service has no address and no rules: its name stands for the addresses of its ready
-    /// pods, and the client calls one of them at the very port that it names. Whoever remembers the
-    /// answer calls pods that are gone.
-    fn by_name(&mut self, cx: &mut Cx<'_>, own: &ServiceRules, dial: &Dial) -> Way {
-        let (now, keeps) = (cx.now(), self.config.name_cache);
-        let known = self.memory.names.get(&dial.service).filter(|(_, until)| now < *until);
-        let answer = known.map_or_else(|| own.clone(), |(answer, _)| answer.clone());
-        let ends = Ends::of(&answer, dial.port);
-        if ends.count == 0 || ends.are_ending() {
-            return Way::Lost(RequestLost::NoEndpoint);
-        }
-        let found = ends.pick(cx.chance(ENDPOINT).index(ends.count));
-        let way = to(found.map(|(target, node)| {
-            let port = ends.called_port().unwrap_or(target.port);
-            (Target { port, ..target }, node)
-        }));
-        if !keeps.is_zero() && self.memory.names.get(&dial.service).is_none_or(|it| it.1 <= now) {
-            self.memory.names.insert(dial.service.clone(), (answer, now + keeps));
-        }
-        way
     }
 
     /// Whether a balancer outside may send connections for a Service here, and whether a cloud put it
@@ -131,7 +140,49 @@ impl Runtime {
     }
 }
 
+/// A headless Service has no address and no rules: its name stands for the addresses of its ready pods, and
+/// the client calls one of them at the very port that it names. Whoever remembers the answer calls pods
+/// that are gone.
+fn by_name(cx: &mut Cx<'_>, answer: &ServiceRules, dial: &Dial) -> Way {
+    let ends = Ends::of(answer, dial.port);
+    if ends.count == 0 || ends.are_ending() {
+        return Way::Lost(RequestLost::NoEndpoint);
+    }
+    let found = ends.choice(Chooser::Client, ends.pick(cx.chance(ENDPOINT).index(ends.count)));
+    to(found.map(|mut choice| {
+        choice.target.port = ends.called_port().unwrap_or(choice.target.port);
+        choice
+    }))
+}
+
 impl Memory {
+    /// Which of `count` endpoints a new connection gets: any, unless a scheduler of IPVS says which.
+    ///
+    /// Simplified: the hash of a client's address is not the kernel's.
+    /// Source: kubernetes.io/docs/reference/networking/virtual-ips, "Proxy modes".
+    fn place(
+        &mut self,
+        cx: &mut Cx<'_>,
+        scheduler: Option<IpvsScheduler>,
+        dial: &Dial,
+        count: usize,
+    ) -> usize {
+        match scheduler {
+            None => cx.chance(ENDPOINT).index(count),
+            Some(IpvsScheduler::RoundRobin) => {
+                let turn = self.turns.entry((dial.service.clone(), dial.port)).or_default();
+                let place = *turn % count;
+                *turn = place + 1;
+                place
+            }
+            Some(IpvsScheduler::SourceHashing) => {
+                let mut hash = Digest::default();
+                hash.fold(u64::from(dial.client.0) << 32 | u64::from(dial.source));
+                usize::try_from((hash.value() >> 32) % count as u64).unwrap_or(0)
+            }
+        }
+    }
+
     /// Where a client was sent, if that is not too long ago.
     fn kept(&self, client: &Connected, (now, stays): (SimTime, Span)) -> Option<Str> {
         let (address, at) = self.clients.get(client)?;
@@ -143,18 +194,8 @@ fn here(machine: &Machine) -> Here<'_> {
     Here { node: &machine.node, zone: &machine.zone }
 }
 
-fn to(found: Option<(Target, &Str)>) -> Way {
-    found.map_or(Way::Dropped, |(target, node)| Way::To(target, node.clone()))
-}
-
-/// What a name stands for: a Service, or the one that its aliases lead to.
-fn named<'r>(rules: &'r Rules, name: &ObjectKey) -> Option<&'r ServiceRules> {
-    let mut own = rules.get(name)?;
-    for _ in 0..ALIASES_MAX {
-        let Some(next) = own.service.alias_inside() else { break };
-        own = rules.get(&next)?;
-    }
-    Some(own)
+fn to(found: Option<Choice>) -> Way {
+    found.map_or(Way::Dropped, Way::To)
 }
 
 /// Whether a connection comes from outside.

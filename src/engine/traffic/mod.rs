@@ -364,6 +364,7 @@ impl Traffic {
         cx.note(|| {
             Note::Request(Box::new(RequestNote {
                 client: self.client.name.clone(),
+                number,
                 service: led.as_ref().map_or(&self.client.service, |led| &led.service).clone(),
                 led,
                 beyond: beyond.cloned(),

@@ -69,6 +69,8 @@ pub struct AuditEvent {
     pub refused: Option<(StatusReason, Str)>,
     /// Why he may do this: the binding that allows it; empty for the cluster's own components.
     pub allowed_by: Str,
+    /// What admission plugins have noted, by key.
+    pub annotations: Vec<(&'static str, Str)>,
     /// What he sent, from the level `Request` on.
     pub request: Option<ApiCall>,
     /// What he got, on the level `RequestResponse`.

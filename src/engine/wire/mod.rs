@@ -12,8 +12,10 @@
 //! | `audit` | entries of the audit trail |
 //! | `autoscaler` `cloud` | inboxes: who orders machines, and who provisions them |
 //! | `cri` | what kubelet and runtime say to each other |
+//! | `dns` | the records of a Service, and what a resolver hears |
 //! | `etcdctl` | what a person asks etcd itself |
 //! | `gateway` | which way requests take through the Gateway API |
+//! | `hop` | what one machine did with a connection: name, rule, pod |
 //! | `hosts` | inboxes of the world before Kubernetes: a person, and Docker on each machine |
 //! | `image_facts` | what is known of the programs of well-known images |
 //! | `image_name` | what the name of an image says |
@@ -38,9 +40,11 @@ pub mod balancer;
 pub mod cloud;
 pub mod controllers;
 pub mod cri;
+pub mod dns;
 pub mod etcd;
 pub mod etcdctl;
 pub mod gateway;
+pub mod hop;
 pub mod hosts;
 pub mod image_facts;
 pub mod image_name;

@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
-use crate::api::{Kind, ObjectKey, Str};
+use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::kernel::{EventId, KernelNote, Slot, Span};
 
 use super::api::StatusReason;
 use super::audit::AuditEvent;
 use super::cloud::MachineNote;
 use super::etcd::{Key, Revision, Value};
+use super::hop::Hop;
 use super::hosts::HandNote;
 use super::ingress::Led;
 use super::network_policies::Barred;
@@ -76,6 +77,8 @@ pub enum Note {
         /// The network policy that keeps it from there, if one does.
         barred: Option<Box<Barred>>,
     },
+    /// A machine decided where a client's connection goes.
+    Hop(Arc<Hop>),
     /// A client's request to a Service ended.
     Request(Box<RequestNote>),
     /// A person's command was given or answered (`kubectl …`).
@@ -88,6 +91,8 @@ pub enum Note {
     /// An API server turned somebody away: 401 or 403. Told once of a component, which asks again and
     /// again.
     Denied(Arc<Denial>),
+    /// An API server answered a person's write with a warning, which kubectl shows.
+    Warned(Str),
     /// An API server wrote a call into its audit trail.
     Audited(Arc<AuditEvent>),
     /// On machines without Kubernetes something was done or found by hand.
@@ -265,6 +270,9 @@ pub struct CallNote {
     pub stages: Vec<(&'static str, Span)>,
     /// What admission plugins did with it, in their order; those that only looked are left out.
     pub admitted: Vec<PluginNote>,
+    /// The object before and after: as it was sent, or as it was stored before a change, and as it is
+    /// stored now. None where nothing was written.
+    pub change: Option<Arc<(Object, Object)>>,
     /// Why it was refused, and what was said.
     pub refused: Option<(StatusReason, Str)>,
     /// What the server knows of a 401 or a 403 besides, and does not tell the caller.
@@ -300,8 +308,19 @@ pub struct PluginNote {
     pub plugin: &'static str,
     /// The fields that it has set, with what they hold now, and what it has to say.
     pub did: Vec<Str>,
+    /// What of that goes to the caller, or into the audit trail.
+    pub notices: Vec<Notice>,
     /// Whether it refused the write.
     pub refused: bool,
+}
+
+/// What an admission plugin has against a write that it lets pass.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Notice {
+    /// The caller is warned.
+    Warning(Str),
+    /// The audit trail gets an annotation with this key.
+    Audit(&'static str, Str),
 }
 
 /// One decision of the scheduler.
@@ -335,6 +354,8 @@ pub struct NodeScore {
 pub struct RequestNote {
     /// The client.
     pub client: Str,
+    /// His number for it.
+    pub number: u64,
     /// The Service.
     pub service: ObjectKey,
     /// The further Service on its way that let it down; none when that was `service`.

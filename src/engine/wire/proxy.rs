@@ -1,8 +1,9 @@
-//! What kube-proxy is told.
+//! What kube-proxy is told, and which kinds of rules it writes.
 
 use crate::kernel::{Digest, Ticket};
 
 use super::api::{ApiReply, ClientTimer};
+use super::setting::SettingValue;
 
 /// The inbox of a node's kube-proxy.
 #[derive(Clone, Debug)]
@@ -53,5 +54,80 @@ impl ProxyIn {
             ProxyIn::Route => digest.fold(0xd4),
             ProxyIn::Process { runs } => digest.fold(0xd5 + u64::from(*runs)),
         }
+    }
+}
+
+/// How a node's rules choose among the pods of a Service.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Balancing {
+    /// Which part of the kernel has the rules.
+    pub mode: ProxyMode,
+    /// How IPVS chooses, where that is IPVS.
+    pub ipvs_scheduler: IpvsScheduler,
+}
+
+/// Which part of the kernel has the rules.
+///
+/// Simplified: writing them takes the same time in each.
+/// Source: kubernetes.io/docs/reference/networking/virtual-ips, "Proxy modes".
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum ProxyMode {
+    /// Chooses at random.
+    #[default]
+    Iptables,
+    /// Its successor; chooses at random, too.
+    Nftables,
+    /// The kernel's own balancer, with a scheduler.
+    Ipvs,
+}
+
+/// How IPVS chooses.
+///
+/// Simplified: those that count open connections are missing, since a connection is one request here.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum IpvsScheduler {
+    /// `rr`: one after the other.
+    #[default]
+    RoundRobin,
+    /// `sh`: by the client's address.
+    SourceHashing,
+}
+
+impl Balancing {
+    /// Who chooses; none: chance.
+    #[must_use]
+    pub fn scheduler(self) -> Option<IpvsScheduler> {
+        (self.mode == ProxyMode::Ipvs).then_some(self.ipvs_scheduler)
+    }
+}
+
+impl SettingValue for ProxyMode {
+    const EXPECTED: &'static str = "iptables, nftables or ipvs";
+    fn read(text: &str) -> Option<Self> {
+        let all = [ProxyMode::Iptables, ProxyMode::Nftables, ProxyMode::Ipvs];
+        all.into_iter().find(|own| own.write() == text)
+    }
+    fn write(&self) -> String {
+        let name = match self {
+            ProxyMode::Iptables => "iptables",
+            ProxyMode::Nftables => "nftables",
+            ProxyMode::Ipvs => "ipvs",
+        };
+        name.to_owned()
+    }
+}
+
+impl SettingValue for IpvsScheduler {
+    const EXPECTED: &'static str = "rr (round robin) or sh (source hashing)";
+    fn read(text: &str) -> Option<Self> {
+        let all = [IpvsScheduler::RoundRobin, IpvsScheduler::SourceHashing];
+        all.into_iter().find(|own| own.write() == text)
+    }
+    fn write(&self) -> String {
+        let name = match self {
+            IpvsScheduler::RoundRobin => "rr",
+            IpvsScheduler::SourceHashing => "sh",
+        };
+        name.to_owned()
     }
 }

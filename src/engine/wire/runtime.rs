@@ -15,6 +15,7 @@ use crate::api::{EndpointSlice, ObjectKey, Service, Str};
 use crate::kernel::{Digest, SharedMap, Slot, Span, Ticket};
 
 use super::cri::{ContainerId, CriCall};
+use super::dns::Query;
 use super::gateway::GatewayTable;
 use super::ingress::{IngressTable, Url};
 use super::network_policies::{Caller, Policies};
@@ -29,6 +30,10 @@ pub enum RuntimeIn {
     /// A client on (or before) this node opens a connection to a Service: the rules decide where
     /// it goes.
     Dial(Box<Dial>),
+    /// Another machine's resolver asks a pod of DNS on this node.
+    Query(Box<Query>),
+    /// The answer to that.
+    Resolved(Box<Query>),
     /// A request arrives at the address of a pod on this node.
     Serve(Box<Serve>),
     /// A balancer outside asks whether this node takes connections to a Service; the answer is
@@ -63,6 +68,12 @@ impl Rules {
     #[must_use]
     pub fn get(&self, service: &ObjectKey) -> Option<&ServiceRules> {
         self.services.get(service).map(AsRef::as_ref)
+    }
+
+    /// The same, to be kept.
+    #[must_use]
+    pub fn shared(&self, service: &ObjectKey) -> Option<&Arc<ServiceRules>> {
+        self.services.get(service)
     }
 
     /// Writes the rules of a Service; none takes them away.
@@ -420,6 +431,8 @@ impl RuntimeIn {
             RuntimeIn::Cri(call) => call.label(),
             RuntimeIn::Rules(_) => "Rules",
             RuntimeIn::Dial(_) => "Dial",
+            RuntimeIn::Query(_) => "DnsQuery",
+            RuntimeIn::Resolved(_) => "DnsAnswer",
             RuntimeIn::Serve(_) => "Serve",
             RuntimeIn::CheckHealth(_) => "CheckHealth",
             RuntimeIn::Fault(_) => "Fault",
@@ -439,6 +452,8 @@ impl RuntimeIn {
             RuntimeIn::Rules(rules) => digest.fold(rules.mark << 8 | 0xa1),
             RuntimeIn::Dial(dial) => digest.fold(dial.request << 8 | 0xa2),
             RuntimeIn::Serve(serve) => digest.fold(serve.request << 8 | 0xa3),
+            RuntimeIn::Query(query) => digest.fold(query.dial.request << 8 | 0xa5),
+            RuntimeIn::Resolved(query) => digest.fold(query.dial.request << 8 | 0xa6),
             RuntimeIn::CheckHealth(_) => digest.fold(0xa4),
             RuntimeIn::Fault(fault) => digest.fold(match fault.as_ref() {
                 RuntimeFault::CrashContainer { .. } => 0xb1,

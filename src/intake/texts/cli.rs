@@ -113,8 +113,8 @@ crate::texts! {
         Recording { tr: "--trace ya da --record ile yazılmış dosya", en: "file written by --trace or --record" },
         ExplainWhat { tr: "senaryo dosyası ya da P0201 gibi bir kod", en: "scenario file, or a code such as P0201" },
         ExplainObject {
-            tr: "nesne: pod/web, node/n2, deployment/shop/web; adın başı da yeter. etcd için anahtar: /registry/pods. Ya da \"who-can delete pods -n shop\": kimin izni var? \"audit delete pods -n shop\": kim yaptı?",
-            en: "object: pod/web, node/n2, deployment/shop/web; the beginning of the name is enough. For etcd a key: /registry/pods. Or \"who-can delete pods -n shop\", or \"audit delete pods -n shop\": who did it",
+            tr: "nesne: pod/web, node/n2, deployment/shop/web; adın başı da yeter. etcd için anahtar: /registry/pods. Ya da \"who-can delete pods -n shop\": kimin izni var? \"audit delete pods -n shop\": kim yaptı? \"can-i delete pods --as ayse\": izni var mı? \"request İSTEMCİ\": isteğin yolu. \"dns SERVİS\": DNS kayıtları",
+            en: "object: pod/web, node/n2, deployment/shop/web; the beginning of the name is enough. For etcd a key: /registry/pods. Or \"who-can delete pods -n shop\", or \"audit delete pods -n shop\": who did it. \"can-i delete pods --as ayse\": may she? \"request CLIENT\": the way of a request. \"dns SERVICE\": its records",
         },
         Shell { tr: "bash, zsh, fish, elvish ya da powershell", en: "bash, zsh, fish, elvish or powershell" },
         Seed { tr: "rastlantının tohumu", en: "seed of all chance" },

@@ -19,6 +19,7 @@ pub mod learn;
 pub mod narration;
 pub mod program;
 pub mod verdict;
+pub mod way;
 
 use std::fmt::Write as _;
 

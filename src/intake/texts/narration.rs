@@ -258,6 +258,7 @@ crate::texts! {
             tr: "API sunucusunun kaydı, {user}: {message}",
             en: "the API server's log, {user}: {message}",
         },
+        Warned { tr: "API sunucusu uyardı: {message}", en: "the API server warns: {message}" },
         DeniedPassword {
             tr: "kullanıcı adı ve parola kimlik sayılmaz: basic auth Kubernetes 1.19'da kaldırıldı; istek system:anonymous olarak işlendi",
             en: "a user name with a password proves nothing: basic auth was removed in Kubernetes 1.19; the call counts as system:anonymous",

@@ -71,7 +71,7 @@ pub fn compare(first: &Observation, second: &Observation) -> Vec<ObjectDifferenc
             // Most are the very same, and need not be written out to see it.
             (Some(old), Some(new)) if old == new => return None,
             (Some(old), Some(new)) => {
-                let fields = fields(old, new);
+                let fields = differing_fields(old, new);
                 (!fields.is_empty()).then_some(Difference::Changed(fields))?
             }
             (None, None) => return None,
@@ -87,7 +87,9 @@ pub fn compare(first: &Observation, second: &Observation) -> Vec<ObjectDifferenc
     differing.collect()
 }
 
-fn fields(old: &Object, new: &Object) -> Vec<(String, String, String)> {
+/// The fields in which two objects differ: path, first value, second value.
+#[must_use]
+pub fn differing_fields(old: &Object, new: &Object) -> Vec<(String, String, String)> {
     let as_json = |object: &Object| serde_json::to_value(object).unwrap_or(Value::Null);
     let mut found = Vec::new();
     walk("", &as_json(old), &as_json(new), &mut found);

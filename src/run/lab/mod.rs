@@ -43,7 +43,7 @@ mod timeline;
 
 pub use actions::{UserAction, UserActions};
 pub use by_seed::{RunsBySeed, SeedLine};
-pub use compare::{Difference as FieldDifference, ObjectDifference, compare};
+pub use compare::{Difference as FieldDifference, ObjectDifference, compare, differing_fields};
 pub use end::{Missing, Why, down};
 pub use fallen::{Aboard, Fallen, aboard, fallen};
 pub use fork::Change;
@@ -51,7 +51,7 @@ pub use journey::{Found, Goal, Scout, Search};
 pub use judge::{Finding, Judge, Outcome};
 pub use kept::Kept;
 pub use measure::{MEASURES, Measure, measure};
-pub use predicate::{event_fits, holds, policy_of, rule_target};
+pub use predicate::{can, event_fits, holds, policy_of, rule_target};
 pub use record::{
     CHECKPOINT_EVERY, Checkpoint, Difference, Recording, checkpoint, first_difference, record,
 };

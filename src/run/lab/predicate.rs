@@ -57,7 +57,7 @@ pub fn holds(predicate: &Predicate, seen: &Observation) -> (bool, String) {
             let cordoned = node(&name.value, model).is_some_and(|node| node.spec.unschedulable);
             (cordoned, format!("unschedulable={cordoned}"))
         }
-        Predicate::Can(what) => access(what, model),
+        Predicate::Can(what) => can(what, model),
         Predicate::WhoCan(what) => who_can(what, model),
         Predicate::Event(filter) => {
             let found = model.of::<crate::api::Event>().any(|event| event_fits(filter, event));
@@ -102,9 +102,13 @@ pub fn policy_of(model: &Model) -> Policy {
     Policy::stored(kinds.into_iter().flat_map(|kind| model.all(kind)))
 }
 
-/// What a rule would name: `pods/log`, `deployments.apps`, or `deployments` for short.
+/// What a rule would name: `pods/log`, `deployments.apps`, or `deployments` for short; or a path that is
+/// no resource, `/healthz`.
 #[must_use]
 pub fn rule_target(written: &str) -> Target<'_> {
+    if written.starts_with('/') {
+        return Target::Url(written);
+    }
     let (named, subresource) = written.split_once('/').unwrap_or((written, ""));
     let known = || Kind::ALL.into_iter().find(|kind| kind.plural() == named);
     let (resource, group) = match named.split_once('.') {
@@ -115,12 +119,37 @@ pub fn rule_target(written: &str) -> Target<'_> {
 }
 
 /// Whether roles and bindings let somebody do something: `yes` or `no`, as `kubectl auth can-i` says.
-fn access(what: &Access, model: &Model) -> (bool, String) {
-    let policy = policy_of(model);
+///
+/// Source of the groups: kubernetes/apiserver:pkg/endpoints/filters/impersonation.go.
+#[must_use]
+pub fn can(what: &Access, model: &Model) -> (bool, String) {
+    const MASTERS: &str = "system:masters";
     let mut groups: Vec<Str> = what.groups.iter().map(|group| group.as_str().into()).collect();
-    groups.push("system:authenticated".into());
-    let caller = Caller { name: &what.user, groups: &groups };
-    let found = policy.allows(caller, &what.namespace, (&what.verb, rule_target(&what.resource)));
+    if groups.iter().any(|group| group == MASTERS) {
+        return (true, format!("yes: {MASTERS}"));
+    }
+    let account = what.user.strip_prefix("system:serviceaccount:");
+    if let Some((home, _)) = account.and_then(|own| own.split_once(':')) {
+        groups.extend([
+            "system:serviceaccounts".into(),
+            format!("system:serviceaccounts:{home}").into(),
+        ]);
+    }
+    let is_known = what.user != "system:anonymous";
+    groups.push(if is_known { "system:authenticated" } else { "system:unauthenticated" }.into());
+    let (namespace, target) = match rule_target(&what.resource) {
+        Target::Resource { group, resource, subresource, .. } => {
+            // A RoleBinding says nothing of what is in no namespace, but for its own namespace.
+            let is_it = |kind: &Kind| kind.plural() == resource && kind.group() == group;
+            let kind = Kind::ALL.into_iter().find(is_it).filter(|kind| *kind != Kind::Namespace);
+            let is_inside = kind.is_none_or(|kind| kind.is_namespaced());
+            let target = Target::Resource { group, resource, subresource, name: &what.name };
+            (if is_inside { what.namespace.as_str() } else { "" }, target)
+        }
+        path @ Target::Url(_) => ("", path),
+    };
+    let (policy, caller) = (policy_of(model), Caller { name: &what.user, groups: &groups });
+    let found = policy.allows(caller, namespace, (&what.verb, target));
     (found.is_some(), found.map_or("no".to_owned(), |binding| format!("yes: {binding}")))
 }
 

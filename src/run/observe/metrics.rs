@@ -249,6 +249,7 @@ impl Metrics {
             | Note::Applied(_)
             | Note::Decision(_)
             | Note::Rules { .. }
+            | Note::Hop(_)
             | Note::Files { .. }
             | Note::Wrote { .. }
             | Note::Waits { .. }
@@ -257,6 +258,7 @@ impl Metrics {
             | Note::Machine(_)
             | Note::EvictionRefused { .. }
             | Note::Denied(_)
+            | Note::Warned(_)
             | Note::Audited(_)
             | Note::Fault { .. }
             | Note::Restored(_)

@@ -12,6 +12,7 @@
 //! | `disks` | what programs have written, by where it lies |
 //! | `calls` | which messages begin and end a call |
 //! | `flow` | requests second by second, and of late by machine |
+//! | `ways` | the whole way of each client's last requests, and which pods answered |
 //! | `harm` | which fault silences whom |
 //! | `story` | what a fact says, in words for programs and named values |
 //! | `tape` `chore` | the last messages and API calls, one by one; what timers are for |
@@ -51,6 +52,7 @@ mod terms;
 mod trace;
 mod trail;
 mod upkeep;
+mod ways;
 mod web;
 mod why;
 
@@ -66,6 +68,7 @@ pub use tape::{Call, Delivery, Tape};
 pub use trace::{TRACE_SCHEMA, trace_lines};
 pub use trail::audit_json;
 pub use upkeep::Upkeep;
+pub use ways::{ClientWays, Way, Ways};
 pub use why::{Reason, chain, explain, explain_held};
 
 use std::sync::Arc;
@@ -102,6 +105,8 @@ pub struct Observation {
     pub upkeep: Upkeep,
     /// Requests second by second.
     pub flow: Flow,
+    /// The ways that requests took.
+    pub ways: Ways,
     /// Whether the laws held.
     pub invariants: Invariants,
     /// The last messages and calls, one by one.
@@ -129,6 +134,7 @@ impl Observation {
             metrics: Metrics::new(brief),
             upkeep: Upkeep::default(),
             flow: Flow::default(),
+            ways: Ways::new(brief),
             invariants: Invariants::default(),
             tape: Tape::new(brief),
             disks: Disks::default(),
@@ -185,6 +191,7 @@ impl Observation {
         self.metrics.note(noted);
         self.upkeep.note(noted);
         self.tape.note(noted);
+        self.ways.note(noted);
         self.changes += u64::from(matters(&noted.note));
         if let Note::Request(request) = &noted.note {
             self.flow.note(noted.at, request, (&self.model, &self.directory));
@@ -256,12 +263,14 @@ fn matters(note: &Note) -> bool {
         Note::Call(_)
         | Note::Decision(_)
         | Note::Rules { .. }
+        | Note::Hop(_)
         | Note::Files { .. }
         | Note::Waits { .. }
         | Note::Hand(_)
         | Note::Machine(_)
         | Note::EvictionRefused { .. }
         | Note::Denied(_)
+        | Note::Warned(_)
         | Note::Bookmark(_)
         | Note::Because(_) => false,
     }

@@ -242,6 +242,16 @@ impl Model {
         self.order.keys().filter_map(|place| self.kept(place))
     }
 
+    /// What the cluster's DNS says of a Service, once it has heard of everything that is stored.
+    #[must_use]
+    pub fn records(&self, service: &ObjectKey) -> Vec<crate::wire::dns::Record> {
+        let Some(Object::Service(own)) = self.get(Kind::Service, service) else {
+            return Vec::new();
+        };
+        let slices = self.slices.of(service).filter_map(|key| self.get(Kind::EndpointSlice, key));
+        crate::wire::dns::records(own, slices.filter_map(EndpointSlice::of))
+    }
+
     /// How many addresses behind a Service take requests.
     ///
     /// An address without a port takes none, unless it is only looked up by name: no pod has a port of

@@ -25,6 +25,7 @@ pub(super) fn is_notable(note: &Note) -> bool {
         Note::Call(_)
         | Note::Audited(_)
         | Note::Applied(_)
+        | Note::Hop(_)
         | Note::Wrote { .. }
         | Note::Because(_) => false,
         Note::Decision(_)
@@ -37,6 +38,7 @@ pub(super) fn is_notable(note: &Note) -> bool {
         | Note::Machine(_)
         | Note::EvictionRefused { .. }
         | Note::Denied(_)
+        | Note::Warned(_)
         | Note::Fault { .. }
         | Note::Restored(_)
         | Note::Bookmark(_) => true,

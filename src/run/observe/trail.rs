@@ -37,6 +37,9 @@ pub fn audit_json(at: SimTime, event: &AuditEvent) -> Value {
             "authorization.k8s.io/reason": event.allowed_by.as_str(),
         });
     }
+    for (key, text) in &event.annotations {
+        line["annotations"][*key] = text.as_str().into();
+    }
     if let Some((reason, message)) = &event.refused {
         let status = &mut line["responseStatus"];
         status["status"] = "Failure".into();

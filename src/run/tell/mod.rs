@@ -17,6 +17,7 @@
 //! | `cause` | what most likely stands behind a broken expectation |
 //! | `sights` | what was seen instead, as a sentence |
 //! | `keys` | etcd's keys as a tree |
+//! | `way` | a request's whole way: name, rule, pod, answer |
 //! | `form` | times and numbers as a language writes them |
 //!
 //! Floor: 6
@@ -34,5 +35,6 @@ pub mod sights;
 pub mod state;
 mod storage;
 mod tone;
+pub mod way;
 
 pub use tone::Tone;

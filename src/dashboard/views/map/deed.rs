@@ -50,6 +50,8 @@ const WORDS: &[(&str, W)] = &[
     ("Ping", W::Alive),
     ("Healthz", W::Alive),
     ("CheckHealth", W::Alive),
+    ("DnsQuery", W::DnsQuery),
+    ("DnsAnswer", W::DnsAnswer),
     ("Pong", W::Healthy),
     ("Healthy", W::Healthy),
     ("Connect", W::WhichServer),

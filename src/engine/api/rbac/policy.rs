@@ -147,6 +147,25 @@ impl Policy {
         bindings.flat_map(|own| self.rules_of(own).iter().map(move |rule| (own, rule)))
     }
 
+    /// The roles that somebody is bound to in a namespace and that are not there, as a 403 names them.
+    ///
+    /// Source: kubernetes/kubernetes:pkg/registry/rbac/validation/rule.go `VisitRulesFor`.
+    #[must_use]
+    pub fn missing_roles(&self, caller: Caller<'_>, namespace: &str) -> Vec<String> {
+        let mut missing = Vec::new();
+        for Binding { role, subjects, namespace: home, .. } in self.holding(namespace) {
+            let is_meant = subjects.iter().any(|own| own.means(caller, home));
+            if is_meant && self.roles.get(&role.key(home)).is_none() {
+                let kind = if role.is_of_cluster() { "clusterrole" } else { "role" };
+                let said = format!("{kind}.rbac.authorization.k8s.io \"{}\" not found", role.name);
+                if !missing.contains(&said) {
+                    missing.push(said);
+                }
+            }
+        }
+        missing
+    }
+
     /// The binding by which somebody may do something; none: it is forbidden.
     #[must_use]
     pub fn allows(

@@ -41,27 +41,15 @@ impl Plugin for MutatingAdmissionWebhook {
         if webhooks.is_empty() || is_exempt(call.kind) {
             return Ok(());
         }
-        for (place, webhook) in webhooks.iter().enumerate() {
-            let others = &webhooks[place + 1..];
-            let is_needed = webhook.is_reinvoked && others.iter().any(Webhook::may_change);
-            if call.is_again && !is_needed || !webhook.is_asked(call, object.as_deref())? {
+        for webhook in webhooks {
+            let name = (webhook.id.as_str(), "");
+            let now = object.as_deref();
+            if !call.is_turn_of(name, now) || !webhook.is_asked(call, now)? {
                 continue;
             }
-            let Some(asked) = found(call, webhook) else {
-                return Err(Stop::Outside(vec![asking(call, webhook)]));
-            };
-            if !answers(webhook, asked)? {
-                continue;
-            }
-            match (webhook.answer(call, object.as_deref())?, object.as_deref_mut()) {
-                (Answer::Allowed, _) | (Answer::Patched(_), None) => {}
-                (Answer::Denied(why), _) => return Err(denied(webhook, why)),
-                (Answer::Patched(patch), Some(object)) => {
-                    *object = patched(object, patch).map_err(|why| {
-                        let said = format!("Internal error occurred: {why}");
-                        refuse(StatusReason::InternalError, said)
-                    })?;
-                }
+            mutate(call, webhook, object.as_deref_mut())?;
+            if webhook.is_reinvoked {
+                call.may_ask_again(name, object.as_deref());
             }
         }
         Ok(())
@@ -74,6 +62,30 @@ impl Plugin for MutatingAdmissionWebhook {
     fn remarks(&self, call: &Attributes<'_>, _object: Option<&Object>) -> Vec<String> {
         told(call, &call.known.registrations.mutating_webhooks)
     }
+}
+
+/// Lets one webhook change an object.
+fn mutate(
+    call: &Attributes<'_>,
+    webhook: &Webhook,
+    object: Option<&mut Object>,
+) -> Result<(), Stop> {
+    let Some(asked) = found(call, webhook) else {
+        return Err(Stop::Outside(vec![asking(call, webhook)]));
+    };
+    if !answers(webhook, asked)? {
+        return Ok(());
+    }
+    match (webhook.answer(call, object.as_deref())?, object) {
+        (Answer::Allowed, _) | (Answer::Patched(_), None) => {}
+        (Answer::Denied(why), _) => return Err(denied(webhook, why)),
+        (Answer::Patched(patch), Some(object)) => {
+            *object = patched(object, patch).map_err(|why| {
+                refuse(StatusReason::InternalError, format!("Internal error occurred: {why}"))
+            })?;
+        }
+    }
+    Ok(())
 }
 
 impl Plugin for ValidatingAdmissionWebhook {
@@ -151,7 +163,8 @@ fn denied(webhook: &Webhook, why: &str) -> Stop {
 /// Who was asked, and who did not answer.
 fn told(call: &Attributes<'_>, webhooks: &[Webhook]) -> Vec<String> {
     let asked = call.known.beside.asked.iter();
-    let mine = asked.filter(|own| webhooks.iter().any(|it| it.id == own.webhook));
+    let now = asked.filter(|own| own.is_again == call.is_again);
+    let mine = now.filter(|own| webhooks.iter().any(|it| it.id == own.webhook));
     mine.map(|own| match &own.failure {
         Some(why) => why.to_string(),
         None => format!("{} · {}", own.webhook, own.took),

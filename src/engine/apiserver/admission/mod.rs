@@ -22,6 +22,7 @@ mod pod_resize_validator;
 mod pod_security;
 mod priority;
 mod registrations;
+mod reinvocation;
 mod resource_quota;
 mod runtime_class;
 mod service_account;
@@ -34,7 +35,7 @@ use std::sync::Arc;
 use crate::api::{Kind, Object, ObjectKey, Resource, Str, Time};
 use crate::kernel::Span;
 use crate::wire::api::{ApiCall, Status};
-use crate::wire::note::PluginNote;
+use crate::wire::note::{Notice, PluginNote};
 
 use super::authenticate::Identity;
 use super::authorize::Rights;
@@ -71,6 +72,8 @@ pub(super) struct Attributes<'a> {
     pub(super) now: Time,
     /// Whether somebody outside has changed the object, and everybody looks at it a second time.
     pub(super) is_again: bool,
+    /// Who wants to be asked that second time; none while nobody may change the object.
+    pub(super) answered: Option<&'a reinvocation::Answered>,
     pub(super) known: Known<'a>,
 }
 
@@ -150,6 +153,11 @@ trait Plugin: Sync {
     fn remarks(&self, _call: &Attributes<'_>, _object: Option<&Object>) -> Vec<String> {
         Vec::new()
     }
+
+    /// Which of its remarks go to the caller, or into the audit trail.
+    fn notices(&self, _call: &Attributes<'_>, _object: Option<&Object>) -> Vec<Notice> {
+        Vec::new()
+    }
 }
 
 /// A plugin with its name.
@@ -203,6 +211,8 @@ pub(super) fn admit(
     mut object: Option<&mut Object>,
     told: &mut Told,
 ) -> Result<(), Stop> {
+    let answered = reinvocation::Answered::default();
+    let call = &Attributes { answered: Some(&answered), ..*call };
     if admit_once(call, object.as_deref_mut(), told)? {
         admit_once(&Attributes { is_again: true, ..*call }, object, told)?;
     }
@@ -246,7 +256,10 @@ pub(super) fn validate(
         if let Some(told) = told {
             let is_outside = plugin.is_from_outside();
             let remarks = if is_outside { Vec::new() } else { plugin.remarks(call, object) };
-            told.extend(note(name, &verdict, (Vec::new(), remarks)));
+            let note = note(name, &verdict, (Vec::new(), remarks));
+            told.extend(
+                note.map(|own| PluginNote { notices: plugin.notices(call, object), ..own }),
+            );
         }
         verdict
     })
@@ -260,7 +273,7 @@ fn note(
 ) -> Option<PluginNote> {
     let refused = matches!(verdict, Err(Stop::Refused(_)));
     let did: Vec<Str> = changes.into_iter().chain(remarks).map(Str::from).collect();
-    (refused || !did.is_empty()).then_some(PluginNote { plugin, did, refused })
+    (refused || !did.is_empty()).then_some(PluginNote { plugin, did, notices: Vec::new(), refused })
 }
 
 impl Operation {
@@ -284,6 +297,19 @@ impl Attributes<'_> {
     /// Whether an object is made, and not one of its subresources.
     fn makes_object(&self) -> bool {
         self.operation == Operation::Create && self.subresource.is_empty()
+    }
+
+    /// Whether somebody outside has its turn in this round.
+    fn is_turn_of(&self, name: (&str, &str), object: Option<&Object>) -> bool {
+        let is_due = || self.answered.zip(object).is_some_and(|(all, now)| all.is_due(name, now));
+        !self.is_again || is_due()
+    }
+
+    /// Somebody outside has answered, and wants to be asked again if the object changes.
+    fn may_ask_again(&self, name: (&str, &str), object: Option<&Object>) {
+        if let Some((all, object)) = self.answered.zip(object).filter(|_| !self.is_again) {
+            all.keep(name, object);
+        }
     }
 
     /// One object, as the cache has it.
@@ -384,6 +410,7 @@ mod tests {
             old: None,
             now: Time::default(),
             is_again: false,
+            answered: None,
             known: Known {
                 tolerations: &tolerations,
                 caches: &caches,

@@ -1,6 +1,5 @@
 //! `MutatingAdmissionPolicy`: what an object shall have, in CEL.
 //!
-//! Simplified: a policy that is asked again is asked whether or not somebody behind it changed the object.
 //! Source: kubernetes/apiserver:pkg/admission/plugin/policy/mutating/{dispatcher,patch/smd,patch/json_patch}.go.
 
 use serde_json::Value as Json;
@@ -23,14 +22,17 @@ impl Plugin for MutatingAdmissionPolicy {
         let Some(object) = object.filter(|_| !policies.is_empty() && !is_exempt(call.kind)) else {
             return Ok(());
         };
-        let asked = policies.iter().filter(|own| !call.is_again || own.is_reinvoked);
-        for policy in asked.filter(|own| !own.bindings.is_empty() && !own.is_beyond()) {
+        for policy in policies.iter().filter(|own| !own.bindings.is_empty() && !own.is_beyond()) {
             if !policy.constraints.match_write(call, Some(object))? {
                 continue;
             }
             for binding in &policy.bindings {
-                if binding.match_write(call, Some(object))? {
+                let name = (policy.name.as_str(), binding.name.as_str());
+                if call.is_turn_of(name, Some(object)) && binding.match_write(call, Some(object))? {
                     change(call, (policy, binding), object)?;
+                    if policy.is_reinvoked {
+                        call.may_ask_again(name, Some(object));
+                    }
                 }
             }
         }

@@ -1,14 +1,15 @@
 //! `PodSecurity`: a namespace can demand that its pods keep to the standards `baseline` or
 //! `restricted`, as they are today or as they were in a version.
 //!
-//! Simplified: observers hear what upstream warns of or writes to the audit log; the answer to the
-//! call does not carry it.
+//! `enforce` refuses a pod; `warn` tells whoever writes it or its template; `audit` tells the audit trail.
+//!
 //! Source: kubernetes/pod-security-admission:admission/admission.go.
 
 use serde_json::Value;
 
 use crate::api::pod_security::{self, Level, Policy, Violation};
 use crate::api::{Kind, Labels, Namespace, Object, ObjectKey, Pod, Resource, Str};
+use crate::wire::note::Notice;
 
 use super::super::status::{forbidden, invalid};
 use super::{Attributes, Operation, Plugin, Stop};
@@ -28,6 +29,10 @@ const TEMPLATES: [(Kind, &str); 8] = [
     (Kind::Job, "/spec/template"),
     (Kind::CronJob, "/spec/jobTemplate/spec/template"),
 ];
+
+/// The annotation in the audit trail.
+/// Source: kubernetes/pod-security-admission:api/constants.go.
+const AUDIT_VIOLATIONS: &str = "pod-security.kubernetes.io/audit-violations";
 
 /// How many pods of a namespace are looked at when it demands more.
 const EXISTING_PODS_MAX: usize = 3_000;
@@ -60,11 +65,19 @@ impl Plugin for PodSecurity {
     }
 
     fn remarks(&self, call: &Attributes<'_>, object: Option<&Object>) -> Vec<String> {
+        let text = |(Notice::Warning(text) | Notice::Audit(_, text)): Notice| text.to_string();
+        let mut remarks: Vec<String> = self.notices(call, object).into_iter().map(text).collect();
+        remarks.dedup();
+        remarks
+    }
+
+    fn notices(&self, call: &Attributes<'_>, object: Option<&Object>) -> Vec<Notice> {
         let Some(object) = object.filter(|_| call.operation != Operation::Delete) else {
             return Vec::new();
         };
         if object.kind() == Kind::Namespace {
-            return remarks_on_existing(call, object);
+            let warnings = remarks_on_existing(call, object).into_iter();
+            return warnings.map(|text| Notice::Warning(text.into())).collect();
         }
         let place = match Pod::of(object) {
             Some(pod) => Some("").filter(|_| is_new(call, pod)),
@@ -84,15 +97,13 @@ impl Plugin for PodSecurity {
         if object.kind() == Kind::Pod && !broken(policy.enforce).is_empty() {
             return Vec::new();
         }
-        let mut remarks = Vec::new();
-        for standard in [policy.warn, policy.audit] {
+        let said = |standard| {
             let broken = broken(standard);
-            let remark = format!("would violate PodSecurity \"{standard}\": {}", listed(&broken));
-            if !broken.is_empty() && !remarks.contains(&remark) {
-                remarks.push(remark);
-            }
-        }
-        remarks
+            let text = format!("would violate PodSecurity \"{standard}\": {}", listed(&broken));
+            (!broken.is_empty()).then(|| Str::from(text))
+        };
+        let audit = said(policy.audit).map(|text| Notice::Audit(AUDIT_VIOLATIONS, text));
+        said(policy.warn).map(Notice::Warning).into_iter().chain(audit).collect()
     }
 }
 

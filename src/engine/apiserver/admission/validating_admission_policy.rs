@@ -5,6 +5,7 @@
 
 use crate::api::Object;
 use crate::wire::api::{Status, StatusReason};
+use crate::wire::note::Notice;
 
 use super::super::status::forbidden;
 use super::registrations::{Binding, Input, Policy, is_exempt};
@@ -43,6 +44,16 @@ impl Plugin for ValidatingAdmissionPolicy {
             }
         });
         if told.is_ok() { remarks } else { Vec::new() }
+    }
+
+    fn notices(&self, call: &Attributes<'_>, object: Option<&Object>) -> Vec<Notice> {
+        let mut notices = Vec::new();
+        let told = each_objection(call, object, &mut |own| {
+            if own.binding.does("Warn") {
+                notices.push(Notice::Warning(own.warning().into()));
+            }
+        });
+        if told.is_ok() { notices } else { Vec::new() }
     }
 }
 

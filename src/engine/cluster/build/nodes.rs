@@ -103,6 +103,7 @@ impl Actors<'_> {
             config.images.by_name.insert(image.clone(), spec);
             config.apps.by_image.insert(image.clone(), said.app.clone());
         }
+        config.balancing = self.configs.proxy.balancing;
         config.asks_dns = self.system_pods();
         if let Some(snapshot) = &self.spec.snapshot {
             config.apps.by_owner.clone_from(&snapshot.habits);

@@ -69,7 +69,7 @@ pub struct Access {
     pub user: String,
     /// `get`, `list`, `create`, `delete` …
     pub verb: String,
-    /// With what, as rules spell it: `pods`, `pods/log`, `deployments.apps`.
+    /// With what, as rules spell it: `pods`, `pods/log`, `deployments.apps`; or a path, `/healthz`.
     pub resource: String,
     /// Where. Default: `default`; empty means the whole cluster.
     #[serde(default = "default_namespace")]
@@ -77,6 +77,9 @@ pub struct Access {
     /// The user's groups. Default: none but that of everybody who is known.
     #[serde(default)]
     pub groups: Vec<String>,
+    /// With which object. Default: with any.
+    #[serde(default)]
+    pub name: String,
 }
 
 /// Who may do something.

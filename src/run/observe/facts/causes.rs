@@ -49,12 +49,14 @@ impl Facts {
             | Note::Call(_)
             | Note::Audited(_)
             | Note::Leading { .. }
+            | Note::Hop(_)
             | Note::Wrote { .. }
             | Note::Waits { .. }
             | Note::Kubectl { .. }
             | Note::Hand(_)
             | Note::EvictionRefused { .. }
             | Note::Denied(_)
+            | Note::Warned(_)
             | Note::Fault { .. }
             | Note::Restored(_)
             | Note::Bookmark(_)

@@ -68,6 +68,7 @@ pub(super) fn noted(note: &Note, directory: &Directory) -> Option<Told> {
             Told::of("pod.held", Kind::Pod, pod).with("message", why)
         }
         Note::Denied(denial) => denied(denial),
+        Note::Warned(text) => Told::new("access.warned").with("message", text),
         Note::Fault { name, target, .. } => {
             Told::new("fault").with("name", name).with("target", target)
         }
@@ -77,6 +78,7 @@ pub(super) fn noted(note: &Note, directory: &Directory) -> Option<Told> {
         | Note::Applied(_)
         | Note::Call(_)
         | Note::Audited(_)
+        | Note::Hop(_)
         | Note::Wrote { .. }
         | Note::Because(_) => return None,
     })

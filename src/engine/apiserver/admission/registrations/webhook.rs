@@ -180,11 +180,6 @@ impl Webhook {
             (None, None) => Answer::Allowed,
         })
     }
-
-    /// Whether it may change what it is asked about.
-    pub(in super::super) const fn may_change(&self) -> bool {
-        self.said.patch.is_some()
-    }
 }
 
 /// The machines of the ready endpoints behind a Service.

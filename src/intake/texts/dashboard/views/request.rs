@@ -71,6 +71,13 @@ crate::texts! {
         ValidationDoes { tr: "Nesnenin alanlarını denetler; okumalar uğramaz.", en: "Checks the object's fields; reads pass by." },
         Storage { tr: "depo (etcd)", en: "storage (etcd)" },
         StorageDoes { tr: "etcd'den okur ya da oraya yazar, sürümü karşılaştırır.", en: "Reads from etcd or writes to it, and compares the version." },
+        Change { tr: "Nesnenin öncesi ve sonrası", en: "The object before and after" },
+        Field { tr: "Alan", en: "Field" },
+        Sent { tr: "Gönderilen", en: "Sent" },
+        Stored { tr: "Saklanan", en: "Stored" },
+        Before { tr: "Önce", en: "Before" },
+        After { tr: "Sonra", en: "After" },
+        Ticks { tr: "Yalnızca zaman damgaları değişti.", en: "Only timestamps changed." },
         Further { tr: "İlgili", en: "Related" },
         ItsMessage { tr: "isteği getiren ileti", en: "the message that brought the request" },
     }

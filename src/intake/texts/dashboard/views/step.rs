@@ -127,6 +127,8 @@ crate::texts! {
         ProxyEnded { tr: "kube-proxy konteyneri durdu; kurallar kalır, ama artık yenilenmez.", en: "The container of kube-proxy ended; its rules stay, but nobody renews them." },
         Rules { tr: "{from}, makinesindeki yönlendirme kurallarını yeniledi.", en: "{from} wrote new routing rules on its machine." },
         Dial { tr: "Müşterinin isteği {whom} geldi.", en: "A customer's request came to {whom}." },
+        DnsQuery { tr: "{from}, kümenin DNS'ine bir servisin adresini sordu.", en: "{from} asked the cluster's DNS for the address of a Service." },
+        DnsAnswer { tr: "{from} üzerindeki DNS, sorulan adı yanıtladı.", en: "The DNS on {from} answered a question for a name." },
         Routed { tr: "{from}, müşterinin isteğini {object} poduna yönlendirdi.", en: "{from} sent a customer's request on to {object}." },
         Serve { tr: "Müşterinin isteği {object} poduna ulaştı.", en: "A customer's request reached {object}." },
         Served { tr: "Müşteri, isteğinin yanıtını aldı.", en: "A customer got the answer to its request." },

@@ -1,0 +1,56 @@
+//! A request's whole way, and the records of DNS.
+
+crate::texts! {
+    /// The way of a request.
+    pub enum WayWords {
+        Served { tr: "Son yanıtlanan istek ({at})", en: "The last request that was served ({at})" },
+        Lost { tr: "Son kaybolan istek ({at})", en: "The last request that was lost ({at})" },
+        Pods { tr: "Hangi pod yanıt verdi?", en: "Which pod answered?" },
+        Others { tr: "öteki {count} pod", en: "{count} other pods" },
+        NoRequests {
+            tr: "{client} adlı istemcinin biten isteği yok.",
+            en: "No request of the client {client} has ended.",
+        },
+        Clients { tr: "İstemciler: {names}", en: "Clients: {names}" },
+        Name { tr: "ad", en: "name" },
+        Door { tr: "kapı", en: "door" },
+        Rule { tr: "kural", en: "rule" },
+        Pod { tr: "pod", en: "pod" },
+        Policy { tr: "politika", en: "policy" },
+        Answer { tr: "yanıt", en: "answer" },
+        Fresh { tr: "{answer} (TTL {ttl})", en: "{answer} (TTL {ttl})" },
+        FromServer { tr: "{answer} (TTL {ttl}; yanıtlayan: {server})", en: "{answer} (TTL {ttl}, from {server})" },
+        FromCache { tr: "{answer} (önbellekten; kalan TTL {ttl})", en: "{answer} (from the cache, {ttl} of its TTL left)" },
+        NoServer { tr: "{name}: sorulacak DNS podu yok", en: "{name}: there is no pod of DNS to ask" },
+        Awaited { tr: "{name}: {server} poduna soruldu, yanıt gelmedi", en: "{name}: {server} was asked and did not answer" },
+        Balancer { tr: "dışarıdan yük dengeleyiciye ({address}), oradan {node}:{port}", en: "from outside to the load balancer ({address}), from there to {node}:{port}" },
+        NodePort { tr: "dışarıdan {node}:{port} (NodePort)", en: "from outside to {node}:{port} (NodePort)" },
+        Outside { tr: "dışarıdan {node} düğümüne", en: "from outside to node {node}" },
+        Silent { tr: "{node} isteğe bakmadı: kapalı ya da ulaşılamıyor", en: "{node} did not look at the request: it is off or out of reach" },
+        NoRule { tr: "{node} düğümünde bu adres için kural yok", en: "{node} has no rule for this address" },
+        NoPod { tr: "{node} düğümünün kuralları hiçbir poda götürmüyor", en: "the rules of {node} lead to no pod" },
+        Random { tr: "{node} düğümünde {mode}: {ends} arasından rastgele biri", en: "{mode} on {node}: one of {ends}, at random" },
+        InTurn { tr: "{node} düğümünde {mode} (rr): {ends} arasından sırası gelen", en: "{mode} (rr) on {node}: the next of {ends}" },
+        ByAddress { tr: "{node} düğümünde {mode} (sh): {ends} arasından istemcinin adresine düşen", en: "{mode} (sh) on {node}: one of {ends}, by the client's address" },
+        AsBefore { tr: "{node} düğümünde sessionAffinity: istemcinin önceki podu", en: "sessionAffinity on {node}: the pod that the client had before" },
+        ByClient { tr: "kural yok (headless): istemci {ends} arasından kendi seçer", en: "none (headless): the client itself takes one of {ends}" },
+        ByController { tr: "{node} düğümündeki ingress denetleyicisi: {service} servisi, {ends} arasından biri", en: "the ingress controller on {node}: Service {service}, one of {ends}" },
+        Everywhere { tr: "{count} uç", en: "{count} endpoint(s)" },
+        Local { tr: "bu düğümdeki {count} uç (Local)", en: "{count} endpoint(s) on this node (Local)" },
+        ForNode { tr: "bu düğüme ayrılmış {count} uç", en: "{count} endpoint(s) meant for this node" },
+        ForZone { tr: "bu bölgeye ayrılmış {count} uç", en: "{count} endpoint(s) meant for this zone" },
+        Barred { tr: "{policy} adlı NetworkPolicy paketleri düşürdü", en: "NetworkPolicy {policy} dropped the packets" },
+        Came { tr: "{took} sonra geldi", en: "came after {took}" },
+        Failed { tr: "{took} sonra: {why}", en: "after {took}: {why}" },
+        Records { tr: "{service} servisinin DNS kayıtları", en: "DNS records of {service}" },
+        NoRecords { tr: "{name}: böyle bir ad yok (NXDOMAIN)", en: "{name}: there is no such name (NXDOMAIN)" },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn both_languages_are_complete() {
+        crate::texts::assert_complete::<super::WayWords>();
+    }
+}
