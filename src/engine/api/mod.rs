@@ -28,7 +28,7 @@
 //! | `pod_security` | what a namespace demands of its pods |
 //! | `api_references` | whether a pod needs the API server to start |
 //! | `pod_sources` `environment` `pod_handlers` `pod_placement` | a pod's environment and volumes · its probes and hooks · which nodes it wants |
-//! | `volume_source` | where the data of a volume lies |
+//! | `volume_source` `storage_capacity` | where the data of a volume lies · how much room its driver has |
 //! | `node_selector` `toleration` | which node suits which pod |
 //! | `certificates` | who asks for a client certificate, and who gets one |
 //! | `network_policy` `ingress` `gateway` | whom a NetworkPolicy lets through · where an Ingress leads · the Gateway API |
@@ -55,6 +55,7 @@ pub mod custom;
 pub mod daemon_set;
 mod defaulting;
 mod describe;
+pub mod device_taint_rule;
 pub mod devices;
 mod environment;
 pub mod facts;
@@ -103,6 +104,7 @@ pub mod service;
 pub mod service_account;
 pub mod service_reach;
 pub mod stateful_set;
+pub mod storage_capacity;
 pub mod storage_class;
 mod stored;
 mod stored_columns;
@@ -119,6 +121,7 @@ pub use controller_revision::ControllerRevision;
 pub use cron_job::CronJob;
 pub use daemon_set::DaemonSet;
 pub use describe::{Describe, Progress};
+pub use device_taint_rule::DeviceTaintRule;
 pub use facts::{Effect, Facts};
 pub use intstr::IntOrString;
 pub use job::Job;
