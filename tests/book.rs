@@ -2,52 +2,81 @@
 //! link of the pages leads somewhere.
 
 use std::path::Path;
+use std::sync::LazyLock;
 
 use prova::book::directive::{directives, words};
-use prova::book::figure::{figure, view_of};
+use prova::book::drawing::draw;
+use prova::book::play::plan;
 use prova::book::shelf::{Disk, Shelf, scenario_file};
+use prova::course::quiz::QuizKind;
+
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+/// The book with everything played, once for all tests.
+static PLAYED: LazyLock<Shelf> = LazyLock::new(|| {
+    let mut shelf = Shelf::read(root());
+    shelf.play();
+    shelf
+});
 
 #[test]
 fn every_claim_of_the_book_is_true_and_every_name_in_it_exists() {
-    let mut shelf = Shelf::read(Path::new(env!("CARGO_MANIFEST_DIR")));
-    shelf.play();
-    let found = shelf.check();
+    let found = PLAYED.check();
     let faults: Vec<String> = found.faults.iter().map(ToString::to_string).collect();
     assert!(faults.is_empty(), "\n{}", faults.join("\n"));
-    assert!(shelf.chapters.len() >= 18, "{} chapters", shelf.chapters.len());
-    for (id, stage) in &shelf.played.stages {
-        // A phone in a classroom gets it over a bad network.
-        assert!(stage.len() < 10_000, "{id}: {} bytes", stage.len());
-        assert!(!stage.trim().contains("\n\n"), "{id}: a blank line would end the HTML");
+    assert_eq!(found.finished, 18);
+    assert!(found.uncovered.is_empty(), "rows without a page: {}", found.uncovered.join(" "));
+    for (id, html) in PLAYED.played.stages.iter().chain(&PLAYED.played.drawings) {
+        assert!(!html.trim().contains("\n\n"), "{id}: a blank line would end the HTML");
     }
-    assert!(shelf.played.stages.len() >= 16, "{} stages", shelf.played.stages.len());
-    assert!(found.uncovered.is_empty(), "rows without a chapter: {}", found.uncovered.join(" "));
+}
+
+/// A phone in a classroom gets it over a bad network.
+#[test]
+fn the_stages_of_a_page_stay_under_ten_kilobytes() {
+    for chapter in &PLAYED.chapters {
+        let stages = directives(&chapter.text).filter(|one| one.word == "sahne");
+        let bytes: usize = stages.map(|one| PLAYED.played.stages[one.args].len()).sum();
+        assert!(bytes < 10_000, "{}: {bytes} bytes", chapter.file);
+    }
 }
 
 #[test]
-fn every_figure_is_a_picture_with_its_sentences() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let shelf = Shelf::read(root);
-    let mut figures = 0;
-    for chapter in &shelf.chapters {
-        for one in directives(&chapter.text).filter(|one| one.word == "prova") {
-            let args = words(one.args);
-            let at = args.iter().find_map(|word| word.strip_prefix("an=")).expect("a moment");
-            let file = scenario_file(&args[0]);
-            let place = format!("{}:{}", chapter.file, one.line);
-            let made = figure(&file, at, view_of(&args), &Disk(root)).expect(&place);
-            let count = |what: &str| made.matches(what).count();
-            // One picture for light and for dark pages; its title names it.
-            assert_eq!((count("<svg"), count("role=\"img\""), count("<title id=")), (1, 1, 1));
-            assert!(made.contains("var(--ink-"), "{place}: its inks do not follow the page");
-            assert_eq!((count("<desc"), count("<details>")), (0, 1), "{place}");
-            assert!(count("<li>") > 3, "{place}");
-            // A blank line would end the HTML for Markdown.
-            assert!(!made.contains("\n\n"), "{place}");
-            figures += 1;
+fn a_drawing_that_does_not_show_what_it_is_said_to_is_refused() {
+    let shelf = Shelf::read(root());
+    let all = || shelf.stages.iter().flat_map(|(_, one)| &one.drawings);
+    // A moment too early: the pods are not deleted yet, the scheduler has not spoken yet.
+    for (id, early) in [("alti-pod", "59s"), ("dogum", "5s")] {
+        let mut drawing = all().find(|one| one.id == id).expect(id).clone();
+        let plan = plan(&scenario_file(&drawing.run), (None, &[]), &Disk(root())).expect(id);
+        assert!(draw(plan.clone(), &drawing).is_ok(), "{id}");
+        drawing.at = early.to_owned();
+        assert!(draw(plan, &drawing).is_err(), "{id}");
+    }
+}
+
+#[test]
+fn the_page_of_the_notes_names_every_correction_once() {
+    let shelf = Shelf::read(root());
+    let notes = shelf.appendices.iter().find(|page| page.file.ends_with("ek-notlar.md"));
+    let lists = directives(&notes.expect("the page").text).filter(|one| one.word == "duzeltmeler");
+    let mut named: Vec<String> = lists.flat_map(|one| words(one.args)).collect();
+    let mut all: Vec<String> = shelf.corrections.iter().map(|one| one.id.clone()).collect();
+    named.sort();
+    all.sort();
+    assert_eq!(all.len(), 80);
+    assert_eq!(named, all);
+}
+
+#[test]
+fn no_question_is_the_toss_of_a_coin() {
+    for quiz in Shelf::read(root()).questions {
+        if let QuizKind::Choice(choice) = &quiz.kind {
+            assert!(choice.options.len() > 2, "{}", quiz.id);
         }
     }
-    assert!(figures >= 9, "{figures} figures");
 }
 
 #[cfg(feature = "book")]
@@ -56,15 +85,15 @@ mod links {
     use std::path::{Path, PathBuf};
 
     use prova::book::build::build;
-    use prova::book::shelf::Shelf;
 
-    /// Builds the book without its figures, which hold no links.
+    /// What no page may weigh \[bytes\].
+    const PAGE_MAX: usize = 75_000;
+
     fn built() -> PathBuf {
-        let root = Path::new(env!("CARGO_MANIFEST_DIR"));
         let out = Path::new(env!("CARGO_TARGET_TMPDIR")).join("book-links");
         // Pages of an earlier build would hide dead links.
         drop(std::fs::remove_dir_all(&out));
-        build(root, &out, &Shelf::read(root), &|_, _, _| None).expect("the book builds");
+        build(super::root(), &out, &super::PLAYED).expect("the book builds");
         out
     }
 
@@ -108,7 +137,7 @@ mod links {
     }
 
     #[test]
-    fn no_link_of_any_page_is_dead() {
+    fn every_page_is_light_and_none_of_its_links_is_dead() {
         let out = built();
         let mut all = BTreeMap::new();
         pages(&out, &mut all);
@@ -134,6 +163,7 @@ mod links {
                     dead.push(format!("{name}: {link}"));
                 }
             }
+            assert!(text.len() < PAGE_MAX, "{}: {} bytes", page.display(), text.len());
             assert!(!text.contains("{{#"), "{}: a directive stands open", page.display());
             let own = values(text, "id");
             let twice = own.iter().filter(|id| own.iter().filter(|other| other == id).count() > 1);

@@ -1,4 +1,4 @@
-//! Turkish search: sixty queries as people type them, and the page that each must bring up.
+//! Turkish search: a hundred queries as people type them, and the page that each must bring up.
 
 use std::path::Path;
 use std::process::Command;
@@ -76,6 +76,50 @@ const QUERIES: &[(&str, &str)] = &[
     ("etcd", "03-"),
     ("kubectl scale", "ek-kubectl"),
     ("HPA nasıl küçültür", "17-"),
+    // As people ask.
+    ("pod neden Pending", "06-"),
+    ("CrashLoopBackOff nedir", "07-"),
+    ("secret şifreli mi", "10-"),
+    ("kube-proxy durursa ne olur", "09-"),
+    ("etcd yedeği", "11-"),
+    ("geri alma", "15-"),
+    ("iki lider", "13-"),
+    ("node ölünce ne olur", "14-"),
+    ("parola nerede durur", "10-"),
+    ("kaç üye gerekir", "11-"),
+    // What stands in an error or a manifest.
+    ("ImagePullBackOff", "15-"),
+    ("OOMKilled", "06-"),
+    ("403", "04-"),
+    ("maxSurge", "15-"),
+    ("emptyDir", "16-"),
+    ("NodePort", "09-"),
+    ("failurePolicy", "04-"),
+    ("tolerationSeconds", "14-"),
+    ("request timed out", "13-"),
+    ("CreateContainerConfigError", "10-"),
+    // The words of the notes.
+    ("slave", "02-"),
+    ("master node", "02-"),
+    ("Podman", "08-"),
+    ("docker swarm", "01-"),
+    ("RBAC", "04-"),
+    ("bearer token", "04-"),
+    ("PVC", "16-"),
+    ("CRI", "08-"),
+    ("KDash", "ek-araclar"),
+    ("katı tutarlılık", "13-"),
+    // Pictures in words, and what teachers look for.
+    ("orkestra şefi", "01-"),
+    ("telefon rehberi", "09-"),
+    ("hemsire", "07-"),
+    ("nöbet değişimi", "15-"),
+    ("karşı örnek", "18-"),
+    ("liveness probe", "07-"),
+    ("gizli tohumlar", "ek-ogretmen"),
+    ("yansıtıcı", "ek-ogretmen"),
+    ("çalışma kağıdı", "ek-kagitlar"),
+    ("notlarım", "ek-notlar"),
 ];
 
 fn book() -> String {
@@ -84,7 +128,7 @@ fn book() -> String {
 }
 
 #[test]
-fn sixty_queries_bring_up_their_pages() {
+fn a_hundred_queries_bring_up_their_pages() {
     let index = book();
     let mut wrong = Vec::new();
     for (query, wanted) in QUERIES {
@@ -96,7 +140,7 @@ fn sixty_queries_bring_up_their_pages() {
         }
     }
     assert!(wrong.is_empty(), "{} of {}\n{}", wrong.len(), QUERIES.len(), wrong.join("\n"));
-    assert_eq!(QUERIES.len(), 60);
+    assert_eq!(QUERIES.len(), 100);
 }
 
 #[test]

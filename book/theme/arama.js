@@ -7,7 +7,7 @@
   const SIK = 8;
   const KUCUK = new Set(("ama bir bu da de icin ile ise kim mi mu nasil ne neden nedir nerede olur the ve veya "
     + "ya").split(" "));
-  const EKLER = ("a ca ce ci da dan de den e i im in ki la lar le ler li lik lu m n na nda ndan nde nden ne ni nin "
+  const EKLER = ("a ca ce ci da dan de den e i im in ki la lar le ler li lik lu n na nda ndan nde nden ne ni nin "
     + "nu nun si siz su suz ta tan te ten u um un ya ye yi yla yle yu").split(" ");
   const katla = (soz) => Array.from(soz.replace(/[Iİ]/g, "i").toLowerCase())
     .map((harf) => DUZ[harf] || harf).join("");

@@ -25,6 +25,10 @@
     kutu.querySelector("figcaption").after(kumanda);
     const dugme = ekle(kumanda, "button", { type: "button" });
     const kay = ekle(kumanda, "input", { type: "range", min: 0, max: son, value: 0, ariaLabel: "Sanal saat" });
+    if (document.fullscreenEnabled) {
+      const yansit = ekle(kumanda, "button", { type: "button", className: "yansit", textContent: "Yansıt" });
+      yansit.onclick = () => (document.fullscreenElement ? document.exitFullscreen() : kutu.requestFullscreen());
+    }
     const soyle = document.createElement("p");
     soyle.className = "soyle";
     soyle.setAttribute("role", "status");

@@ -8,8 +8,10 @@ use mdbook_core::config::Config;
 use mdbook_driver::MDBook;
 use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
 
+use crate::cluster::Version;
+
 use super::finish;
-use super::page::{Frames, carried_out, escape, page, with_places};
+use super::page::{carried_out, escape, page, with_places};
 use super::search;
 use super::shelf::Shelf;
 
@@ -42,6 +44,8 @@ enable = false
 /// Chapters whose directives have been carried out, handed to mdBook in place of the files.
 struct Carried {
     pages: Vec<(PathBuf, String)>,
+    /// The list of chapters says which are not finished.
+    drafts: Vec<PathBuf>,
 }
 
 impl Preprocessor for Carried {
@@ -60,6 +64,9 @@ impl Preprocessor for Carried {
                 && let Some((_, text)) = self.pages.iter().find(|(file, _)| file == source)
             {
                 chapter.content.clone_from(text);
+                if self.drafts.contains(source) {
+                    chapter.name.push_str(" (taslak)");
+                }
             }
         });
         Ok(book)
@@ -69,13 +76,13 @@ impl Preprocessor for Carried {
 /// Builds the book of the project in `root` into the folder `out`.
 ///
 /// Errors: what mdBook says.
-pub fn build(root: &Path, out: &Path, shelf: &Shelf, frames: Frames<'_>) -> Result<(), String> {
+pub fn build(root: &Path, out: &Path, shelf: &Shelf) -> Result<(), String> {
     let mut config: Config = CONFIG.parse().map_err(|why| format!("{why}"))?;
     config.build.build_dir = out.to_owned();
     let source = |file: &str| PathBuf::from(file.trim_start_matches("book/src/"));
-    let chapters = shelf.chapters.iter().map(|one| (source(&one.file), page(one, shelf, frames)));
+    let chapters = shelf.chapters.iter().map(|one| (source(&one.file), page(one, shelf)));
     let appendices = shelf.appendices.iter().map(|one| {
-        let text = carried_out(&one.text, shelf, frames);
+        let text = carried_out(&one.text, shelf);
         let is_glossary = one.file.ends_with("sozluk.md");
         (source(&one.file), if is_glossary { with_places(&text) } else { text })
     });
@@ -88,7 +95,8 @@ pub fn build(root: &Path, out: &Path, shelf: &Shelf, frames: Frames<'_>) -> Resu
     let pages = pages.collect();
     let loaded = MDBook::load_with_config(root.join("book"), config);
     let mut book = loaded.map_err(|why| format!("{why:#}"))?;
-    book.with_preprocessor(Carried { pages });
+    let drafts = order.into_iter().filter(|stop| stop.draft).map(|stop| stop.file).collect();
+    book.with_preprocessor(Carried { pages, drafts });
     book.build().map_err(|why| format!("{why:#}"))?;
     let sections = finish_pages(out).map_err(|why| why.to_string())?;
     let sections = serde_json::to_string(&sections).map_err(|why| why.to_string())?;
@@ -152,24 +160,24 @@ const TURNED: [(&str, &str); 5] = [
     ("<th></th>", "<td></td>"),
 ];
 
+/// What stands in the frame for the version of Kubernetes.
+const VERSION: &str = "%KUBERNETES%";
+
 /// Gives the sections of each page.
 fn finish_pages(out: &Path) -> std::io::Result<BTreeMap<String, Vec<[String; 3]>>> {
     let mut sections = BTreeMap::new();
-    let mut inks = BTreeMap::new();
     for entry in std::fs::read_dir(out)? {
         let file = entry?.path();
         if file.extension().is_some_and(|ending| ending == "html") {
             let text = std::fs::read_to_string(&file)?;
             let turned = |text: String, (from, to): (&str, &str)| text.replace(from, to);
             let text = TURNED.into_iter().fold(text, turned);
+            let text = text.replace(VERSION, &Version::NEWEST.to_string());
             let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
             sections.insert(name, finish::sections(&text));
             let text = finish::with_headings(&finish::with_voices(&text));
-            std::fs::write(&file, finish::with_short_inks(&text, &mut inks))?;
+            std::fs::write(&file, text)?;
         }
     }
-    let style = out.join("theme/prova.css");
-    let known = std::fs::read_to_string(&style)?;
-    std::fs::write(&style, known + &finish::style_of(&inks))?;
     Ok(sections)
 }

@@ -1,29 +1,43 @@
-//! Which rows of the course the chapters cover, and which a run shows.
+//! Which rows of the course the pages teach, and which a run shows.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::course::chapter::Head;
 use crate::course::row::Row;
 use crate::scenario::expect::Demand as _;
 use crate::scenario::source::Sources;
 use crate::scenario::{Overrides, load};
 
-use super::shelf::scenario_file;
+use super::directive::{directives, words};
+use super::search::read;
+use super::shelf::{Shelf, scenario_file};
 
 /// How many rows the tables of the course have: A names what the notes name, B what they get
 /// wrong.
 pub const ROWS: [(char, u32); 2] = [('A', 163), ('B', 80)];
 
-/// Rows that do not exist, named by this chapter.
+/// The rows that a page carries, each with its line: of A those at its headings, of B its corrections.
 #[must_use]
-pub fn unknown_rows(head: &Head) -> Vec<String> {
-    let known = |row: &&String| {
-        ROWS.iter().any(|(letter, count)| {
-            let number = row.strip_prefix(*letter).and_then(|rest| rest.parse::<u32>().ok());
-            number.is_some_and(|number| (1..=*count).contains(&number))
-        })
+pub fn carried(text: &str) -> Vec<(usize, String)> {
+    let carriers = directives(text).filter(|one| matches!(one.word, "satir" | "duzeltme"));
+    carriers.flat_map(|one| words(one.args).into_iter().map(move |id| (one.line, id))).collect()
+}
+
+/// What is wrong with a row of A that is carried in this line of a page: the line is no heading, or
+/// its section does not say what `rows.ron` quotes of it.
+#[must_use]
+pub fn untaught(id: &str, (text, line): (&str, usize), shelf: &Shelf) -> Option<String> {
+    let Some(row) = shelf.rows.iter().find(|row| row.id == id) else {
+        return Some(format!("{id} diye bir satır yok"));
     };
-    head.covers.iter().chain(&head.fixes).filter(|row| !known(row)).cloned().collect()
+    let mut lines = text.lines().skip(line.saturating_sub(1));
+    if !lines.next().is_some_and(|heading| heading.starts_with("## ")) {
+        return Some(format!("{id} bir başlıkta durmalı"));
+    }
+    let section: Vec<&str> = lines.take_while(|line| !line.starts_with("## ")).collect();
+    let section = read(&section.join("\n"), shelf);
+    let section = section.split_whitespace().collect::<Vec<_>>().join(" ");
+    (row.says.is_empty() || !section.contains(&row.says))
+        .then(|| format!("{id}: bu başlığın altında “{}” yazmıyor", row.says))
 }
 
 /// What is wrong with the table of the runs, by row: rows that are missing or stand twice, scenarios
@@ -58,40 +72,48 @@ pub fn unshown(rows: &[Row], sources: &dyn Sources) -> Vec<(String, String)> {
     wrong
 }
 
-/// Rows that no chapter names.
+/// Rows that no page carries; a correction must stand in a chapter.
 #[must_use]
-pub fn uncovered<'h>(heads: impl IntoIterator<Item = &'h Head>) -> Vec<String> {
-    let named: BTreeSet<&str> = heads
-        .into_iter()
-        .flat_map(|head| head.covers.iter().chain(&head.fixes))
-        .map(String::as_str)
-        .collect();
+pub fn uncovered(shelf: &Shelf) -> Vec<String> {
+    let chapters = shelf.chapters.iter().flat_map(|chapter| carried(&chapter.text));
+    let others = shelf.appendices.iter().flat_map(|page| carried(&page.text));
+    let others = others.filter(|(_, id)| id.starts_with(ROWS[0].0));
+    let named: BTreeSet<String> = chapters.chain(others).map(|(_, id)| id).collect();
     let all =
         ROWS.iter().flat_map(|(letter, count)| (1..=*count).map(move |n| format!("{letter}{n}")));
-    all.filter(|row| !named.contains(row.as_str())).collect()
+    all.filter(|row| !named.contains(row)).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::book::shelf::Appendix;
+
+    fn row(id: &str, scenario: &str, shows: &str) -> Row {
+        Row {
+            id: id.to_owned(),
+            name: String::new(),
+            says: "bir makinedir".to_owned(),
+            scenario: scenario.to_owned(),
+            shows: shows.to_owned(),
+        }
+    }
 
     #[test]
-    fn rows_are_checked_and_counted() {
-        let text = "<!-- ders\n(id: \"1-x\", title: \"X\", minutes: 5, covers: [\"A1\", \"A999\"], \
-                    fixes: [\"B80\"])\n-->\n# X\n";
-        let chapter = crate::course::chapter::parse("x.md", text).value.expect("readable");
-        assert_eq!(unknown_rows(&chapter.head), ["A999"]);
-        assert_eq!(uncovered([&chapter.head]).len(), 162 + 79);
+    fn a_row_counts_at_a_heading_whose_text_teaches_it() {
+        let text = "## Düğüm {{#satir A1}}\nDüğüm bir\nmakinedir. {{#satir A1}}\n## Pod {{#satir A2 A999}}\n\
+                    {{#duzeltme B80}}\n## Küme\nbir makinedir";
+        let page = Appendix { file: "x.md".to_owned(), text: text.to_owned() };
+        let rows = vec![row("A1", "", ""), row("A2", "", "")];
+        let shelf = Shelf { rows, appendices: vec![page], ..Shelf::default() };
+        let taught = |(line, id): &(usize, String)| untaught(id, (text, *line), &shelf).is_none();
+        let taught: Vec<bool> = carried(text).iter().take(4).map(taught).collect();
+        assert_eq!(taught, [true, false, false, false]);
+        assert_eq!(uncovered(&shelf).len(), 161 + 80);
     }
 
     #[test]
     fn a_row_without_its_run_is_found() {
-        let row = |id: &str, scenario: &str, shows: &str| Row {
-            id: id.to_owned(),
-            name: String::new(),
-            scenario: scenario.to_owned(),
-            shows: shows.to_owned(),
-        };
         let rows = [
             row("A1", "first-pod", "Pod yirmi saniyede hazır olur"),
             row("A2", "first-pod", "Pod hiç hazır olmaz"),

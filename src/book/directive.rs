@@ -3,8 +3,7 @@
 /// One directive.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Directive<'t> {
-    /// `an`, `iddia`, `prova`, `sahne`, `tahmin`, `ayar`, `sayi`, `terim`, `duzeltme`, `sinama`,
-    /// `alistirma`, `tuslar`.
+    /// `an`, `iddia`, `sahne`, …: `book/README.md` has them all.
     pub word: &'t str,
     /// What stands behind the word.
     pub args: &'t str,

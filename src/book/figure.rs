@@ -1,87 +1,83 @@
-//! A moment of a scenario as a figure: the dashboard's screen as a picture, its sentences beside it.
-//!
-//! The picture is there once: its inks have one colour on light pages and another on dark ones.
+//! Tables of a view of the dashboard at one moment, as tables of the page: the same words, no screen.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
 
+use serde::Deserialize;
+
 use crate::dashboard::app::{App, Look, Opened};
 use crate::dashboard::bindings::Command;
-use crate::dashboard::frame::svg_inline;
 use crate::dashboard::keys::{Key, Press};
-use crate::dashboard::plain::sentences;
+use crate::dashboard::model::{Block, Table};
 use crate::dashboard::screen::Screen;
-use crate::dashboard::theme::Theme;
-use crate::dashboard::views::{VIEWS, View};
+use crate::dashboard::views::VIEWS;
 use crate::kernel::Span;
-use crate::scenario::Overrides;
-use crate::scenario::load;
-use crate::scenario::source::Sources;
-use crate::texts::{Lang, fold};
+use crate::scenario::plan::Plan;
+use crate::texts::Lang;
 
-use super::finish::INK;
 use super::page::escape;
 
-/// Columns and rows of a picture: as wide as any terminal, a little higher, so that the whole of a
-/// Raft group is seen.
-const SIZE: (u16, u16) = (80, 28);
-/// The theme of light pages and that of dark ones.
-const THEMES: [&str; 2] = ["açık", "koyu"];
-
-/// The name of the view among a directive's arguments.
-#[must_use]
-pub fn view_of(args: &[String]) -> &str {
-    let named = |name: &str| args.iter().find_map(|word| word.strip_prefix(name));
-    named("görünüm=").or_else(|| named("gorunum=")).unwrap_or("map")
+/// What is taken of a view.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+pub struct View {
+    /// The view: `raft`, `scheduler`, `request`.
+    pub name: String,
+    /// Its lines in place of its picture.
+    #[serde(default)]
+    pub list: bool,
+    /// The columns, by their headings. The table that has them all is shown.
+    pub columns: Vec<String>,
+    /// Only the last so many rows. Default: all.
+    #[serde(default)]
+    pub last: Option<usize>,
 }
 
-/// Behind the name of a view: its lines in place of its picture.
-const LIST: &str = "-liste";
-
-/// The view of that name.
-#[must_use]
-pub fn view_named(name: &str) -> Option<&'static View> {
-    let name = name.strip_suffix(LIST).unwrap_or(name);
-    VIEWS.iter().find(|known| known.id == name)
-}
-
-/// The figure as HTML; none when the scenario, the moment or the view is not there.
-#[must_use]
-pub fn figure(file: &str, at: &str, view: &str, sources: &dyn Sources) -> Option<String> {
-    let list = view.ends_with(LIST);
-    let view = view_named(view)?;
-    let screen = seen(file, at, (view, list), sources)?;
-    let name = view.name.template(Lang::Tr);
-    let title = format!("Gösterge panelinde {name} görünümü, an: {at}");
-    let mut out = String::from(
-        "<div class=\"kare-resim\" tabindex=\"0\" role=\"group\" aria-label=\"Gösterge paneli\">\n",
-    );
-    let id = slug(&[file, at, view.id]);
-    let [light, dark] = THEMES.map(Theme::named);
-    let light = svg_inline(&screen, light?, &id, &title);
-    let dark = svg_inline(&screen, dark?, &id, &title);
-    out.push_str(&inked(&light, &dark).unwrap_or(light));
-    out.push_str("</div>\n<details><summary>Bu resmin metni</summary><ol>");
-    for sentence in sentences(&screen) {
-        let _ = write!(out, "<li>{}</li>", escape(&sentence));
+/// The tables at a moment: a bookmark's name, or a time such as `55s`.
+///
+/// Errors: the moment, the view or a column is not there.
+pub(super) fn tables(plan: Plan, at: &str, view: &View) -> Result<String, String> {
+    let screen =
+        seen(plan, at, view).ok_or_else(|| format!("`{}` görünümü açılamadı", view.name))?;
+    let blocks = screen.panels.iter().flat_map(|panel| &panel.page.blocks);
+    let all: Vec<&Table> = blocks
+        .filter_map(|block| if let Block::Table(it) = block { Some(it) } else { None })
+        .collect();
+    let shown: String = all.iter().filter_map(|one| table(one, view)).collect();
+    if shown.is_empty() {
+        let heads = |one: &&Table| one.columns.iter().map(|it| it.head.clone()).collect::<Vec<_>>();
+        let heads: Vec<Vec<String>> = all.iter().map(heads).collect();
+        return Err(format!("bu sütunları taşıyan tablo yok; olanlar: {heads:?}"));
     }
-    out.push_str("</ol></details>");
-    Some(out)
+    Ok(shown)
 }
 
-/// The screen of the dashboard at a moment: a bookmark's name, or a time such as `55s`.
-fn seen(
-    file: &str,
-    at: &str,
-    (view, list): (&View, bool),
-    sources: &dyn Sources,
-) -> Option<Screen> {
-    let plan = Arc::new(load(&[file], &Overrides::default(), sources).value?);
-    let theme = Theme::named(THEMES[0])?;
-    let look = Look { lang: Lang::Tr, theme, size: SIZE, ..Look::default() };
+/// None when a column is missing.
+fn table(table: &Table, view: &View) -> Option<String> {
+    let place = |head: &String| table.columns.iter().position(|column| column.head == *head);
+    let places: Vec<usize> = view.columns.iter().map(place).collect::<Option<_>>()?;
+    let mut out = String::from("<div class=\"table-wrapper\"><table><thead><tr>");
+    for head in &view.columns {
+        // Writing to a String cannot fail.
+        let _ = write!(out, "<th scope=\"col\">{}</th>", escape(head));
+    }
+    out.push_str("</tr></thead><tbody>");
+    let first = table.rows.len().saturating_sub(view.last.unwrap_or(usize::MAX));
+    for row in &table.rows[first..] {
+        out.push_str("<tr>");
+        for cell in places.iter().map(|place| row.cells.get(*place)) {
+            let words = cell.map(|cell| cell.letters()).unwrap_or_default();
+            let _ = write!(out, "<td>{}</td>", escape(words.trim()));
+        }
+        out.push_str("</tr>");
+    }
+    Some(out + "</tbody></table></div>")
+}
+
+fn seen(plan: Plan, at: &str, view: &View) -> Option<Screen> {
+    let look = Look { lang: Lang::Tr, size: (80, 28), ..Look::default() };
     let mut app = App::new(look, crate::course::Progress::default());
-    let name = file.trim_start_matches("scenarios/").trim_end_matches(".ron").to_owned();
-    app.open(Opened { name, text: None, plan, lesson: None }).ok()?;
+    app.open(Opened { name: String::new(), text: None, plan: Arc::new(plan), lesson: None })
+        .ok()?;
     app.press(Press::letter('g'));
     app.paste(at);
     app.press(Press::of(Key::Enter));
@@ -92,38 +88,10 @@ fn seen(
     if app.screen().overlay.is_some() {
         return None;
     }
-    app.command(Command::View(VIEWS.iter().position(|known| known.id == view.id)?));
-    if list {
+    app.command(Command::View(VIEWS.iter().position(|known| known.id == view.name)?));
+    if view.list {
         app.command(Command::List);
     }
     app.hush();
     Some(app.screen())
-}
-
-/// One picture out of the light and the dark one, when they differ in nothing but their colours.
-fn inked(light: &str, dark: &str) -> Option<String> {
-    const FILL: &str = "fill=\"#";
-    const COLOUR: usize = 6;
-    let (mut one, mut two) = (light.split(FILL), dark.split(FILL));
-    let mut out = one.next()?.to_owned();
-    if two.next()? != out {
-        return None;
-    }
-    loop {
-        match (one.next(), two.next()) {
-            (None, None) => return Some(out),
-            (Some(one), Some(two)) if one.get(COLOUR..)? == two.get(COLOUR..)? => {
-                let (light, dark) = (one.get(..COLOUR)?, two.get(..COLOUR)?);
-                // Writing to a String cannot fail.
-                let _ = write!(out, "fill=\"{INK}{light}-{dark}){}", &one[COLOUR..]);
-            }
-            _ => return None,
-        }
-    }
-}
-
-/// A name that can be an `id`.
-fn slug(parts: &[&str]) -> String {
-    let letters = parts.iter().map(|part| fold(part)).collect::<Vec<_>>().join("-");
-    letters.replace(|sign: char| !sign.is_ascii_alphanumeric(), "-")
 }

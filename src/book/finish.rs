@@ -1,6 +1,5 @@
-//! The last strokes on pages that mdBook has written: links between them, voices, inks.
+//! The last strokes on pages that mdBook has written: headings for the list and the search, voices.
 
-use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 /// English names that the prose uses: a screen reader says them in English.
@@ -155,40 +154,6 @@ fn bare(html: &str) -> String {
         .fold(plain, |text, (from, to)| text.replace(from, to))
 }
 
-/// How a picture names an ink that is one colour on light pages and another on dark ones.
-pub const INK: &str = "var(--ink-";
-
-/// Gives every ink of a page a short name; `inks` remembers them for the style sheet.
-#[must_use]
-pub fn with_short_inks(page: &str, inks: &mut BTreeMap<String, usize>) -> String {
-    let mut parts = page.split(INK);
-    let mut out = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        let Some((ink, rest)) = part.split_once(')') else { continue };
-        let next = inks.len();
-        let number = *inks.entry(ink.to_owned()).or_insert(next);
-        let _ = write!(out, "var(--m{number}){rest}");
-    }
-    out
-}
-
-/// The inks for the style sheet: `1d2329-e6e9ec` is dark on light pages and light on dark ones.
-#[must_use]
-pub fn style_of(inks: &BTreeMap<String, usize>) -> String {
-    let of = |dark: bool| -> String {
-        let colour = |ink: &str| {
-            let (light, night) = ink.split_once('-').unwrap_or((ink, ink));
-            if dark { night.to_owned() } else { light.to_owned() }
-        };
-        inks.iter().map(|(ink, number)| format!("--m{number}:#{};", colour(ink))).collect()
-    };
-    format!(
-        ":root{{{}}}\n@media screen and (prefers-color-scheme:dark){{:root{{{}}}}}\n",
-        of(false),
-        of(true)
-    )
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -208,16 +173,6 @@ mod tests {
         let found = sections(page);
         assert_eq!(found[0], ["", "", "Bir & iki."]);
         assert_eq!(found[1], ["b", "B", "Üç dört"]);
-    }
-
-    #[test]
-    fn inks_are_named_once_and_have_two_colours() {
-        let mut inks = BTreeMap::new();
-        let made =
-            with_short_inks("a var(--ink-111111-eeeeee) b var(--ink-111111-eeeeee)", &mut inks);
-        assert_eq!(made, "a var(--m0) b var(--m0)");
-        let style = style_of(&inks);
-        assert!(style.contains("--m0:#111111;") && style.contains("--m0:#eeeeee;"), "{style}");
     }
 
     #[test]

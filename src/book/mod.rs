@@ -8,14 +8,15 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `directive` | where a directive stands and what it says |
-//! | `coverage` | which rows of the course the chapters cover |
+//! | `coverage` `model` | which rows of the course the pages teach; what makes a chapter finished |
 //! | `claim` | a claim against a run of its scenario |
 //! | `stage` | what a chapter plays: numbers, stages, dials (`book/stages/NN.ron`) |
 //! | `play` `scene` `sight` `playbill` | plays them, each scenario as seldom as can be |
 //! | `number` `show` | numbers as prose writes them; stages, bets and dials as HTML |
-//! | `figure` | a moment of a scenario: the picture of the dashboard and its sentences |
+//! | `drawing` `talk` `figure` | pictures that stand: machines and keys; messages; tables of the dashboard |
+//! | `sheet` | sheets to print |
 //! | `question` | a question that answers to what was chosen |
-//! | `finish` | links between pages, English words for screen readers, inks of the pictures |
+//! | `finish` | headings for the list and the search, English words for screen readers |
 //! | `page` | directives become HTML with a text that stands without it |
 //! | `shelf` | the folder of the book, read once |
 //! | `search` | the index for Turkish search |
@@ -31,8 +32,10 @@ pub mod build;
 pub mod claim;
 pub mod coverage;
 pub mod directive;
+pub mod drawing;
 pub mod figure;
 pub mod finish;
+pub mod model;
 pub mod number;
 pub mod page;
 pub mod play;
@@ -42,10 +45,12 @@ pub mod scene;
 pub mod search;
 #[cfg(feature = "book")]
 pub mod serve;
+pub mod sheet;
 pub mod shelf;
 pub mod show;
 mod sight;
 pub mod stage;
+pub mod talk;
 
 /// Something wrong in the book, with its place.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,35 +2,35 @@
 
 use std::fmt::Write as _;
 
-use crate::course::correction::Verdict;
+use crate::course::correction::{Correction, Verdict};
 use crate::course::exercise::parse;
 use crate::dashboard::bindings::BINDINGS;
 use crate::dashboard::views::VIEWS;
 use crate::texts::{Lang, fold};
 
 use super::directive::{Directive, Part, parts, words};
-use super::figure::{view_named, view_of};
 use super::number::renewed;
 use super::question::question;
-use super::shelf::{Chapter, Shelf, scenario_file};
+use super::sheet::sheets;
+use super::shelf::{Chapter, Shelf};
 use super::show;
-
-/// Makes the figures of `{{#prova …}}`: HTML for a scenario file, a moment and a view.
-pub type Frames<'f> = &'f dyn Fn(&str, &str, &str) -> Option<String>;
 
 /// A chapter as Markdown that mdBook understands.
 #[must_use]
-pub fn page(chapter: &Chapter, shelf: &Shelf, frames: Frames<'_>) -> String {
+pub fn page(chapter: &Chapter, shelf: &Shelf) -> String {
     let body = chapter.text.split_once("-->").map_or("", |(_, body)| body);
     let (title, rest) = body.trim_start().split_once('\n').unwrap_or((body, ""));
-    format!("{title}\n\n{}\n{}", imprint(chapter, shelf), carried_out(rest, shelf, frames))
+    format!("{title}\n\n{}\n{}", imprint(chapter, shelf), carried_out(rest, shelf))
 }
 
 /// Number, length and what should be read before.
 fn imprint(chapter: &Chapter, shelf: &Shelf) -> String {
     let front = &chapter.front;
-    let number = front.id.split('-').next().unwrap_or_default().trim_start_matches('0');
+    let number = chapter.number();
     let mut out = format!("<p class=\"kunye\">{number}. bölüm · yaklaşık {} dakika", front.minutes);
+    if front.draft {
+        out.push_str(" · <strong>taslak: henüz bitmedi</strong>");
+    }
     let before = shelf.chapters.iter().filter(|one| front.needs.contains(&one.front.id));
     for (place, one) in before.enumerate() {
         let joint = if place == 0 { " · önce" } else { "," };
@@ -43,25 +43,25 @@ fn imprint(chapter: &Chapter, shelf: &Shelf) -> String {
 
 /// A text with its directives carried out.
 #[must_use]
-pub fn carried_out(text: &str, shelf: &Shelf, frames: Frames<'_>) -> String {
+pub fn carried_out(text: &str, shelf: &Shelf) -> String {
     let mut out = String::with_capacity(text.len() * 2);
     for part in parts(text) {
         match part {
             Part::Text(text) => out.push_str(text),
-            Part::Directive(directive) => out.push_str(&directive_html(&directive, shelf, frames)),
+            Part::Directive(directive) => out.push_str(&directive_html(&directive, shelf)),
         }
     }
     out
 }
 
-fn directive_html(directive: &Directive<'_>, shelf: &Shelf, frames: Frames<'_>) -> String {
+fn directive_html(directive: &Directive<'_>, shelf: &Shelf) -> String {
     let args = words(directive.args);
     let first = args.first().map(String::as_str).unwrap_or_default();
     match directive.word {
         "an" => moment(&args, shelf),
         "iddia" => {
             let body = directive.body.unwrap_or_default();
-            claim(directive, &carried_out(body, shelf, frames))
+            claim(directive, &carried_out(body, shelf))
         }
         "sayi" => {
             let written = directive.body.unwrap_or_default();
@@ -76,7 +76,12 @@ fn directive_html(directive: &Directive<'_>, shelf: &Shelf, frames: Frames<'_>) 
             shelf.played.stages.get(first).cloned().unwrap_or_else(place)
         }
         "ayar" => shelf.played.dials.get(first).cloned().unwrap_or_default(),
-        "prova" => figure(&args, frames),
+        "cizim" => {
+            let place = || format!("<span id=\"cizim-{}\"></span>", escape(first));
+            shelf.played.drawings.get(first).cloned().unwrap_or_else(place)
+        }
+        "duzeltmeler" => corrections(&args, shelf),
+        "kagitlar" => sheets(shelf),
         "terim" => term(directive.args, shelf),
         "duzeltme" => correction(first, shelf),
         "sinama" => {
@@ -138,18 +143,17 @@ pub fn with_places(glossary: &str) -> String {
 /// The badge before a passage that belongs to a moment.
 fn moment(args: &[String], shelf: &Shelf) -> String {
     let [scenario, mark, ..] = args else { return String::new() };
+    // Other pages lead here.
+    let place = fold(&format!("{scenario}-{mark}")).replace(' ', "-");
     let shown = shelf.played.moments.get(&(scenario.clone(), mark.clone()));
-    if let Some((stage, look)) = shown {
-        let mark = escape(mark);
-        return format!(
-            "<p class=\"an\"><a href=\"#sahne-{stage}\" data-i=\"{look}\">{mark}: sahnede göster</a></p>\n"
-        );
-    }
-    format!(
-        "<p class=\"an\"><code>{}</code> senaryosunda <strong>{}</strong> anı</p>\n",
-        escape(scenario),
-        escape(mark)
-    )
+    let (scenario, mark) = (escape(scenario), escape(mark));
+    let words = match shown {
+        Some((stage, look)) => {
+            format!("<a href=\"#sahne-{stage}\" data-i=\"{look}\">{mark}: sahnede göster</a>")
+        }
+        None => format!("<code>{scenario}</code> senaryosunda <strong>{mark}</strong> anı"),
+    };
+    format!("<p class=\"an\" id=\"an-{}\">{words}</p>\n", escape(&place))
 }
 
 fn claim(directive: &Directive<'_>, body: &str) -> String {
@@ -161,58 +165,59 @@ fn claim(directive: &Directive<'_>, body: &str) -> String {
     )
 }
 
-fn figure(args: &[String], frames: Frames<'_>) -> String {
-    let named = |name: &str| args.iter().find_map(|word| word.strip_prefix(name));
-    let scenario = args.first().map(String::as_str).unwrap_or_default();
-    let at = named("an=").unwrap_or("0s");
-    let view = view_of(args);
-    let command = format!("prova dashboard {scenario}");
-    let name = view_named(view).map_or("", |view| view.name.template(Lang::Tr));
-    let picture = frames(&scenario_file(scenario), at, view).unwrap_or_default();
-    format!(
-        "\n\n<figure class=\"kare\"><figcaption><strong>{}</strong> Panelde: <code>{}</code>, an: {}, \
-         görünüm: {}</figcaption>\n{picture}</figure>\n\n",
-        escape(named("başlık=").unwrap_or(name)),
-        escape(&command),
-        escape(at),
-        escape(name)
-    )
+/// In what way a note is not right.
+fn verdict(correction: &Correction) -> &'static str {
+    match correction.verdict {
+        Verdict::Wrong => "yanlış",
+        Verdict::Outdated => "eski",
+        Verdict::Missing => "eksik",
+        Verdict::Imprecise => "yarısı doğru",
+        Verdict::Right => "doğru",
+    }
 }
 
 fn correction(id: &str, shelf: &Shelf) -> String {
     let Some(one) = shelf.corrections.iter().find(|one| one.id == id) else {
         return String::new();
     };
-    let verdict = match one.verdict {
-        Verdict::Wrong => "yanlış",
-        Verdict::Outdated => "eski",
-        Verdict::Missing => "eksik",
-        Verdict::Imprecise => "yarısı doğru",
+    let noted = format!("Notunuzda ({}):", verdict(one));
+    let [noted, why, truth] = match one.verdict {
+        // Of what is missing nobody can say that it was written.
+        Verdict::Missing => ["Notlarda eksikti:", "Neden atlanır?", "Tamamı:"],
+        Verdict::Right => [&*noted, "Neden yerinde?", "Ekleyelim:"],
+        Verdict::Wrong | Verdict::Outdated | Verdict::Imprecise => {
+            [&*noted, "Neden akla yatkın?", "Doğrusu:"]
+        }
     };
-    let mut out = format!(
-        "\n\n<aside class=\"duzeltme\" aria-label=\"Düzeltme {id}\"><p><strong>Notlarda böyle \
-         yazıyordu</strong> ({verdict}): {}</p><p><strong>Doğrusu:</strong> {}</p>",
-        escape(&one.claim),
-        escape(&one.truth)
-    );
-    if !one.scenario.is_empty() {
-        let _ = write!(out, "<p>Deneyin: <code>prova run {}</code></p>", escape(&one.scenario));
+    let mut out =
+        format!("\n\n<aside class=\"duzeltme\" id=\"{id}\" aria-label=\"Düzeltme {id}\">");
+    for (head, text) in [(noted, &one.claim), (why, &one.natural), (truth, &one.truth)] {
+        let _ = write!(out, "<p><b>{head}</b> {}</p>", escape(text));
     }
-    if !one.reference.is_empty() {
-        let _ = write!(out, "<p class=\"kaynak\">Kaynak: {}</p>", source(&one.reference));
+    let run = Some(&one.scenario).filter(|name| !name.is_empty());
+    let run = run.map(|name| format!("Deneyin: <code>prova run {}</code>", escape(name)));
+    let source = Some(&one.reference).filter(|place| !place.is_empty()).map(|place| {
+        let host = place.split('/').next().unwrap_or_default();
+        format!("Kaynak: <a href=\"https://{}\">{}</a>", escape(place), escape(host))
+    });
+    let more: Vec<String> = run.into_iter().chain(source).collect();
+    if !more.is_empty() {
+        let _ = write!(out, "<p class=\"kaynak\">{}</p>", more.join(" · "));
     }
     out + "</aside>\n\n"
 }
 
-/// Where a fact stands; an address is a link.
-fn source(place: &str) -> String {
-    let host = place.split('/').next().unwrap_or_default();
-    let text = escape(place);
-    if host.contains('.') && !place.contains(' ') {
-        format!("<a href=\"https://{text}\">{text}</a>")
-    } else {
-        text
+/// Sentences of the notes; each leads to its correction in its chapter.
+fn corrections(ids: &[String], shelf: &Shelf) -> String {
+    let mut out = String::from("\n\n<ul class=\"notlar\">");
+    for one in ids.iter().filter_map(|id| shelf.corrections.iter().find(|one| one.id == *id)) {
+        let named = format!("{{{{#duzeltme {}}}}}", one.id);
+        let chapter = shelf.chapters.iter().find(|chapter| chapter.text.contains(&named));
+        let page = chapter.map_or("ek-duzeltmeler", |chapter| &chapter.front.id);
+        let (id, claim, verdict) = (&one.id, escape(&one.claim), verdict(one));
+        let _ = write!(out, "<li><a href=\"{page}.html#{id}\">{claim}</a> ({verdict})</li>");
     }
+    out + "</ul>\n\n"
 }
 
 fn exercise(id: &str, shelf: &Shelf) -> String {
@@ -305,7 +310,7 @@ mod tests {
         let parsed = crate::course::chapter::parse("x.md", text).value.expect("readable");
         let (file, front) = ("x.md".to_owned(), parsed.head);
         let chapter = Chapter { file, front, text: text.to_owned() };
-        let out = page(&chapter, &shelf, &|_, _, _| None);
+        let out = page(&chapter, &shelf);
         assert!(!out.contains("ders") && out.contains("# X"), "{out}");
         assert!(
             out.contains("çökme") && out.contains("Evet.") && out.contains("3 &gt; 2"),

@@ -1,10 +1,11 @@
-//! Everything that the chapters play, played once: the numbers, the stages, the dials.
+//! Everything that the chapters play, played once: the numbers, the stages, the dials, the drawings.
 
 use std::collections::BTreeMap;
 
 use crate::lab::each;
 
 use super::Fault;
+use super::drawing::{Drawing, draw};
 use super::play::{measure, plan};
 use super::scene::act;
 use super::shelf::{Disk, Shelf, scenario_file};
@@ -20,6 +21,8 @@ pub struct Played {
     pub stages: BTreeMap<String, String>,
     /// Dials as HTML.
     pub dials: BTreeMap<String, String>,
+    /// Drawings as HTML.
+    pub drawings: BTreeMap<String, String>,
     /// Where a scenario's bookmark is to be seen: stage and look.
     pub moments: BTreeMap<(String, String), (String, usize)>,
 }
@@ -46,6 +49,7 @@ impl Shelf {
         self.count(&all, &mut played, &mut faults);
         self.turn(&all, &mut played, &mut faults);
         self.stage(&all, &mut played, &mut faults);
+        self.draw(&all, &mut played, &mut faults);
         (self.stages, self.played) = (all, played);
         self.faults.extend(faults);
     }
@@ -138,6 +142,23 @@ impl Shelf {
                     let rows: Vec<_> = all.chunks(seeds.len()).map(worst).collect();
                     played.dials.insert(dial.id.clone(), show::dial(dial, &rows));
                 }
+                Err(why) => faults.push(fault(file, why)),
+            }
+        }
+    }
+
+    fn draw(&self, all: &[(String, Stages)], played: &mut Played, faults: &mut Vec<Fault>) {
+        let disk = Disk(&self.root);
+        let drawings: Vec<(&String, &Drawing)> = all
+            .iter()
+            .flat_map(|(file, one)| one.drawings.iter().map(move |one| (file, one)))
+            .collect();
+        let drawn = each(drawings.clone(), |(_, one)| {
+            plan(&scenario_file(&one.run), (None, &[]), &disk).and_then(|plan| draw(plan, one))
+        });
+        for ((file, drawing), drawn) in drawings.into_iter().zip(drawn) {
+            match drawn {
+                Ok(drawn) => drop(played.drawings.insert(drawing.id.clone(), drawn)),
                 Err(why) => faults.push(fault(file, why)),
             }
         }

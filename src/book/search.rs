@@ -33,9 +33,9 @@ const SMALL: &[&str] = &[
 /// Tails of Turkish nouns; folded. A word may have several.
 const TAILS: &[&str] = &[
     "a", "ca", "ce", "ci", "da", "dan", "de", "den", "e", "i", "im", "in", "ki", "la", "lar", "le",
-    "ler", "li", "lik", "lu", "m", "n", "na", "nda", "ndan", "nde", "nden", "ne", "ni", "nin",
-    "nu", "nun", "si", "siz", "su", "suz", "ta", "tan", "te", "ten", "u", "um", "un", "ya", "ye",
-    "yi", "yla", "yle", "yu",
+    "ler", "li", "lik", "lu", "n", "na", "nda", "ndan", "nde", "nden", "ne", "ni", "nin", "nu",
+    "nun", "si", "siz", "su", "suz", "ta", "tan", "te", "ten", "u", "um", "un", "ya", "ye", "yi",
+    "yla", "yle", "yu",
 ];
 
 /// One page of the index.
@@ -92,7 +92,8 @@ fn entry(page: String, title: &str, text: &str, shelf: &Shelf) -> Page {
     let mut heads = BTreeSet::new();
     let mut body: BTreeMap<String, u32> = BTreeMap::new();
     for line in read(text, shelf).lines() {
-        if line.starts_with('#') {
+        // Smaller headings name the items of a collection, not what a page is about.
+        if line.starts_with("# ") || line.starts_with("## ") {
             heads.extend(words(line));
         } else {
             words(line).for_each(|word| *body.entry(word).or_default() += 1);
@@ -102,7 +103,7 @@ fn entry(page: String, title: &str, text: &str, shelf: &Shelf) -> Page {
 }
 
 /// What a reader reads of a text with directives.
-fn read(text: &str, shelf: &Shelf) -> String {
+pub(super) fn read(text: &str, shelf: &Shelf) -> String {
     let parts = parts(text).into_iter().map(|part| match part {
         Part::Text(text) => text.to_owned(),
         Part::Directive(directive) => said(&directive, shelf),
@@ -118,7 +119,9 @@ fn said(directive: &Directive<'_>, shelf: &Shelf) -> String {
         "terim" => directive.args.to_owned(),
         "duzeltme" => {
             let found = shelf.corrections.iter().find(|one| one.id == id);
-            found.map(|one| format!("{} {}", one.claim, one.truth)).unwrap_or_default()
+            found
+                .map(|one| format!("{} {} {}", one.claim, one.natural, one.truth))
+                .unwrap_or_default()
         }
         "sinama" => {
             let found = shelf.questions.iter().find(|one| one.id == id);
@@ -128,6 +131,10 @@ fn said(directive: &Directive<'_>, shelf: &Shelf) -> String {
             let file = shelf.root.join(format!("scenarios/exercises/{id}/text.md"));
             // A task's heading is no heading of the chapter.
             std::fs::read_to_string(file).unwrap_or_default().replace('#', "")
+        }
+        "cizim" => {
+            let mut all = shelf.stages.iter().flat_map(|(_, one)| &one.drawings);
+            all.find(|one| one.id == id).map(|one| one.title.clone()).unwrap_or_default()
         }
         "tuslar" => {
             let said = BINDINGS.iter().map(|one| [one.name.tr, one.help.tr].join(" "));
@@ -290,9 +297,14 @@ mod tests {
         ] {
             assert!(fits(typed, word) > 0, "{typed} finds {word}");
         }
-        for (typed, word) in
-            [("lider", "likit"), ("iş", "istek"), ("uç", "üç"), ("uç", "üçüncü"), ("ağ", "ağır")]
-        {
+        for (typed, word) in [
+            ("lider", "likit"),
+            ("iş", "istek"),
+            ("uç", "üç"),
+            ("uç", "üçüncü"),
+            ("ağ", "ağır"),
+            ("podman", "pod"),
+        ] {
             assert_eq!(fits(typed, word), 0, "{typed} does not find {word}");
         }
     }

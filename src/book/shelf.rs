@@ -16,9 +16,9 @@ use crate::texts::Lang;
 
 use super::Fault;
 use super::claim::{Proof, prove_all};
-use super::coverage::{uncovered, unknown_rows, unshown};
+use super::coverage::{uncovered, unshown, untaught};
 use super::directive::{Directive, directives, words};
-use super::figure::{view_named, view_of};
+use super::model::unfinished;
 use super::number;
 use super::playbill::Played;
 use super::stage::{self, Stages};
@@ -32,6 +32,14 @@ pub struct Chapter {
     pub front: Head,
     /// Its whole text, front matter included, so that lines count right.
     pub text: String,
+}
+
+impl Chapter {
+    /// Its number, without a zero before it.
+    #[must_use]
+    pub fn number(&self) -> &str {
+        self.front.id.split('-').next().unwrap_or_default().trim_start_matches('0')
+    }
 }
 
 /// A page without front matter: the introduction, the glossary, an appendix.
@@ -69,6 +77,9 @@ pub struct Shelf {
 /// Where the rows stand.
 const ROWS_FILE: &str = "book/rows.ron";
 
+/// Where the corrections stand.
+const CORRECTIONS_FILE: &str = "book/corrections.ron";
+
 /// A claim and where it stands.
 struct Claim<'s> {
     file: &'s str,
@@ -84,7 +95,9 @@ pub struct Findings {
     pub faults: Vec<Fault>,
     /// How many claims were proven.
     pub proven: usize,
-    /// Rows of the course that no chapter names.
+    /// How many chapters have all that the model asks for.
+    pub finished: usize,
+    /// Rows of the course that no page carries.
     pub uncovered: Vec<String>,
 }
 
@@ -111,7 +124,7 @@ impl Shelf {
                 shelf.appendices.extend(text.map(|text| Appendix { file, text }));
             }
         }
-        shelf.corrections = shelf.list("book/corrections.ron", correction::parse);
+        shelf.corrections = shelf.list(CORRECTIONS_FILE, correction::parse);
         shelf.rows = shelf.list(ROWS_FILE, row::parse);
         for name in names(&root.join("book/quizzes"), "ron") {
             let more = shelf.list(&format!("book/quizzes/{name}"), quiz::parse);
@@ -170,20 +183,44 @@ impl Shelf {
             self.check_directives(&page.file, &page.text, &mut found, &mut claims);
         }
         self.check_rows(&mut found);
+        self.check_corrections(&mut found);
         self.prove(&claims, &mut found);
-        found.uncovered = uncovered(self.chapters.iter().map(|chapter| &chapter.front));
+        found.uncovered = uncovered(self);
         found
     }
 
     /// Holds every row against the scenario that it names.
     fn check_rows(&self, found: &mut Findings) {
-        let text = std::fs::read_to_string(self.root.join(ROWS_FILE)).unwrap_or_default();
         for (id, what) in unshown(&self.rows, &Disk(&self.root)) {
-            let named = format!("id: \"{id}\"");
-            let line =
-                text.lines().position(|line| line.contains(&named)).map_or(1, |line| line + 1);
-            found.faults.push(Fault { file: ROWS_FILE.to_owned(), line, what });
+            found.faults.push(self.fault_at(ROWS_FILE, &id, what));
         }
+    }
+
+    /// Every correction says why the note was natural, and its source can be a link.
+    fn check_corrections(&self, found: &mut Findings) {
+        for one in &self.corrections {
+            let mut say = |what: &str| {
+                let what = format!("{}: {what}", one.id);
+                found.faults.push(self.fault_at(CORRECTIONS_FILE, &one.id, what));
+            };
+            if one.natural.is_empty() {
+                say("notun neden akla yatkın olduğu (natural) yazılmamış");
+            }
+            if one.reference.contains([' ', ':']) {
+                say("kaynak (ref), başında https:// olmayan bir adres olmalı");
+            }
+            if !one.scenario.is_empty() && !self.root.join(scenario_file(&one.scenario)).exists() {
+                say("senaryosu yok");
+            }
+        }
+    }
+
+    /// A fault at the entry of a list that has this id.
+    fn fault_at(&self, file: &str, id: &str, what: String) -> Fault {
+        let text = std::fs::read_to_string(self.root.join(file)).unwrap_or_default();
+        let named = format!("id: \"{id}\"");
+        let line = text.lines().position(|line| line.contains(&named)).map_or(1, |line| line + 1);
+        Fault { file: file.to_owned(), line, what }
     }
 
     fn check_directives<'s>(
@@ -195,7 +232,9 @@ impl Shelf {
     ) {
         for directive in directives(text) {
             let line = directive.line;
-            if let Some(what) = self.wrong(&directive) {
+            let rows = words(directive.args).into_iter().filter(|_| directive.word == "satir");
+            let rows = rows.filter_map(|id| untaught(&id, (text, line), self));
+            for what in rows.chain(self.wrong(&directive)) {
                 found.faults.push(Fault { file: file.to_owned(), line, what });
             }
             let claim = (directive.word == "iddia").then(|| directive.args.split_once(':'));
@@ -233,12 +272,12 @@ impl Shelf {
 
     fn check_front(&self, chapter: &Chapter, found: &mut Findings) {
         let front = &chapter.front;
+        let lacks = if front.draft { Vec::new() } else { unfinished(&chapter.text) };
+        found.finished += usize::from(!front.draft && lacks.is_empty());
         let mut say = |what: String| {
             found.faults.push(Fault { file: chapter.file.clone(), line: 1, what });
         };
-        for row in unknown_rows(front) {
-            say(format!("{row} diye bir satır yok"));
-        }
+        lacks.into_iter().for_each(&mut say);
         for name in &front.scenarios {
             if !self.root.join(scenario_file(name)).exists() {
                 say(format!("{name} diye bir senaryo yok"));
@@ -247,6 +286,8 @@ impl Shelf {
         for id in &front.exercises {
             if !self.root.join(format!("scenarios/exercises/{id}/exercise.ron")).exists() {
                 say(format!("{id} diye bir alıştırma yok"));
+            } else if !chapter.text.contains(&format!("{{{{#alistirma {id}}}}}")) {
+                say(format!("{id} alıştırması sayfada yok"));
             }
         }
         let file = format!("book/src/{}.md", front.id);
@@ -273,9 +314,17 @@ impl Shelf {
                 (!all.any(|one| one.id == first))
                     .then(|| format!("{first} ayarı book/stages içinde yok"))
             }
-            "an" | "prova" => self.no_moment(first, &args).or_else(|| no_view(&args)),
-            "duzeltme" => (!self.corrections.iter().any(|one| one.id == first))
-                .then(|| format!("{first} düzeltmesi book/corrections.ron içinde yok")),
+            "cizim" => {
+                let mut all = self.stages.iter().flat_map(|(_, one)| &one.drawings);
+                (!all.any(|one| one.id == first))
+                    .then(|| format!("{first} çizimi book/stages içinde yok"))
+            }
+            "an" => self.no_moment(first, args.get(1).map_or("", String::as_str)),
+            "duzeltme" | "duzeltmeler" => {
+                let is_known = |id: &&String| self.corrections.iter().any(|one| one.id == **id);
+                let unknown = args.iter().find(|id| !is_known(id));
+                unknown.map(|id| format!("{id} düzeltmesi {CORRECTIONS_FILE} içinde yok"))
+            }
             "sinama" => (!self.questions.iter().any(|one| one.id == first))
                 .then(|| format!("{first} sorusu book/quizzes içinde yok")),
             "alistirma" => {
@@ -283,18 +332,15 @@ impl Shelf {
                 (!self.root.join(folder).exists())
                     .then(|| format!("{first} diye bir alıştırma yok"))
             }
-            "terim" | "tuslar" => None,
+            "kagitlar" | "satir" | "terim" | "tuslar" => None,
             other => Some(format!("`{other}` diye bir yönerge yok")),
         }
     }
 
     /// What is wrong with the moment that a directive names.
-    fn no_moment(&self, scenario: &str, args: &[String]) -> Option<String> {
+    fn no_moment(&self, scenario: &str, moment: &str) -> Option<String> {
         let file = self.root.join(scenario_file(scenario));
         let text = std::fs::read_to_string(file).unwrap_or_default();
-        let moment =
-            args.iter().skip(1).find(|word| !word.contains('=') || word.starts_with("an="));
-        let moment = moment.map(|word| word.trim_start_matches("an="))?;
         let known = text.contains(&format!("name: \"{moment}\""));
         let is_time = moment.starts_with(|digit: char| digit.is_ascii_digit());
         (!known && !is_time)
@@ -310,12 +356,6 @@ impl Shelf {
         let value = *self.played.numbers.get(name)?;
         number::renewed(written, value).err()
     }
-}
-
-/// What is wrong with the view that a figure names.
-fn no_view(args: &[String]) -> Option<String> {
-    let view = view_of(args);
-    view_named(view).is_none().then(|| format!("gösterge panelinde `{view}` diye bir görünüm yok"))
 }
 
 /// The file of a scenario, for its short name.

@@ -130,9 +130,8 @@ fn clock(stage: &Stage, look: usize) -> String {
     format!("{} s", super::number::write(millis, decimals))
 }
 
-/// A bet: its question and its answers in front of a stage.
-#[must_use]
-pub fn bet(id: &str, body: &str) -> String {
+/// The question of a bet, and its answers.
+pub(super) fn asked(body: &str) -> (String, Vec<String>) {
     let (mut ask, mut options): (Vec<&str>, Vec<String>) = (Vec::new(), Vec::new());
     for line in body.lines().map(str::trim).filter(|line| !line.is_empty()) {
         match (line.strip_prefix("* "), options.last_mut()) {
@@ -141,10 +140,16 @@ pub fn bet(id: &str, body: &str) -> String {
             (None, None) => ask.push(line),
         }
     }
-    let id = escape(id);
+    (ask.join(" "), options)
+}
+
+/// A bet: its question and its answers in front of a stage.
+#[must_use]
+pub fn bet(id: &str, body: &str) -> String {
+    let (id, (ask, options)) = (escape(id), asked(body));
     let mut out = format!(
         "\n\n<form class=\"tahmin\" data-sahne=\"sahne-{id}\"><fieldset><legend>{}</legend>",
-        inline(&ask.join(" "))
+        inline(&ask)
     );
     for option in options {
         let _ = write!(

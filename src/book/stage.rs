@@ -1,4 +1,4 @@
-//! What a chapter plays for its reader, as `book/stages/NN.ron` says it: numbers, stages, dials.
+//! What a chapter plays for its reader, as `book/stages/NN.ron` says it: numbers, stages, dials, drawings.
 
 use serde::Deserialize;
 
@@ -12,6 +12,8 @@ use crate::scenario::tree::de::{self, Cx};
 use crate::scenario::tree::spanned::Spanned;
 use crate::scenario::values::{Duration, ObjectRef};
 
+use super::drawing::Drawing;
+
 /// Everything that one chapter plays.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 #[serde(default)]
@@ -22,6 +24,8 @@ pub struct Stages {
     pub stages: Vec<Stage>,
     /// Settings to turn.
     pub dials: Vec<Dial>,
+    /// Pictures that stand.
+    pub drawings: Vec<Drawing>,
 }
 
 /// A number that a run gives.

@@ -14,9 +14,9 @@ use super::book::Task;
 use super::complain::complain;
 use super::exit::Exit;
 use super::screen::{Colour, Look, Screen};
-use super::sources;
 use super::tree::tree;
 use super::wishes::*;
+use super::{bugs, grade, sources};
 
 /// The words of the command line; what is not UTF-8 is shown with replacement letters.
 pub(super) fn words() -> Vec<String> {
@@ -37,10 +37,15 @@ pub(super) fn language(words: &[String]) -> Lang {
             }
         }
     }
-    let environment = std::env::var_os("PROVA_LANG").and_then(|value| value.into_string().ok());
+    let environment = variable("PROVA_LANG");
     said.and_then(Lang::from_code)
         .or_else(|| environment.as_deref().and_then(Lang::from_code))
         .unwrap_or_default()
+}
+
+/// A variable of the environment that says something.
+fn variable(name: &str) -> Option<String> {
+    std::env::var_os(name)?.into_string().ok().filter(|value| !value.is_empty())
 }
 
 /// Reads the command line.
@@ -86,7 +91,8 @@ pub(super) fn read(words: &[String], lang: Lang) -> Result<Words, Exit> {
             (Command::Completions(shell), own)
         }
     };
-    Ok(Words { command, look: look(own) })
+    let course = text(own, "course").or_else(|| text(&matches, "course"));
+    Ok(Words { command, look: look(own), course: course.or_else(|| variable("PROVA_COURSE")) })
 }
 
 /// Whether a person sits before it: then `prova` alone opens the dashboard.
@@ -123,6 +129,7 @@ fn sweep_wishes(own: &ArgMatches) -> SweepWishes {
         seeds: text(own, "seeds").unwrap_or_else(|| "1..20".to_owned()),
         measures: texts(own, "measure"),
         threads: own.get_one::<u64>("threads").and_then(|count| usize::try_from(*count).ok()),
+        shrink: own.get_flag("shrink"),
         form,
     }
 }
@@ -213,6 +220,8 @@ fn learn_wishes(own: &ArgMatches) -> LearnWishes {
         reset: own.get_flag("reset"),
         skip: own.get_flag("skip"),
         once: own.get_flag("once"),
+        json: own.get_flag("json"),
+        class: text(own, "class").or_else(|| variable(grade::CLASS)),
         lines: own.get_flag("line"),
         repair: own.get_flag("repair"),
         open: dashboard_wishes(own),
@@ -221,11 +230,12 @@ fn learn_wishes(own: &ArgMatches) -> LearnWishes {
 
 fn overrides(own: &ArgMatches) -> Overrides {
     let number = |name: &str| own.try_get_one::<u64>(name).ok().flatten().copied();
+    let bugs = texts(own, "bug").into_iter().filter_map(|name| bugs::setting(&name));
     Overrides {
         seed: number("seed"),
         until: text(own, "until"),
         nodes: number("nodes").map(|count| u32::try_from(count).unwrap_or(u32::MAX)),
-        settings: texts(own, "set"),
+        settings: bugs.chain(texts(own, "set")).collect(),
         namespaces: own.try_get_one::<bool>("create-namespace").ok().flatten() == Some(&true),
         folders: Vec::new(),
     }

@@ -2,15 +2,14 @@
 
 use std::path::Path;
 
-#[cfg(feature = "book")]
-use crate::book::shelf::Disk;
+use crate::book::coverage::{ROWS, carried};
 use crate::book::shelf::{Findings, Shelf};
 use crate::texts::Key as _;
 use crate::texts::book::BookTalk;
 
 use super::exit::Exit;
 use super::form;
-use super::screen::Screen;
+use super::screen::{Paint, Screen};
 use super::wishes::BookWishes;
 
 /// What is to be done with the book.
@@ -39,7 +38,7 @@ pub(super) fn book(wishes: &BookWishes, screen: &mut Screen) -> Exit {
     shelf.play();
     let found = shelf.check();
     tell(&shelf, &found, screen);
-    if !found.faults.is_empty() {
+    if !found.faults.is_empty() || !found.uncovered.is_empty() {
         return Exit::Failed;
     }
     match wishes.task {
@@ -65,10 +64,21 @@ fn tell(shelf: &Shelf, found: &Findings, screen: &mut Screen) {
     ];
     screen.line(&BookTalk::Checked.fill(lang, &args));
     for chapter in shelf.chapters.iter().filter(|chapter| !chapter.front.draft) {
-        let front = &chapter.front;
-        let rows = [front.covers.join(" "), front.fixes.join(" ")].join(" ");
-        screen.line(&format!("  {}: {}", front.title, rows.trim()));
+        let rows: Vec<String> = carried(&chapter.text).into_iter().map(|(_, id)| id).collect();
+        screen.wrapped(
+            "  ",
+            &format!("{}: {}", chapter.front.title, rows.join(" ")),
+            Paint::Plain,
+            4,
+        );
     }
+    let [named, wrong] = ROWS.map(|(letter, all)| {
+        let open = found.uncovered.iter().filter(|id| id.starts_with(letter)).count();
+        format!("{}/{all}", u64::from(all) - open as u64)
+    });
+    let finished = format!("{}/{}", found.finished, shelf.chapters.len());
+    let args = [("finished", finished), ("named", named), ("wrong", wrong)];
+    screen.line(&BookTalk::Taught.fill(lang, &args));
     let (told, shown): (Vec<_>, Vec<_>) =
         shelf.rows.iter().partition(|row| row.scenario.is_empty());
     let told: Vec<&str> = told.iter().map(|row| row.id.as_str()).collect();
@@ -84,9 +94,7 @@ fn tell(shelf: &Shelf, found: &Findings, screen: &mut Screen) {
 fn build(root: &Path, shelf: &Shelf, screen: &mut Screen) -> Exit {
     // mdBook wants a place that does not depend on where the book stands.
     let out = std::path::absolute(root.join(OUT)).unwrap_or_else(|_| OUT.into());
-    let figure =
-        |file: &str, at: &str, view: &str| crate::book::figure::figure(file, at, view, &Disk(root));
-    match crate::book::build::build(root, &out, shelf, &figure) {
+    match crate::book::build::build(root, &out, shelf) {
         Ok(()) => {
             screen.line(&BookTalk::Built.fill(screen.lang, &[("folder", OUT)]));
             Exit::Fine

@@ -54,7 +54,8 @@ pub(super) fn trouble(name: &str) -> impl Fn(std::io::Error) -> Trouble {
     move |why| Trouble { name: name.to_owned(), tried: Talk::FileUnwritable, why }
 }
 
-fn unreadable(name: &str, why: std::io::Error) -> Trouble {
+/// A file that cannot be read.
+pub(super) fn unreadable(name: &str, why: std::io::Error) -> Trouble {
     Trouble { name: name.to_owned(), tried: Talk::FileUnreadable, why }
 }
 

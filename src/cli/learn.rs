@@ -23,7 +23,7 @@ use super::exit::Exit;
 use super::screen::{Paint, Screen};
 use super::sources::Shelf;
 use super::wishes::LearnWishes;
-use super::{dashboard, desk, form, lines, program, repair};
+use super::{dashboard, desk, form, grade, lines, program, repair};
 
 /// Seeds of `--verify`.
 const VERIFY_SEEDS: u64 = 100;
@@ -35,7 +35,11 @@ pub(super) fn learn(wishes: &LearnWishes, screen: &mut Screen) -> Exit {
 
 fn begin(wishes: &LearnWishes, screen: &mut Screen) -> Result<Exit, Exit> {
     if wishes.verify {
-        return Ok(verify_all(wishes, screen));
+        return verify_all(wishes, screen);
+    }
+    if wishes.json {
+        let ids = all_that_begin(wishes.id.as_deref(), screen)?;
+        return grade::grade(&ids, wishes.class.as_deref(), screen);
     }
     if wishes.repair {
         return repair::repair(screen);
@@ -136,13 +140,32 @@ pub(super) fn open(id: &str, screen: &mut Screen) -> Result<Exercise, Exit> {
     })
 }
 
-fn verify_all(wishes: &LearnWishes, screen: &mut Screen) -> Exit {
-    let ids = shelf::exercise_ids();
-    let only: Vec<&str> = match &wishes.id {
-        Some(named) => ids.iter().copied().filter(|id| id.starts_with(named.as_str())).collect(),
-        None => ids,
-    };
-    let wrong = verify::verify(&only, wishes.seeds.unwrap_or(VERIFY_SEEDS), screen.lang);
+/// The exercises whose ids begin so. Without a name: all of a course of one's own, or else all.
+fn all_that_begin(named: Option<&str>, screen: &mut Screen) -> Result<Vec<&'static str>, Exit> {
+    let mut ids = shelf::exercise_ids();
+    let is_own = |id: &&str| shelf::is_own(&shelf::path_of(id, "exercise.ron"));
+    match named {
+        Some(named) => ids.retain(|id| id.starts_with(named)),
+        None if ids.iter().any(is_own) => ids.retain(is_own),
+        None => {}
+    }
+    if ids.is_empty() {
+        // It complains, with the names that are near.
+        chosen(named, &Progress::default(), screen)?;
+    }
+    Ok(ids)
+}
+
+/// Says that an exercise is wrong in itself.
+pub(super) fn broken(why: &str, screen: &mut Screen) -> Exit {
+    screen.complain(&Course::Broken.fill(screen.lang, &[("why", why)]));
+    Exit::Invalid
+}
+
+fn verify_all(wishes: &LearnWishes, screen: &mut Screen) -> Result<Exit, Exit> {
+    let only = all_that_begin(wishes.id.as_deref(), screen)?;
+    let mut wrong = verify::own_lessons(screen.lang);
+    wrong.extend(verify::verify(&only, wishes.seeds.unwrap_or(VERIFY_SEEDS), screen.lang));
     for text in &wrong {
         screen.line(text);
     }
@@ -152,7 +175,7 @@ fn verify_all(wishes: &LearnWishes, screen: &mut Screen) -> Exit {
         (Course::NotVerified, wrong.len())
     };
     screen.line(&key.fill(screen.lang, &[("count", count.to_string())]));
-    if wrong.is_empty() { Exit::Fine } else { Exit::Failed }
+    Ok(if wrong.is_empty() { Exit::Fine } else { Exit::Failed })
 }
 
 /// The word for how far an exercise is.
@@ -280,12 +303,8 @@ pub(super) fn judged(
         screen.complain(&wrong);
         return Ok(Exit::Invalid);
     };
-    let broken = |why: String, screen: &mut Screen| {
-        screen.complain(&Course::Broken.fill(lang, &[("why", why)]));
-        Exit::Invalid
-    };
     let verdict =
-        judge(exercise, own, first_seed(exercise), lang).map_err(|why| broken(why, screen))?;
+        judge(exercise, own, first_seed(exercise), lang).map_err(|why| broken(&why, screen))?;
     let before = progress.of(&exercise.id).clone();
     progress.tried(&exercise.id, own, &verdict);
     if !asked.counts {
@@ -302,7 +321,7 @@ pub(super) fn judged(
     if solved {
         screen.flush();
         let (passed, first) =
-            more_seeds(exercise, own, MORE_SEEDS).map_err(|why| broken(why, screen))?;
+            more_seeds(exercise, own, MORE_SEEDS).map_err(|why| broken(&why, screen))?;
         solved = first.is_none();
         seeds(exercise, (passed, first), screen);
         if solved {

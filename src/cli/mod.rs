@@ -20,6 +20,8 @@
 //! | `recording` | the file that `--trace` and `--record` write |
 //! | `learn` `desk` `watch` `editor` | the exercises; the learner's files; the one that is watched and judged; its editor |
 //! | `program` | a program of the learner's, compiled and asked during a run |
+//! | `grade` `own_course` | for teachers: a grade as JSON; lessons and exercises from a folder |
+//! | `bugs` | faults that are put in on purpose |
 //! | `lines` `repair` | the exercises line by line; the progress put together again |
 //! | `dashboard` `terminal` `plain` | the dashboard's loop; its terminal; its sentences |
 //! | `frame` `new` | one screen of it as a picture; a scenario to begin with |
@@ -32,6 +34,7 @@
 mod args;
 mod audit;
 mod book;
+mod bugs;
 mod check;
 mod compare;
 mod complain;
@@ -43,10 +46,12 @@ mod etcd;
 mod exit;
 mod explain;
 mod frame;
+mod grade;
 mod learn;
 mod lines;
 mod narrate;
 mod new;
+mod own_course;
 mod plain;
 mod play;
 mod program;
@@ -107,11 +112,14 @@ fn announce_bugs(lang: Lang) {
 }
 
 fn begin(words: &[String], lang: Lang) -> Exit {
-    let Words { command, look } = match args::read(words, lang) {
+    let Words { command, look, course } = match args::read(words, lang) {
         Ok(read) => read,
         Err(exit) => return exit,
     };
     let mut screen = Screen::new(lang, look);
+    if let Some(Err(exit)) = course.map(|folder| own_course::open(&folder, &mut screen)) {
+        return exit;
+    }
     let exit = match command {
         Command::Run(wishes) => run::run(&wishes, &mut screen),
         Command::Replay(wishes) => replay::replay(&wishes, &mut screen),

@@ -18,6 +18,7 @@ use crate::texts::program::Program;
 
 use super::desk;
 use super::exit::Exit;
+use super::grade::CLASS;
 use super::screen::Screen;
 
 /// How long a program may think.
@@ -31,25 +32,32 @@ const KIT: [&str; 2] = ["Cargo.toml", "src/lib.rs"];
 /// Errors: a file does not obey, there is no compiler, the program is wrong; after the complaint.
 pub(super) fn rehearse(exercise: &Exercise, part: &Part, screen: &mut Screen) -> Result<(), Exit> {
     let lang = screen.lang;
-    lay_out(exercise).map_err(|it| it.told(screen))?;
-    let (folder, source) = (folder(exercise), source(exercise));
+    let source = source(exercise);
     screen.line(&Program::Builds.fill(lang, &[("file", source.as_str())]));
     screen.flush();
-    let mut say = |text: String, exit: Exit| {
+    perform(exercise, part, lang).map_err(|(text, exit)| {
         screen.complain(&format!("{}: {text}", Talk::Error.text(lang)));
         exit
-    };
-    build(&folder, lang).map_err(|text| say(text, Exit::Invalid))?;
-    let binary = format!("{folder}/target/debug/program{}", std::env::consts::EXE_SUFFIX);
-    let mut program = Asked::start(&binary).map_err(|why| say(why.to_string(), Exit::Files))?;
-    let mut ask = |question: &str| program.ask(question, lang);
-    let text = play(exercise, part, &mut ask, lang).map_err(|text| say(text, Exit::Failed))?;
-    let file = exercise.desk_file();
-    desk::put(&file, &text).map_err(|why| say(format!("{file}: {why}"), Exit::Files))?;
-    screen.line(&Program::Wrote.fill(lang, &[("file", file)]));
+    })?;
+    screen.line(&Program::Wrote.fill(lang, &[("file", exercise.desk_file())]));
     let args = [("file", source), ("id", exercise.id.clone())];
     screen.line(&Program::Edit.fill(lang, &args));
     Ok(())
+}
+
+/// The same without a word.
+///
+/// Errors: what went wrong, and the exit code for it.
+pub(super) fn perform(exercise: &Exercise, part: &Part, lang: Lang) -> Result<(), (String, Exit)> {
+    lay_out(exercise).map_err(|it| (it.text(lang), Exit::Files))?;
+    let folder = folder(exercise);
+    build(&folder, lang).map_err(|text| (text, Exit::Invalid))?;
+    let binary = format!("{folder}/target/debug/program{}", std::env::consts::EXE_SUFFIX);
+    let mut program = Asked::start(&binary).map_err(|why| (why.to_string(), Exit::Files))?;
+    let mut ask = |question: &str| program.ask(question, lang);
+    let text = play(exercise, part, &mut ask, lang).map_err(|text| (text, Exit::Failed))?;
+    let file = exercise.desk_file();
+    desk::put(&file, &text).map_err(|why| (format!("{file}: {why}"), Exit::Files))
 }
 
 fn folder(exercise: &Exercise) -> String {
@@ -106,7 +114,7 @@ prova-kit = { path = "../kit" }
 /// Compiles; what the compiler says goes to the learner.
 fn build(folder: &str, lang: Lang) -> Result<(), String> {
     let mut cargo = Command::new("cargo");
-    cargo.args(["build", "--quiet", "--offline"]);
+    cargo.args(["build", "--quiet", "--offline"]).env_remove(CLASS);
     cargo.args(["--manifest-path", &format!("{folder}/Cargo.toml")]);
     cargo.args(["--target-dir", &format!("{folder}/target")]);
     match cargo.status() {
@@ -129,7 +137,7 @@ struct Asked {
 impl Asked {
     fn start(binary: &str) -> std::io::Result<Asked> {
         let mut command = Command::new(binary);
-        command.stdin(Stdio::piped()).stdout(Stdio::piped());
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).env_remove(CLASS);
         let mut child = command.spawn()?;
         let (stdin, stdout) = (child.stdin.take(), child.stdout.take());
         let (sender, lines) = channel();

@@ -7,7 +7,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde_json::{Value, json};
 
-use crate::lab::{Distribution, MEASURES, Measure, Sample, Sweep, measure, quantiles};
+use crate::kernel::SimTime;
+use crate::lab::{Distribution, MEASURES, Measure, Sample, Sweep, measure, quantiles, shrink};
+use crate::scenario::plan::PlannedStep;
 use crate::scenario::suggest::nearest;
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -45,17 +47,30 @@ pub(super) fn sweep(wishes: &SweepWishes, screen: &mut Screen) -> Exit {
         Err(exit) => return exit,
     };
     let result = play(&staged, seeds, &measures, wishes.threads, screen);
-    let result = match result {
-        Ok(result) => result,
+    let result = result.and_then(|result| {
+        let first = result.failed().next().filter(|_| wishes.shrink);
+        let kept = first.map(|sample| shrink(&staged.plan, sample)).transpose();
+        Ok((kept.map_err(|why| why.to_string())?, result))
+    });
+    let (kept, result) = match result {
+        Ok(both) => both,
         Err(reason) => {
             let text = Talk::CannotBuild.fill(lang, &[("reason", reason)]);
             screen.complain(&format!("{}: {text}", Talk::Error.text(lang)));
             return Exit::Invalid;
         }
     };
+    let shrunk = result.failed().next().zip(kept.as_deref());
     match wishes.form {
-        Form::Text => to_text(&staged, &result, &measures, screen),
-        Form::Json => screen.line(&to_json(&staged, &result, &measures, lang).to_string()),
+        Form::Text => {
+            to_text(&staged, &result, &measures, screen);
+            if let Some((sample, kept)) = shrunk {
+                counterexample(&staged, sample, kept, screen);
+            }
+        }
+        Form::Json => {
+            screen.line(&to_json(&staged, (&result, shrunk), &measures, lang).to_string())
+        }
         Form::Csv => to_csv(&result, &measures, screen),
     }
     if result.samples.iter().any(|sample| sample.violations > 0) {
@@ -235,6 +250,33 @@ fn failures(staged: &Staged, result: &Sweep, screen: &mut Screen) {
     screen.wrapped("  ", &Sweeps::Look.fill(lang, &[("command", command)]), Paint::Plain, 4);
 }
 
+/// The steps that a failure needs, as they stand in a scenario.
+fn counterexample(staged: &Staged, sample: &Sample, kept: &[usize], screen: &mut Screen) {
+    let (lang, plan) = (screen.lang, &staged.plan);
+    let args = [
+        ("seed", sample.seed.to_string()),
+        ("count", kept.len().to_string()),
+        ("all", plan.steps.len().to_string()),
+    ];
+    let head = if kept.is_empty() { Sweeps::ShrunkToNothing } else { Sweeps::Shrunk };
+    screen.line("");
+    screen.wrapped("", &head.fill(lang, &args), Paint::Bold, 2);
+    for number in kept {
+        screen.line(&format!("  {},", written(&plan.steps[*number])));
+    }
+    if let Some(broken) = sample.broken.first().and_then(|number| plan.expect.get(*number)) {
+        let what = [("what", demands::title(&broken.value, lang))];
+        screen.wrapped("  ", &Sweeps::StillBroken.fill(lang, &what), Paint::Plain, 4);
+    }
+}
+
+/// A step in the scenario language; of a manifest only that there is one.
+fn written(step: &PlannedStep) -> String {
+    let action = &step.action.value;
+    let words = action.written().unwrap_or_else(|| format!("{}(…)", action.word()));
+    format!("(at: \"{}\", do: {words})", step.at.since(SimTime::ZERO))
+}
+
 fn list(seeds: &[u64]) -> String {
     let shown: Vec<String> = seeds.iter().take(SHOWN_MAX).map(u64::to_string).collect();
     let more = if seeds.len() > SHOWN_MAX { ", …" } else { "" };
@@ -260,7 +302,16 @@ fn about(measure: &Measure, lang: Lang) -> String {
 }
 
 /// One object for one measure, a list of them for several.
-fn to_json(staged: &Staged, result: &Sweep, measures: &[&Measure], lang: Lang) -> Value {
+fn to_json(
+    staged: &Staged,
+    (result, shrunk): (&Sweep, Option<(&Sample, &[usize])>),
+    measures: &[&Measure],
+    lang: Lang,
+) -> Value {
+    let shrunk = shrunk.map(|(sample, kept)| {
+        let steps = kept.iter().map(|number| written(&staged.plan.steps[*number]));
+        json!({"seed": sample.seed, "steps": steps.collect::<Vec<_>>()})
+    });
     let failed: Vec<Value> = result
         .failed()
         .map(|sample| {
@@ -271,14 +322,18 @@ fn to_json(staged: &Staged, result: &Sweep, measures: &[&Measure], lang: Lang) -
         .collect();
     let one = |(place, measure): (usize, &&Measure)| {
         let values = result.values(place);
-        json!({
+        let mut one = json!({
             "schema": "prova.sweep/1",
             "measure": measure.name, "unit": measure.unit, "n": values.len(),
             "quantiles": quantiles(&values).map(|shape| shape_json(&shape)),
             "samples": values,
             "seeds": result.samples.len(),
             "failed": failed,
-        })
+        });
+        if let Some(shrunk) = &shrunk {
+            one["shrunk"] = shrunk.clone();
+        }
+        one
     };
     let mut all: Vec<Value> = measures.iter().enumerate().map(one).collect();
     if all.len() == 1 { all.remove(0) } else { Value::Array(all) }

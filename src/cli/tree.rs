@@ -8,7 +8,7 @@ use crate::texts::Lang;
 use crate::texts::book::BookTalk;
 use crate::texts::cli::Help;
 
-use super::sources;
+use super::{bugs, sources};
 
 /// The whole tree of commands.
 pub(super) fn tree(lang: Lang) -> clap::Command {
@@ -133,7 +133,7 @@ fn positional(lang: Lang, name: &'static str, value: &'static str, help: Help) -
 }
 
 /// What every command understands.
-fn common(lang: Lang) -> [Arg; 6] {
+fn common(lang: Lang) -> [Arg; 7] {
     let colours = ["otomatik", "auto", "her-zaman", "always", "asla", "never"];
     [
         option(lang, ("lang", "dil"), "tr|en", Help::Lang)
@@ -142,6 +142,7 @@ fn common(lang: Lang) -> [Arg; 6] {
         option(lang, ("color", "renk"), "…", Help::Color)
             .value_parser(colours)
             .hide_possible_values(true),
+        option(lang, ("course", "kurs"), "KLASÖR", Help::Course),
         flag(lang, "quiet", Some("sessiz"), Help::Quiet).short('q'),
         flag(lang, "verbose", Some("ayrinti"), Help::Verbose).short('v'),
         flag(lang, "plain", Some("duz"), Help::Plain),
@@ -160,13 +161,17 @@ fn version_flag(lang: Lang) -> Arg {
 }
 
 /// What may be said in place of a scenario's own words.
-fn override_args(lang: Lang) -> [Arg; 5] {
+fn override_args(lang: Lang) -> [Arg; 6] {
+    let bug = many(lang, ("bug", "kusur"), "AD", Help::Bug);
+    let help =
+        format!("{}: {}", described(lang, Help::Bug, Some("kusur")), bugs::names().join(", "));
     [
         flag(lang, "create-namespace", Some("ad-alani-yarat"), Help::CreateNamespace),
         number(lang, ("seed", "tohum"), Help::Seed),
         number(lang, ("nodes", "dugum"), Help::Nodes),
         option(lang, ("until", "bitis"), "10m", Help::Until),
         many(lang, ("set", "ayar"), "AD=DEĞER", Help::Set),
+        bug.help(help).value_parser(bugs::names()).hide_possible_values(true),
     ]
 }
 
@@ -206,6 +211,7 @@ fn sweep_command(lang: Lang) -> clap::Command {
         .args(override_args(lang))
         .arg(number(lang, ("threads", "iplik"), Help::Threads))
         .arg(flag(lang, "json", None, Help::Json))
+        .arg(flag(lang, "shrink", Some("kucult"), Help::Shrink).conflicts_with("csv"))
         .arg(flag(lang, "csv", None, Help::Csv).conflicts_with("json"))
 }
 
@@ -294,6 +300,8 @@ fn learn_command(lang: Lang) -> clap::Command {
         .arg(flag(lang, "reset", Some("bastan"), Help::LearnReset))
         .arg(flag(lang, "skip", Some("atla"), Help::LearnSkip))
         .arg(flag(lang, "once", Some("bir-kez"), Help::LearnOnce))
+        .arg(flag(lang, "json", None, Help::LearnJson).requires("once"))
+        .arg(option(lang, ("class", "sinif"), "AD", Help::LearnClass).requires("json"))
         .arg(flag(lang, "line", Some("satir"), Help::LearnLine))
         .arg(flag(lang, "repair", Some("onar"), Help::LearnRepair).conflicts_with("id"))
         .arg(flag(lang, "verify", Some("sina"), Help::LearnVerify))

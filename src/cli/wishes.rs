@@ -14,6 +14,8 @@ pub(super) struct Words {
     pub(super) command: Command,
     /// How it shall look.
     pub(super) look: Look,
+    /// The folder of a course of one's own.
+    pub(super) course: Option<String>,
 }
 
 /// A command with its wishes.
@@ -143,6 +145,8 @@ pub(super) struct SweepWishes {
     pub(super) measures: Vec<String>,
     /// How many threads; none means all cores.
     pub(super) threads: Option<usize>,
+    /// Find the fewest steps of the first failure.
+    pub(super) shrink: bool,
     /// The form of the result.
     pub(super) form: Form,
 }
@@ -214,6 +218,10 @@ pub(super) struct LearnWishes {
     pub(super) skip: bool,
     /// Judge once and end.
     pub(super) once: bool,
+    /// A grade for programs instead of a verdict for the learner.
+    pub(super) json: bool,
+    /// The word from which the hidden seeds of a grade come.
+    pub(super) class: Option<String>,
     /// Lines instead of a whole screen.
     pub(super) lines: bool,
     /// Put the progress together again.

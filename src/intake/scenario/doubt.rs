@@ -331,6 +331,7 @@ impl Doubt {
             | Predicate::Can(_)
             | Predicate::WhoCan(_)
             | Predicate::Answer(_)
+            | Predicate::Linearizable(_)
             | Predicate::Audited(_) => false,
             Predicate::All(parts) | Predicate::Any(parts) => {
                 parts.iter().any(|part| self.decides(part, broken))

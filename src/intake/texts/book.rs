@@ -11,6 +11,10 @@ crate::texts! {
             tr: "{chapters} bölüm okundu, {claims} iddia kanıtlandı, {faults} hata bulundu",
             en: "{chapters} chapters read, {claims} claims proven, {faults} faults found",
         },
+        Taught {
+            tr: "bitmiş bölüm {finished} · notlarda geçip anlatılan {named} · düzeltilen {wrong}",
+            en: "chapters finished {finished} · things of the notes taught {named} · corrected {wrong}",
+        },
         Shown {
             tr: "notlardaki {shown} ad bir koşuda görülür; yalnızca anlatılanlar: {told}",
             en: "{shown} things of the notes are shown by a run; told in prose only: {told}",

@@ -92,6 +92,23 @@ crate::texts! {
         LearnSkip { tr: "alıştırmayı atlar", en: "skips the exercise" },
         LearnLine { tr: "bütün ekran yerine satır satır: yalın terminaller ve ekran okuyucular için", en: "line by line instead of a whole screen: for plain terminals and screen readers" },
         LearnOnce { tr: "bir kez denetler ve biter: 0 geçti, 1 geçmedi", en: "judges once and ends: 0 passed, 1 did not" },
+        LearnJson {
+            tr: "--once ile: adı böyle başlayan bütün alıştırmaları notlar, sonucu JSON olarak yazar",
+            en: "with --once: grades all exercises whose id begins so, and writes the grade as JSON",
+        },
+        LearnClass {
+            tr: "sınıfın gizli sözcüğü: notlarken ondan türeyen tohumlar da denenir; PROVA_CLASS da okunur",
+            en: "the secret word of a class: grading tries seeds that come from it, too; or PROVA_CLASS",
+        },
+        Course {
+            tr: "kendi derslerinizin ve alıştırmalarınızın klasörü; PROVA_COURSE da okunur",
+            en: "a folder with lessons and exercises of your own; PROVA_COURSE is read, too",
+        },
+        Bug { tr: "bir korumayı bilerek kapatır", en: "switches a safeguard off on purpose" },
+        Shrink {
+            tr: "tutmayan ilk tohumda, hata için gereken en az adımı bulur",
+            en: "finds the fewest steps with which the first failing seed still fails",
+        },
         LearnRepair { tr: "ilerlemeyi okunabilen kayıtlardan ve dosyalarınızdan geri yükler", en: "restores the progress from records that can be read and from your files" },
         LearnVerify { tr: "alıştırmaların kendisini sınar (yazarlar için)", en: "verifies the exercises themselves (for authors)" },
         LearnSeeds { tr: "sınamada denenecek tohum sayısı; öntanımlı 100", en: "seeds of the verification; default: 100" },

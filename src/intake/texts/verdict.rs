@@ -178,6 +178,7 @@ crate::texts! {
         Answer { tr: "`{command}` komutunun yanıtında “{says}” geçiyor", en: "`{command}` is answered with “{says}”" },
         Answered { tr: "`{command}` komutu yanıtlandı", en: "`{command}` is answered" },
         Refused { tr: "`{command}` komutu hata veriyor: “{says}”", en: "`{command}` fails with “{says}”" },
+        Linearizable { tr: "`{key}` için verilen yanıtlar tek bir sıraya dizilebiliyor", en: "the answers about `{key}` are linearizable" },
         Audited { tr: "denetim kaydında yazıyor: {entry}", en: "the audit trail says: {entry}" },
         Not { tr: "değil: ({that})", en: "not ({that})" },
         And { tr: "{one} ve {two}", en: "{one} and {two}" },
@@ -263,6 +264,15 @@ crate::texts! {
         Violations { tr: "{count} tohumda Prova'nın değişmezleri bozuldu: {seeds}", en: "Prova's invariants broke with {count} seed(s): {seeds}" },
         Seeds { tr: "tohumlar: {seeds}", en: "seeds: {seeds}" },
         Look { tr: "birine bakın: {command}", en: "look at one: {command}" },
+        Shrunk {
+            tr: "en kısa karşı örnek (tohum {seed}): {all} adımın {count} tanesi yetiyor; hangisi silinirse silinsin hata kayboluyor",
+            en: "the smallest counterexample (seed {seed}): {count} of {all} steps are enough; without any one of them the failure is gone",
+        },
+        ShrunkToNothing {
+            tr: "tohum {seed} hiçbir adım olmadan da tutmuyor: neden, adımlarda değil",
+            en: "seed {seed} fails without any step, too: the cause is not among the steps",
+        },
+        StillBroken { tr: "tutmayan: {what}", en: "what fails: {what}" },
         NoValues { tr: "hiçbir koşuda ölçülemedi", en: "no run gave a value" },
         Median { tr: "ortanca", en: "median" },
         Mean { tr: "ortalama", en: "mean" },

@@ -17,6 +17,16 @@ pub const FIRST_SEED: u64 = 1;
 /// Further seeds that a solution must pass: no lucky passes.
 pub const MORE_SEEDS: std::ops::RangeInclusive<u64> = 2..=21;
 
+/// As many seeds again, which only who knows the word of the class can name.
+#[must_use]
+pub fn class_seeds(class: &str, id: &str) -> std::ops::RangeInclusive<u64> {
+    // FNV-1a: the same on every machine and in every version.
+    let mix = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
+    let hash = class.bytes().chain([0]).chain(id.bytes()).fold(0xcbf2_9ce4_8422_2325, mix);
+    let first = MORE_SEEDS.end() + 1 + (hash >> 16);
+    first..=first + (MORE_SEEDS.end() - MORE_SEEDS.start())
+}
+
 /// A run that a verdict speaks of.
 #[derive(Clone, Debug)]
 pub struct Stretch {
@@ -133,6 +143,14 @@ mod tests {
             line.cause,
             "the cause is the same there"
         );
+    }
+
+    #[test]
+    fn each_class_has_seeds_of_its_own() {
+        let seeds = class_seeds("9-A", "14-b");
+        assert_eq!(seeds.clone().count(), MORE_SEEDS.count());
+        assert_eq!(seeds, class_seeds("9-A", "14-b"));
+        assert!(!class_seeds("9-B", "14-b").any(|seed| seeds.contains(&seed)));
     }
 
     #[test]

@@ -29,12 +29,6 @@ pub struct Head {
     pub en: String,
     /// How long it takes \[minutes\].
     pub minutes: u32,
-    /// Ids of what it teaches.
-    #[serde(default)]
-    pub covers: Vec<String>,
-    /// Ids of what it corrects.
-    #[serde(default)]
-    pub fixes: Vec<String>,
     /// The scenarios it plays.
     #[serde(default)]
     pub scenarios: Vec<String>,

@@ -20,6 +20,9 @@ pub struct Correction {
     pub verdict: Verdict,
     /// What is true.
     pub truth: String,
+    /// Why it was natural to write what the note says.
+    #[serde(default)]
+    pub natural: String,
     /// Where it is written.
     #[serde(default, rename = "ref")]
     pub reference: String,
@@ -43,6 +46,9 @@ pub enum Verdict {
     /// Something is missing.
     #[serde(rename = "B")]
     Missing,
+    /// It is right, and there is more to say.
+    #[serde(rename = "D")]
+    Right,
 }
 
 /// Reads the file of the corrections.

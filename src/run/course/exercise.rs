@@ -13,6 +13,7 @@ use crate::scenario::values::Duration;
 use crate::texts::Lang;
 
 use super::program::Part as Role;
+use super::variants::Variant;
 use super::{english, prose, read, shelf};
 
 /// What the learner does.
@@ -60,6 +61,8 @@ pub enum Part {
     Images,
     /// The network.
     Links,
+    /// What admission webhooks answer.
+    Webhooks,
     /// The flags.
     Settings,
     /// How many control planes.
@@ -83,6 +86,7 @@ impl Part {
             Part::Nodes => "nodes",
             Part::Images => "images",
             Part::Links => "links",
+            Part::Webhooks => "webhooks",
             Part::Settings => "settings",
             Part::ControlPlanes => "control_planes",
             Part::Etcd => "etcd",
@@ -111,6 +115,9 @@ pub struct Exercise {
     /// Parts of the scenario that must stay.
     #[serde(default)]
     pub keep: Vec<Part>,
+    /// So many of the start's steps may be left at most, and no others be there.
+    #[serde(default)]
+    pub shrink_to: Option<usize>,
     /// Further runs.
     #[serde(default)]
     pub cases: Vec<Case>,
@@ -129,6 +136,12 @@ pub struct Exercise {
     /// Errors that many make.
     #[serde(default)]
     pub misconceptions: Vec<Misconception>,
+    /// Changes of the solution with which it must fail.
+    #[serde(default)]
+    pub almost: Vec<Variant>,
+    /// Changes of the solution with which it must still pass.
+    #[serde(default)]
+    pub also_right: Vec<Variant>,
     /// What is told when it is solved.
     #[serde(default)]
     pub debrief: Debrief,
@@ -157,7 +170,8 @@ pub struct Debrief {
 pub struct Both {
     /// In Turkish.
     pub tr: String,
-    /// In English.
+    /// In English. Default: the Turkish.
+    #[serde(default)]
     pub en: String,
 }
 
@@ -166,8 +180,8 @@ impl Both {
     #[must_use]
     pub fn text(&self, lang: Lang) -> &str {
         match lang {
-            Lang::Tr => &self.tr,
-            Lang::En => &self.en,
+            Lang::En if !self.en.is_empty() => &self.en,
+            Lang::Tr | Lang::En => &self.tr,
         }
     }
 }
@@ -290,6 +304,19 @@ pub enum Tolerance {
     Percent(f64),
     /// By a number.
     Number(f64),
+}
+
+impl Tolerance {
+    /// How far off an answer may be where this is the truth.
+    #[must_use]
+    pub fn room(self, truth: f64) -> f64 {
+        match self {
+            Tolerance::Exact => 0.0,
+            Tolerance::Within(span) => span.0.as_secs_f64(),
+            Tolerance::Percent(share) => truth.abs() * share / 100.0,
+            Tolerance::Number(room) => room,
+        }
+    }
 }
 
 /// An error that many make.

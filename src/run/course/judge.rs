@@ -7,7 +7,7 @@ use crate::kernel::{OrderedMap, SimTime};
 use crate::lab::{Finding, Options, Outcome, Run, each};
 use crate::observe::FactId;
 use crate::scenario::expect::{Demand as _, Expectation};
-use crate::scenario::file::Scenario;
+use crate::scenario::file::{Scenario, Step};
 use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::source::Sources;
 use crate::scenario::tree::spanned::Spanned;
@@ -150,19 +150,35 @@ fn kept(exercise: &Exercise, learner: &Scenario, lang: Lang) -> Vec<Line> {
     let start = shelved(exercise, "start.ron").value;
     let Some(Work::Scenario(start)) = start else { return Vec::new() };
     let changed = exercise.keep.iter().filter(|part| !same(**part, &start.1, learner));
-    let line = |part: &Part| Line {
-        name: format!("keep.{}", part.word()),
-        demand: Course::Kept.fill(lang, &[("part", part.word())]),
+    let line = |name: &str, demand: String, seen: Course| Line {
+        name: format!("keep.{name}"),
+        demand,
         held: false,
         at: None,
-        seen: Course::Changed.text(lang).to_owned(),
+        seen: seen.fill(lang, &[("count", learner.steps.len().to_string())]),
         object: None,
         cause: None,
         fact: None,
         case: None,
         sides: None,
     };
-    changed.map(line).collect()
+    let of_part = |part: &Part| {
+        line(part.word(), Course::Kept.fill(lang, &[("part", part.word())]), Course::Changed)
+    };
+    let mut lines: Vec<Line> = changed.map(of_part).collect();
+    if let Some(most) = exercise.shrink_to {
+        let known = |step: &Step| {
+            start.1.steps.iter().any(|old| old.at == step.at && old.action == step.action)
+        };
+        if !learner.steps.iter().all(known) {
+            lines.push(line("steps", Course::OnlyFewer.text(lang).to_owned(), Course::Changed));
+        }
+        if learner.steps.len() > most {
+            let demand = Course::FewSteps.fill(lang, &[("most", most.to_string())]);
+            lines.push(line("few", demand, Course::StepsLeft));
+        }
+    }
+    lines
 }
 
 fn same(part: Part, a: &Scenario, b: &Scenario) -> bool {
@@ -179,6 +195,7 @@ fn same(part: Part, a: &Scenario, b: &Scenario) -> bool {
         Part::Nodes => a.cluster.nodes == b.cluster.nodes,
         Part::Images => a.cluster.images == b.cluster.images,
         Part::Links => a.cluster.links == b.cluster.links,
+        Part::Webhooks => a.cluster.webhooks == b.cluster.webhooks,
         Part::Settings => a.cluster.settings == b.cluster.settings,
         Part::ControlPlanes => a.cluster.control_planes == b.cluster.control_planes,
         Part::Etcd => a.cluster.etcd == b.cluster.etcd,

@@ -17,7 +17,7 @@
 //! | `program` | a program of the learner's that takes part in a run |
 //! | `questions` | predictions beside outcomes |
 //! | `mistakes` | errors that many make |
-//! | `verify` | what an author is told about an exercise |
+//! | `verify` `variants` | what an author is told about an exercise; its near-misses |
 //! | `progress` | what the learner has done, as text |
 //! | `salvage` | what can still be read of a progress file that is broken |
 //!
@@ -45,6 +45,7 @@ pub mod row;
 pub mod salvage;
 pub mod scenario_texts;
 pub mod shelf;
+pub mod variants;
 pub mod verify;
 
 pub use attempt::{Attempt, Stretch, attempt};

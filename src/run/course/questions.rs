@@ -104,13 +104,7 @@ fn fits(answer: &Answer, truth: &Answer, tolerance: Tolerance) -> bool {
     let (Answer::Number(answer), Answer::Number(truth)) = (answer, truth) else {
         return answer.is(&truth.shown());
     };
-    let room = match tolerance {
-        Tolerance::Exact => 0.000_001,
-        Tolerance::Within(span) => span.0.as_secs_f64(),
-        Tolerance::Percent(share) => truth.abs() * share / 100.0,
-        Tolerance::Number(room) => room,
-    };
-    (answer - truth).abs() <= room + 0.000_001
+    (answer - truth).abs() <= tolerance.room(*truth) + 0.000_002
 }
 
 /// A truth, and the moment it belongs to.

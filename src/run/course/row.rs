@@ -13,6 +13,9 @@ pub struct Row {
     pub id: String,
     /// What the notes call it.
     pub name: String,
+    /// Words with which the book teaches it; they stand under the heading that carries its id.
+    #[serde(default)]
+    pub says: String,
     /// The scenario that shows it; empty when only prose can tell it.
     #[serde(default)]
     pub scenario: String,

@@ -1,7 +1,12 @@
 //! The texts that travel with the program: chapters, quizzes, exercises, scenarios.
+//!
+//! A teacher's own course stands before them, under the same paths.
+
+use std::sync::OnceLock;
 
 use include_dir::{Dir, include_dir};
 
+use crate::kernel::OrderedMap;
 use crate::scenario::source::{ReadError, Sources};
 
 static CHAPTERS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/../../book/src");
@@ -11,13 +16,36 @@ static SCENARIOS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/../../scenarios");
 /// Where the learner's copies lie, seen from the folder in which `prova learn` runs.
 pub const DESK: &str = "alistirmalar";
 
+/// The folders of a course.
+pub const PLACES: [&str; 3] = ["scenarios/", "book/src/", "book/quizzes/"];
+
+/// The texts of a course of one's own, by their paths. Like the others they never change once a run
+/// could have read them.
+static OWN: OnceLock<OrderedMap<String, String>> = OnceLock::new();
+
+/// Puts a course of one's own on the shelf; only the first one counts.
+pub fn add_own(texts: OrderedMap<String, String>) {
+    OWN.get_or_init(|| texts);
+}
+
+/// Whether a text is of a course of one's own.
+#[must_use]
+pub fn is_own(path: &str) -> bool {
+    OWN.get().is_some_and(|own| own.contains_key(path))
+}
+
+fn own_paths() -> impl Iterator<Item = &'static str> {
+    OWN.get().into_iter().flat_map(|own| own.iter().map(|(path, _)| path.as_str()))
+}
+
 /// The text of a file by its path in the repository: `scenarios/…`, `book/src/…`, `book/quizzes/…`.
 #[must_use]
 pub fn text(path: &str) -> Option<&'static str> {
-    let places =
-        [("scenarios/", &SCENARIOS), ("book/src/", &CHAPTERS), ("book/quizzes/", &QUIZZES)];
-    let found = places.iter().find_map(|(lead, dir)| Some((dir, path.strip_prefix(lead)?)));
-    let (dir, rest) = found?;
+    if let Some(own) = OWN.get().and_then(|own| own.get(path)) {
+        return Some(own);
+    }
+    let mut places = PLACES.iter().zip([&SCENARIOS, &CHAPTERS, &QUIZZES]);
+    let (dir, rest) = places.find_map(|(lead, dir)| Some((dir, path.strip_prefix(lead)?)))?;
     dir.get_file(rest)?.contents_utf8()
 }
 
@@ -54,9 +82,12 @@ fn title_of(text: &str) -> String {
 
 fn listed(dir: &Dir<'_>, lead: &str, ending: &str, wanted: fn(&str) -> bool) -> Vec<String> {
     let names = dir.files().filter_map(|file| file.path().to_str());
-    let fitting = names.filter(|name| name.ends_with(ending) && wanted(name));
-    let mut paths: Vec<String> = fitting.map(|name| format!("{lead}{name}")).collect();
+    let fits = |name: &&str| name.ends_with(ending) && !name.contains('/') && wanted(name);
+    let path = |name: &str| format!("{lead}{name}");
+    let mut paths: Vec<String> = names.filter(fits).map(path).collect();
+    paths.extend(own_paths().filter_map(|own| own.strip_prefix(lead)).filter(fits).map(path));
     paths.sort_unstable();
+    paths.dedup();
     paths
 }
 
@@ -67,7 +98,10 @@ pub fn exercise_ids() -> Vec<&'static str> {
     let paths = folders.unwrap_or_default();
     let named = paths.iter().filter(|dir| dir.get_file(dir.path().join("exercise.ron")).is_some());
     let mut ids: Vec<&str> = named.filter_map(|dir| dir.path().file_name()?.to_str()).collect();
+    let own = own_paths().filter_map(|path| path.strip_prefix("scenarios/exercises/"));
+    ids.extend(own.filter_map(|path| path.strip_suffix("/exercise.ron")));
     ids.sort_unstable();
+    ids.dedup();
     ids
 }
 

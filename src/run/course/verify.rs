@@ -16,10 +16,12 @@ use super::attempt::first_seed;
 use super::english::english;
 use super::exercise::{self, Exercise, Truth};
 use super::judge::{self, Work, judge, more_seeds};
-use super::{questions, read, shelf};
+use super::{chapter, questions, quiz, read, shelf, variants};
 
 /// Rungs of a hint.
 const HINTS: usize = 4;
+/// Another good solution is tried on one of so many seeds: of a hundred, as many as a learner's.
+const VARIANT_SHARE: u64 = 5;
 /// Most lines of a task.
 const LINES_MAX: usize = 12;
 /// Most columns of a task.
@@ -49,6 +51,20 @@ pub fn verify(ids: &[&str], seeds: u64, lang: Lang) -> Vec<String> {
     wrong
 }
 
+/// What cannot be read of the lessons and quizzes of a course of one's own.
+#[must_use]
+pub fn own_lessons(lang: Lang) -> Vec<String> {
+    let own = |paths: Vec<String>| {
+        let paths = paths.into_iter().filter(|path| shelf::is_own(path));
+        paths.filter_map(|path| Some((shelf::text(&path)?, path)))
+    };
+    let lessons =
+        own(shelf::chapters()).map(|(text, path)| read::errors(&chapter::parse(&path, text), lang));
+    let quizzes =
+        own(shelf::quizzes()).map(|(text, path)| read::errors(&quiz::parse(&path, text), lang));
+    lessons.chain(quizzes).filter(|wrong| !wrong.trim().is_empty()).collect()
+}
+
 fn one(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec<String> {
     let mut wrong = Vec::new();
     let mut demand = |held: bool, text: String| {
@@ -58,7 +74,9 @@ fn one(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec<String> {
     };
     demand(exercise.id == id, Course::WrongId.fill(lang, &[("id", exercise.id.as_str())]));
     demand(exercise.hints.len() == HINTS, Course::FourHints.text(lang).to_owned());
-    for name in ["text.md", "text.en.md"] {
+    // A teacher's own exercise needs no second language and no near-misses; what it has is tried.
+    let ours = !shelf::is_own(&shelf::path_of(id, "exercise.ron"));
+    for name in ["text.md"].into_iter().chain(ours.then_some("text.en.md")) {
         let text = shelf::text(&shelf::path_of(id, name)).unwrap_or_default();
         let fits = text.lines().count() <= LINES_MAX
             && text.lines().all(|line| line.width() <= COLUMNS_MAX)
@@ -70,7 +88,8 @@ fn one(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec<String> {
     let untold = match told {
         Some((_, Some(english))) => exercise.untold(english).join(", "),
         Some((wrong, None)) => wrong,
-        None => "en.ron".to_owned(),
+        None if ours => "en.ron".to_owned(),
+        None => String::new(),
     };
     demand(untold.is_empty(), Course::NoEnglish.fill(lang, &[("names", untold.as_str())]));
     let empty = exercise.checks.is_empty() && exercise.questions.is_empty();
@@ -81,8 +100,10 @@ fn one(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec<String> {
     let cases = exercise.checks.iter().all(|check| known(&check.case));
     demand(cases, Course::UnknownCase.text(lang).to_owned());
     let told = [&exercise.debrief.why, &exercise.debrief.real];
-    let told = told.iter().all(|both| !both.tr.trim().is_empty() && !both.en.trim().is_empty());
+    let told = told.iter().all(|both| !both.tr.trim().is_empty() && !(ours && both.en.is_empty()));
     demand(told, Course::NoDebrief.text(lang).to_owned());
+    let varied = !exercise.almost.is_empty() && !exercise.also_right.is_empty();
+    demand(varied || !ours || exercise.kind.answers(), Course::NoVariants.text(lang).to_owned());
     wrong.extend(names(exercise, lang));
     wrong.extend(start(exercise, lang));
     wrong.extend(solution(exercise, seeds, lang));
@@ -190,6 +211,8 @@ fn solution(exercise: &Exercise, seeds: u64, lang: Lang) -> Vec<String> {
         Err(why) => wrong.push(why),
     }
     wrong.extend(without_difficulty(exercise, &work, lang));
+    wrong.extend(variants::lax(exercise, &work, lang));
+    wrong.extend(variants::wrong(exercise, seeds.div_ceil(VARIANT_SHARE), lang));
     wrong
 }
 

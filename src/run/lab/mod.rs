@@ -6,7 +6,7 @@
 //! | `run` | one run: the plan's agenda against the kernel's queue |
 //! | `judge` | expectations over time, and the verdict |
 //! | `end` `fallen` | what is down at the end, where nobody wrote expectations; the same without Kubernetes |
-//! | `predicate` | whether something holds now |
+//! | `predicate` `linearizable` | whether something holds now; whether etcd's answers fit into one order |
 //! | `record` | what a recording holds, and comparing two runs |
 //! | `measure` | quantities of a finished run, by name |
 //! | `timeline` `checkpoints` | a run with its past and future; its checkpoints |
@@ -14,6 +14,7 @@
 //! | `fork` `actions` | another future; what a person does besides the plan |
 //! | `compare` `by_seed` | two worlds side by side; one question over many seeds |
 //! | `sweep` `threads` | many seeds on all cores, same result for any number of threads |
+//! | `shrink` | the fewest steps with which a seed still fails |
 //!
 //! A [`Run`] is a value: a clone is a checkpoint, and stepping a clone is a what-if.
 //!
@@ -30,12 +31,14 @@ mod fork;
 mod journey;
 mod judge;
 mod kept;
+mod linearizable;
 mod measure;
 mod predicate;
 mod record;
 mod run;
 #[cfg(test)]
 mod saturation;
+mod shrink;
 mod stage;
 mod sweep;
 mod threads;
@@ -56,6 +59,7 @@ pub use record::{
     CHECKPOINT_EVERY, Checkpoint, Difference, Recording, checkpoint, first_difference, record,
 };
 pub use run::{Options, Report, Run};
+pub use shrink::shrink;
 pub use stage::stage;
 pub use sweep::{Distribution, Sample, Sweep, quantiles, sweep};
 pub use threads::each;

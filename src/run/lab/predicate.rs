@@ -66,6 +66,9 @@ pub fn holds(predicate: &Predicate, seen: &Observation) -> (bool, String) {
         Predicate::Field(what) => field(what, model),
         Predicate::Data(what) => data(what, seen),
         Predicate::Answer(what) => answer(what, seen),
+        Predicate::Linearizable(what) => {
+            super::linearizable::linearizable(what, seen.history.operations())
+        }
         Predicate::Audited(what) => audited(what, seen),
         Predicate::All(parts) => {
             let failed = parts.iter().map(|part| holds(part, seen)).find(|(held, _)| !held);

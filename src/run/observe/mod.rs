@@ -18,6 +18,7 @@
 //! | `trace` | facts as JSON lines |
 //! | `trail` | the audit trail as JSON |
 //! | `metrics` | counts and durations: requests, leaderless time, recovery |
+//! | `history` | what clients asked etcd and were told |
 //! | `upkeep` | commands that people typed, and how long the shop was closed |
 //! | `invariants` `terms` | laws of Raft and of the cluster, checked at every step |
 //! | `why` | chains of causes in answer to "why is this so?" |
@@ -37,6 +38,7 @@ mod chore;
 mod disks;
 mod facts;
 mod flow;
+mod history;
 mod harm;
 mod invariants;
 mod metrics;
@@ -57,6 +59,7 @@ mod why;
 pub use disks::Disks;
 pub use facts::{Fact, FactId, Facts, What};
 pub use flow::{Answers, Flow};
+pub use history::{History, Operation};
 pub use invariants::{Invariants, Violation};
 pub use metrics::{Latency, Metrics, RequestCounts};
 pub use model::{Change, Model, is_of_system};
@@ -110,6 +113,8 @@ pub struct Observation {
     pub disks: Disks,
     /// What typed commands were answered.
     pub answers: Chunks<(Str, Result<Str, Str>)>,
+    /// What clients asked etcd and were told.
+    pub history: History,
     /// The audit trails of all API servers, each entry with its moment.
     pub trail: Chunks<(SimTime, Arc<AuditEvent>)>,
     /// Notes that may have changed the answer to a question.
@@ -133,6 +138,7 @@ impl Observation {
             tape: Tape::new(brief),
             disks: Disks::default(),
             answers: Chunks::default(),
+            history: History::default(),
             trail: Chunks::default(),
             changes: 0,
         }
@@ -185,6 +191,7 @@ impl Observation {
         self.metrics.note(noted);
         self.upkeep.note(noted);
         self.tape.note(noted);
+        self.history.note(&noted.note);
         self.changes += u64::from(matters(&noted.note));
         if let Note::Request(request) = &noted.note {
             self.flow.note(noted.at, request, (&self.model, &self.directory));

@@ -128,6 +128,7 @@ fn on(predicate: &Predicate) -> Option<&str> {
         | Predicate::Can(_)
         | Predicate::WhoCan(_)
         | Predicate::Answer(_)
+        | Predicate::Linearizable(_)
         | Predicate::Audited(_) => None,
     }
 }
@@ -152,6 +153,7 @@ fn of(predicate: &Predicate) -> Option<&ObjectRef> {
         | Predicate::Can(_)
         | Predicate::WhoCan(_)
         | Predicate::Answer(_)
+        | Predicate::Linearizable(_)
         | Predicate::Audited(_) => None,
     }
 }
@@ -297,6 +299,7 @@ fn predicate(that: &Predicate, lang: Lang) -> String {
             }
         }
         Predicate::Answer(what) => answer(what, lang),
+        Predicate::Linearizable(what) => Demands::Linearizable.fill(lang, &[("key", &what.key)]),
         Predicate::Audited(what) => audited(what, lang),
         Predicate::All(parts) => joined(parts, Demands::And, lang),
         Predicate::Any(parts) => joined(parts, Demands::Or, lang),

@@ -54,6 +54,9 @@ pub enum Predicate {
     Audited(Audited),
     /// A typed command was answered so. It becomes true once and stays true.
     Answer(Answer),
+    /// One copy of an etcd key could have given all answers so far. It does not hold before the first read
+    /// is answered.
+    Linearizable(Linearizable),
     /// All of these hold.
     All(Vec<Predicate>),
     /// At least one of these holds.
@@ -223,6 +226,16 @@ pub struct Answer {
     pub failed: Option<bool>,
 }
 
+/// What `etcdctl` did with one key.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+pub struct Linearizable {
+    /// The key; nobody else writes it.
+    pub key: String,
+    /// Commands with these words do not count: `--consistency=s`. Default: all count.
+    #[serde(default)]
+    pub without: Option<String>,
+}
+
 /// What pods find in a file. Without a ready pod it does not hold.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Data {
@@ -259,7 +272,7 @@ impl Predicate {
                 check.service(&endpoints.service);
                 check.bounds([endpoints.at_least, endpoints.at_most, endpoints.exactly]);
             }
-            Predicate::Leader(_) | Predicate::Answer(_) => {}
+            Predicate::Leader(_) | Predicate::Answer(_) | Predicate::Linearizable(_) => {}
             Predicate::Can(_) | Predicate::WhoCan(_) => check.roles_alone(),
             Predicate::Tainted(tainted) => check.node(&tainted.node),
             Predicate::Cordoned(node) => check.node(node),

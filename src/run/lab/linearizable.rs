@@ -1,0 +1,134 @@
+//! Could one copy of a key have given all the answers that its clients got?
+//!
+//! It could if the commands can be put into one order in which each takes effect between its
+//! beginning and its end, and each read finds what was written last.
+//! Source: Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects" (1990);
+//! etcd-io/etcd:tests/robustness/validate holds etcd against the same.
+//!
+//! Simplified: one key, which only `etcdctl` writes; `get`, `put` and `del`, and no transactions.
+
+use crate::kernel::OrderedSet;
+use crate::observe::Operation;
+use crate::scenario::expect::predicate::Linearizable;
+
+/// Reads that do not show the present value of one key.
+const OTHER_READS: [&str; 4] = ["--prefix", "--keys-only", "--count-only", "--rev"];
+
+/// A command as the key sees it.
+#[derive(Clone, Copy, Debug)]
+struct Call<'h> {
+    command: &'h str,
+    writes: bool,
+    /// What it wrote or found; none is "no such key".
+    value: Option<&'h str>,
+    began: u64,
+    /// None for a write that failed or still waits: it may take effect at any later time, or never.
+    ended: Option<u64>,
+}
+
+/// Whether the history of a key is linearizable; if not, the first answer that cannot be.
+pub(super) fn linearizable(what: &Linearizable, history: &[Operation]) -> (bool, String) {
+    let left_out = |one: &&Operation| {
+        what.without.as_ref().is_some_and(|part| one.command.contains(part.as_str()))
+    };
+    let all = history.iter().filter(|one| !left_out(one));
+    let (writes, mut reads): (Vec<Call<'_>>, Vec<Call<'_>>) =
+        all.filter_map(|one| call(one, &what.key)).partition(|call| call.writes);
+    if reads.is_empty() {
+        return (false, "not seen".to_owned());
+    }
+    reads.sort_by_key(|read| read.ended);
+    let mut calls = writes;
+    for read in reads {
+        calls.push(read);
+        if !can_be_ordered(&calls) {
+            return (false, format!("{} → {}", read.command, read.value.unwrap_or("-")));
+        }
+    }
+    (true, "seen".to_owned())
+}
+
+/// What a command does with the key; none if nothing, or if it is a read without an answer.
+fn call<'h>(operation: &'h Operation, key: &str) -> Option<Call<'h>> {
+    let command = operation.command.as_str();
+    let (flags, words): (Vec<&str>, Vec<&str>) =
+        command.split_whitespace().skip(1).partition(|word| word.starts_with("--"));
+    let has = |name: &str| flags.iter().any(|flag| flag.starts_with(name));
+    let answer = operation.ended.as_ref();
+    let answer = answer.and_then(|(at, outcome)| Some((*at, outcome.as_ref().ok()?.as_str())));
+    let (writes, value) = match words[..] {
+        ["put", own, value] if own == key => (true, Some(value)),
+        ["del", own] if own == key || has("--prefix") && key.starts_with(own) => (true, None),
+        ["get", own] if own == key && !OTHER_READS.into_iter().any(has) => {
+            (false, answer?.1.strip_prefix(key).and_then(|rest| rest.strip_prefix("  ")))
+        }
+        _ => return None,
+    };
+    Some(Call { command, writes, value, began: operation.began, ended: answer.map(|(at, _)| at) })
+}
+
+/// Tries every order that the beginnings and ends allow, and no state twice.
+fn can_be_ordered(calls: &[Call<'_>]) -> bool {
+    let mut tried = OrderedSet::new();
+    let mut states: Vec<(Vec<bool>, Option<&str>)> = vec![(vec![false; calls.len()], None)];
+    while let Some((done, value)) = states.pop() {
+        let open = || calls.iter().enumerate().filter(|(place, _)| !done[*place]);
+        // Whatever comes next has begun before the first of the others ended.
+        let Some(deadline) = open().filter_map(|(_, call)| call.ended).min() else { return true };
+        for (place, call) in open().filter(|(_, call)| call.began < deadline) {
+            if call.writes || call.value == value {
+                let mut done = done.clone();
+                done[place] = true;
+                if tried.insert((done.clone(), call.value)) {
+                    states.push((done, call.value));
+                }
+            }
+        }
+    }
+    false
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Words, beginning, end and answer; the answer `!` is an error.
+    fn holds(history: &[(&str, u64, u64, &str)]) -> bool {
+        let operation = |&(words, began, ended, answer): &(&str, u64, u64, &str)| Operation {
+            command: format!("etcdctl {words}").into(),
+            began,
+            ended: Some((
+                ended,
+                if answer == "!" { Err(answer.into()) } else { Ok(answer.into()) },
+            )),
+        };
+        let history: Vec<Operation> = history.iter().map(operation).collect();
+        let what = Linearizable { key: "k".to_owned(), without: Some("--left-out".to_owned()) };
+        linearizable(&what, &history).0
+    }
+
+    #[test]
+    fn a_read_after_a_write_finds_it_and_one_beside_it_may_find_either() {
+        let (one, two) = (("put k 1", 1, 2, "OK"), ("put k 2", 3, 8, "OK"));
+        assert!(holds(&[one, two, ("get k", 4, 5, "k  1"), ("get k", 6, 7, "k  2")]));
+        assert!(!holds(&[one, two, ("get k", 4, 5, "k  2"), ("get k", 6, 7, "k  1")]));
+        assert!(!holds(&[one, two, ("get k", 9, 10, "k  1")]));
+        assert!(!holds(&[one, ("get k", 9, 10, "0 keys")]));
+        assert!(holds(&[one, ("del k", 3, 4, "1"), ("get k", 9, 10, "0 keys")]));
+    }
+
+    #[test]
+    fn a_write_that_failed_may_come_late_or_never_but_does_not_go_back() {
+        let (one, lost) = (("put k 1", 1, 2, "OK"), ("put k 2", 3, 4, "!"));
+        assert!(holds(&[one, lost, ("get k", 5, 6, "k  1")]));
+        assert!(holds(&[one, lost, ("get k", 5, 6, "k  1"), ("get k", 7, 8, "k  2")]));
+        assert!(!holds(&[one, lost, ("get k", 5, 6, "k  2"), ("get k", 7, 8, "k  1")]));
+    }
+
+    #[test]
+    fn without_a_read_of_the_key_nothing_is_shown() {
+        let one = ("put k 1", 1, 2, "OK");
+        assert!(!holds(&[one, ("get k", 3, 4, "!"), ("get other", 5, 6, "0 keys")]));
+        assert!(holds(&[one, ("get k --left-out", 3, 4, "0 keys"), ("get k", 5, 6, "k  1")]));
+    }
+}
