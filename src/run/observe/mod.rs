@@ -19,6 +19,7 @@
 //! | `trace` | facts as JSON lines |
 //! | `trail` | the audit trail as JSON |
 //! | `metrics` | counts and durations: requests, leaderless time, recovery |
+//! | `history` | what clients asked etcd and were told |
 //! | `upkeep` | commands that people typed, and how long the shop was closed |
 //! | `invariants` `terms` | laws of Raft and of the cluster, checked at every step |
 //! | `why` | chains of causes in answer to "why is this so?" |
@@ -42,6 +43,7 @@ mod chore;
 mod disks;
 mod facts;
 mod flow;
+mod history;
 mod harm;
 mod invariants;
 mod metrics;
@@ -63,6 +65,7 @@ mod why;
 pub use disks::Disks;
 pub use facts::{Fact, FactId, Facts, What};
 pub use flow::{Answers, Flow};
+pub use history::{History, Operation};
 pub use invariants::{Invariants, Violation};
 pub use metrics::{Latency, Metrics, RequestCounts};
 pub use model::{Change, Model, is_of_system};
@@ -120,6 +123,8 @@ pub struct Observation {
     pub disks: Disks,
     /// What typed commands were answered.
     pub answers: Chunks<(Str, Result<Str, Str>)>,
+    /// What clients asked etcd and were told.
+    pub history: History,
     /// The audit trails of all API servers, each entry with its moment.
     pub trail: Chunks<(SimTime, Arc<AuditEvent>)>,
     /// Notes that may have changed the answer to a question.
@@ -144,6 +149,7 @@ impl Observation {
             tape: Tape::new(brief),
             disks: Disks::default(),
             answers: Chunks::default(),
+            history: History::default(),
             trail: Chunks::default(),
             changes: 0,
         }
@@ -204,6 +210,7 @@ impl Observation {
         self.upkeep.note(noted);
         self.tape.note(noted);
         self.ways.note(noted);
+        self.history.note(&noted.note);
         self.changes += u64::from(matters(&noted.note));
         if let Note::Request(request) = &noted.note {
             self.flow.note(noted.at, request, (&self.model, &self.directory));
