@@ -129,7 +129,8 @@ super::codes! {
     }
     BAD_TIME = "P0215" {
         "`{path}` bir zaman değil: `{found}`", "`{path}` is not a time: `{found}`";
-        help: "RFC 3339 biçimi: 2025-01-31T12:00:00Z", "RFC 3339 form: 2025-01-31T12:00:00Z";
+        help: "RFC 3339 biçimi: 2025-01-31T12:00:00Z; Lease ve Event saniyeyi altı ondalıkla ister",
+              "RFC 3339 form: 2025-01-31T12:00:00Z; Lease and Event want seconds with six decimals";
         page: "Kubernetes zamanları RFC 3339 biçiminde yazar: yıl-ay-gün, `T`, saat:dakika:saniye ve \
                saat dilimi. `creationTimestamp` gibi alanları bildirimde yazmaya gerek yoktur.",
               "Kubernetes writes times as RFC 3339: year-month-day, `T`, hour:minute:second and zone. \

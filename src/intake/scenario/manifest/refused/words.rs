@@ -48,6 +48,7 @@ const WORDS: &[(ErrorType, &str, &str, Tell)] = &[
     (Invalid, "securityContext", "cannot set `allowPrivilegeEscalation` to false and `priv", power),
     (Invalid, "labels", "`selector` does not match", selector_mismatch),
     (Invalid, "selector", "empty selector", empty_selector),
+    (Invalid, "selector", "empty selector", no_selector),
     (Invalid, "schedule", "", schedule),
     (Invalid, "", "must be ", range),
     (Duplicate, ".name", "", twin),
@@ -62,6 +63,7 @@ const WORDS: &[(ErrorType, &str, &str, Tell)] = &[
     (Required, "spec.externalName", "", external_name),
     (Required, ".name", "", service_port_name),
     (Required, "]", "", secret_lacks),
+    (Required, "containerPort", "", zero_port),
     (Required, "", "", missing),
     (Invalid, "", "", unwritten),
 ];
@@ -421,6 +423,20 @@ fn unwritten(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
     let is_zero = ["0", "\"\""].contains(&it.error.value.as_str());
     let is_missing = is_zero && it.spot.node().is_none() && !it.spot.is_far();
     if is_missing { missing(it, cx) } else { Vec::new() }
+}
+
+/// The type of a workload takes a selector that is not written for an empty one.
+fn no_selector(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+    if it.spot.node().is_none() { missing(it, cx) } else { Vec::new() }
+}
+
+/// Upstream takes the port 0 for one that is not written.
+fn zero_port(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
+    if it.spot.node().and_then(Node::int) != Some(0) {
+        return Vec::new();
+    }
+    let bad = at_value(&shape::OUT_OF_RANGE, it, cx).arg("min", "1");
+    vec![bad.arg("max", u16::MAX.to_string()).arg("found", "0")]
 }
 
 /// What is missing, unless that is only so because of a slip that was told: a value of another shape where

@@ -1,7 +1,6 @@
 //! A port that is out of reach for the cluster's machines is refused by an allocator, not by a rule.
 
 use super::{Cx, push};
-use crate::api::names::is_port_number;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::tree::Node;
 use crate::texts::diagnostics::kubernetes;
@@ -10,11 +9,11 @@ use crate::texts::diagnostics::kubernetes;
 /// Source: kubernetes/kubernetes:pkg/kubeapiserver/options/options.go
 const NODE_PORTS: std::ops::RangeInclusive<i64> = 30_000..=32_767;
 
-/// Checks the node port of a port of a Service; what is no port at all, the API server's rules tell.
+/// Checks the node port of a port of a Service; zero is the same as none.
 pub(super) fn node_port(port: &Node, cx: &mut Cx<'_>) {
     let Some(node) = port.get("nodePort") else { return };
     let number = node.int().and_then(|own| i64::try_from(own).ok());
-    if let Some(number) = number.filter(|own| is_port_number(*own) && !NODE_PORTS.contains(own)) {
+    if let Some(number) = number.filter(|own| *own != 0 && !NODE_PORTS.contains(own)) {
         let bad = Diagnostic::error(&kubernetes::NODE_PORT_RANGE, cx.place(node.span));
         push(cx, bad.arg("found", number.to_string()));
     }
