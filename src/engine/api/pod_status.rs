@@ -158,6 +158,9 @@ pub struct ContainerStateTerminated {
     pub exit_code: i32,
     /// `Completed`, `Error`, `OOMKilled`, `ContainerStatusUnknown`.
     pub reason: Str,
+    /// The last words of its program.
+    #[serde(skip_serializing_if = "Str::is_empty")]
+    pub message: Str,
     /// Since when it ran.
     pub started_at: Time,
     /// When it ended.

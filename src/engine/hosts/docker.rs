@@ -232,6 +232,7 @@ impl Docker {
             RuntimeReply::Changed { .. }
             | RuntimeReply::SandboxStopped { .. }
             | RuntimeReply::Probed { .. }
+            | RuntimeReply::LastWords { .. }
             | RuntimeReply::Resized { .. }
             | RuntimeReply::HookEnded { .. }
             | RuntimeReply::List(_)

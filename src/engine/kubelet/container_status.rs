@@ -40,6 +40,8 @@ pub struct Known {
     pub before: Option<RunState>,
     /// Why it is not started (again), when the kubelet has a reason of its own.
     pub held_back: Option<ContainerStateWaiting>,
+    /// The exit code and the last words of the runs that end by themselves.
+    pub last_words: Option<Box<(i32, Str)>>,
 }
 
 /// What decides beside the container itself.
@@ -146,18 +148,18 @@ fn seen(
     known: &Known,
     state: RunState,
 ) -> ContainerStatus {
-    let mut status = blank(container, state_of(state));
+    let mut status = blank(container, state_of(state, known));
     status.container_id = known.id.clone();
     status.restart_count = i32::try_from(known.attempt).unwrap_or(i32::MAX);
     status.last_state = match known.before {
-        Some(before) => state_of(before),
+        Some(before) => state_of(before, known),
         None => previous.map(|previous| previous.last_state.clone()).unwrap_or_default(),
     };
     status
 }
 
 /// A run's state in the words of the API.
-fn state_of(state: RunState) -> ContainerState {
+fn state_of(state: RunState, known: &Known) -> ContainerState {
     match state {
         RunState::Created => waiting(ContainerStateWaiting::default()),
         RunState::Running { since } => ContainerState {
@@ -171,9 +173,11 @@ fn state_of(state: RunState) -> ContainerState {
                 (false, NOT_STARTED) => arcstr::literal!("StartError"),
                 (false, _) => arcstr::literal!("Error"),
             };
+            let words = known.last_words.as_deref().filter(|(own, _)| *own == code);
             let end = ContainerStateTerminated {
                 exit_code: code,
                 reason,
+                message: words.map(|(_, words)| words.clone()).unwrap_or_default(),
                 started_at: Time(since),
                 finished_at: Time(at),
             };

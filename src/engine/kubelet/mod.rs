@@ -279,6 +279,9 @@ impl Kubelet {
             RuntimeReply::Changed { pod, container, state } => {
                 self.with(cx, pod, |hub, cx, worker| hub.changed(cx, worker, (container, state)));
             }
+            RuntimeReply::LastWords { pod, container, code, words } => {
+                self.with(cx, pod, |_, _, worker| worker.hear(container, code, words));
+            }
             RuntimeReply::Resized { pod, error } => {
                 self.with(cx, pod, |hub, cx, worker| hub.resized(cx, worker, error));
             }

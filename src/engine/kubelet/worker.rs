@@ -171,6 +171,13 @@ impl Counters {
 }
 
 impl Worker {
+    /// A run of a container has left last words.
+    pub(super) fn hear(&mut self, container: ContainerId, code: i32, words: Str) {
+        if let Some(index) = self.index_of(container) {
+            self.record_mut(index).known.last_words = Some(Box::new((code, words)));
+        }
+    }
+
     pub(super) fn new(pod: Arc<Pod>, now: SimTime) -> Self {
         let count = pod.spec.init_containers.len() + pod.spec.containers.len();
         let seen_at = pod.status.start_time.map_or(now, |time| time.0);

@@ -236,11 +236,20 @@ impl Runtime {
         process.exit.stop();
         process.done.stop();
         let pod = process.pod;
+        let is_own_end = |played: &&shell::Course| matches!(played.end, shell::End::Exits(_, code) if code == end.code);
+        let words = process.played.as_deref().filter(is_own_end);
+        let words = words.and_then(|played| played.last_words.clone());
         for request in std::mem::take(&mut process.queue) {
             let (request, client) = (request.number, request.client);
             cx.send(client, TrafficIn::Refused { request, why: RequestLost::Refused, led: None });
         }
         self.tell_proxy(cx, id, false);
+        if let Some(words) = words {
+            self.announce(
+                cx,
+                RuntimeReply::LastWords { pod, container: id, code: end.code, words },
+            );
+        }
         self.announce(cx, RuntimeReply::Changed { pod, container: id, state });
     }
 

@@ -108,7 +108,7 @@ fn run(status: &ContainerStatus) -> Option<RunState> {
         return Some(RunState::Running { since: running.started_at.0 });
     }
     let end = terminated.as_ref().or(status.last_state.terminated.as_ref())?;
-    let ContainerStateTerminated { exit_code, reason, started_at, finished_at } = &**end;
+    let ContainerStateTerminated { exit_code, reason, started_at, finished_at, .. } = &**end;
     let oom = *exit_code == SIGKILLED && *reason == OUT_OF_MEMORY;
     Some(RunState::Exited { since: started_at.0, at: finished_at.0, code: *exit_code, oom })
 }

@@ -322,6 +322,17 @@ pub enum RuntimeReply {
         /// How it is now.
         state: RunState,
     },
+    /// A process that is ending has left something in the file that the kubelet reads for it.
+    LastWords {
+        /// The pod.
+        pod: Uid,
+        /// The run.
+        container: ContainerId,
+        /// Its exit code.
+        code: i32,
+        /// What stands in the file.
+        words: Str,
+    },
     /// Containers have other limits, or could not get them.
     Resized {
         /// The pod.

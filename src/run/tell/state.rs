@@ -148,9 +148,12 @@ fn containers(pod: &Pod, lang: Lang) -> impl Iterator<Item = String> {
     })
 }
 
-/// `OOMKilled, 137`.
+/// `OOMKilled, 137`; `Error, 1, "no database"`.
 fn how_it_ended(end: &ContainerStateTerminated) -> String {
-    format!("{}, {}", end.reason, end.exit_code)
+    match end.message.trim() {
+        "" => format!("{}, {}", end.reason, end.exit_code),
+        words => format!("{}, {}, {words:?}", end.reason, end.exit_code),
+    }
 }
 
 fn container(state: &ContainerState, lang: Lang) -> String {

@@ -75,16 +75,20 @@ impl<'s> Inside<'s> {
             .is_some_and(|own| is_in("alpine bash busybox debian ubuntu", own))
     }
 
-    /// The folder in which its programs begin, if that is known.
-    pub(super) fn folder(&self) -> Option<String> {
-        let all = self.spec.init_containers.iter().chain(&*self.spec.containers);
-        let place = all.clone().position(|own| std::ptr::eq(own, self.container))?;
+    /// A field of the container that its type has no place for.
+    pub(super) fn told(&self, field: &str) -> Option<&'s str> {
+        let mut all = self.spec.init_containers.iter().chain(&*self.spec.containers);
+        let place = all.position(|own| std::ptr::eq(own, self.container))?;
         let (list, place) = match place.checked_sub(self.spec.init_containers.len()) {
             None => ("initContainers", place),
             Some(rest) => ("containers", rest),
         };
-        let told = self.spec.rest.at(&format!("/{list}/{place}/workingDir"));
-        let told = told.and_then(|own| own.as_str()).map(str::to_owned);
+        self.spec.rest.at(&format!("/{list}/{place}/{field}"))?.as_str()
+    }
+
+    /// The folder in which its programs begin, if that is known.
+    pub(super) fn folder(&self) -> Option<String> {
+        let told = self.told("workingDir").map(str::to_owned);
         told.or_else(|| is_in(AT_ROOT, official(&self.container.image)?).then(|| "/".to_owned()))
     }
 

@@ -20,6 +20,7 @@
 //! | `inside` `content` | which programs and files a container has |
 //! | `backing` | programs that do not do their work |
 //! | `answers` `health` | what well-known servers answer to probes, and at which ports |
+//! | `last_words` | what a script leaves for the kubelet to read |
 //! | `daemons` | servers that go to the background |
 //! | `direct` | servers without the entry point of their image |
 //!
@@ -38,6 +39,7 @@ mod direct;
 mod health;
 mod inputs;
 mod inside;
+mod last_words;
 mod links;
 mod load;
 mod local;
@@ -150,6 +152,8 @@ pub struct Course {
     pub heard: Vec<(Need, Option<bool>)>,
     /// Files that it makes and removes.
     pub files: Files,
+    /// What it leaves for the kubelet to read at that end.
+    pub last_words: Option<Str>,
 }
 
 /// Files that a command makes and removes, with the moments.
@@ -334,8 +338,7 @@ fn finish(play: Play<'_>, way: Way, (stays, first): (bool, bool)) -> Course {
     };
     let ports: Option<Vec<i32>> = play.ports.iter().copied().collect();
     let ports = ports.filter(|ports| !ports.is_empty());
-    let Play { starts, serves, load, in_vain, asks, files, .. } = play;
-    let heard = Vec::new();
+    let Play { starts, serves, load, in_vain, asks, files, last_words, .. } = play;
     Course {
         starts,
         ports,
@@ -347,8 +350,9 @@ fn finish(play: Play<'_>, way: Way, (stays, first): (bool, bool)) -> Course {
         load,
         in_vain,
         asks,
-        heard,
+        heard: Vec::new(),
         files,
+        last_words: last_words.filter(|_| is_sure && !play.unsure_code),
     }
 }
 

@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use crate::api::Str;
 use crate::kernel::{OrderedMap, Span};
 
 use super::builtins::DEPTH_MAX;
@@ -95,6 +96,8 @@ pub(super) struct Play<'s> {
     /// Whether the program is there with which it begins.
     pub(super) starts: bool,
     pub(super) stdin: bool,
+    /// What it has left for the kubelet to read.
+    pub(super) last_words: Option<Str>,
     pub(super) elapsed: Span,
     /// The result of the last command, if it is known.
     pub(super) status: Option<i32>,
@@ -165,6 +168,7 @@ impl<'s> Play<'s> {
             is_beside: false,
             starts: true,
             stdin,
+            last_words: None,
             elapsed: Span::ZERO,
             status: Some(0),
             variables: OrderedMap::new(),
@@ -400,6 +404,7 @@ impl<'s> Play<'s> {
             let value = self.expand(value);
             self.put(name, value);
         }
+        let mut has_last_word = false;
         for file in &command.writes {
             if let Some(file) = self.expand(file) {
                 if self.is_nowhere(&file) {
@@ -407,6 +412,7 @@ impl<'s> Play<'s> {
                     self.status = Some(1);
                     return self.checked(place);
                 }
+                has_last_word |= self.is_for_last_words(&file);
                 self.files.change(file, self.elapsed, true);
             }
         }
@@ -423,6 +429,9 @@ impl<'s> Play<'s> {
         if words.is_empty() {
             self.status = Some(0);
             return Flow::Next;
+        }
+        if has_last_word {
+            self.last_words = super::last_words::printed(&words);
         }
         self.program(&words, place)
     }

@@ -274,6 +274,7 @@ pub(super) fn course(end: End, is_sure: bool) -> Course {
         asks: None,
         heard: Vec::new(),
         files: Files::default(),
+        last_words: None,
     }
 }
 

@@ -377,3 +377,11 @@ fn no_script_is_too_much() {
         sh(&whole[end..], "Never");
     }
 }
+
+#[test]
+fn what_is_echoed_into_the_termination_log_are_the_last_words() {
+    let words = |script: &str| sh(script, "Never").last_words;
+    let said = words("WHO=db; echo start; echo no $WHO > /dev/termination-log; exit 1");
+    assert_eq!(said.as_deref(), Some("no db\n"));
+    assert_eq!(words("echo no db > /tmp/log; exit 1"), None);
+}

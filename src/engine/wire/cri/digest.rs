@@ -73,6 +73,7 @@ impl RuntimeReply {
             RuntimeReply::Created { .. } => "ContainerCreated",
             RuntimeReply::Started { .. } => "ContainerStarted",
             RuntimeReply::Changed { .. } => "ContainerChanged",
+            RuntimeReply::LastWords { .. } => "LastWords",
             RuntimeReply::Resized { .. } => "ContainerResized",
             RuntimeReply::Probed { .. } => "ProbeResult",
             RuntimeReply::HookEnded { .. } => "HookEnded",
@@ -106,6 +107,7 @@ impl RuntimeReply {
                 };
                 since.rotate_left(32) ^ u64::from(container.0) << 8 ^ 7
             }
+            RuntimeReply::LastWords { container, .. } => u64::from(container.0) << 8 | 0xb0,
             RuntimeReply::Resized { pod, error } => {
                 pod.bits() << 9 | u64::from(error.is_empty()) << 8 | 16
             }
