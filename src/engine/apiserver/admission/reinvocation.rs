@@ -4,7 +4,7 @@
 //! Source: kubernetes/apiserver:pkg/admission/plugin/webhook/mutating/{dispatcher,reinvocationcontext}.go,
 //! pkg/admission/plugin/policy/mutating/reinvocationcontext.go.
 
-use std::cell::RefCell;
+use std::cell::Cell;
 
 use crate::api::{Object, Str};
 
@@ -12,18 +12,23 @@ use crate::api::{Object, Str};
 type Name<'a> = (&'a str, &'a str);
 
 /// Those who want to be asked again, each with the object as it left it.
-#[derive(Debug, Default)]
-pub(in super::super) struct Answered(RefCell<Vec<((Str, Str), Object)>>);
+#[derive(Default)]
+pub(in super::super) struct Answered(Cell<Vec<((Str, Str), Object)>>);
 
 impl Answered {
     /// Somebody who wants to be asked again has answered.
     pub(super) fn keep(&self, (one, two): Name<'_>, object: &Object) {
-        self.0.borrow_mut().push(((one.into(), two.into()), object.clone()));
+        let mut all = self.0.take();
+        all.push(((one.into(), two.into()), object.clone()));
+        self.0.set(all);
     }
 
     /// Whether somebody has answered about another object than this is now.
     pub(super) fn is_due(&self, name: Name<'_>, object: &Object) -> bool {
-        let all = self.0.borrow();
-        all.iter().any(|((one, two), left)| (one.as_str(), two.as_str()) == name && left != object)
+        let all = self.0.take();
+        let mut own = all.iter().filter(|((one, two), _)| (one.as_str(), two.as_str()) == name);
+        let is_due = own.any(|(_, left)| left != object);
+        self.0.set(all);
+        is_due
     }
 }
