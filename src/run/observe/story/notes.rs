@@ -51,14 +51,7 @@ pub(super) fn noted(note: &Note, directory: &Directory) -> Option<Told> {
                 .with("reason", request.lost.map_or("", lost_name));
             ways::barred_by(ways::led_by(told, request.led.as_deref()), request.barred.as_deref())
         }
-        Note::Kubectl { command, outcome } => {
-            let told = Told::new("kubectl").with("command", command);
-            match outcome {
-                None => told,
-                Some(Ok(text)) => told.with("answer", text),
-                Some(Err(text)) => told.with("error", text),
-            }
-        }
+        Note::Kubectl { command, outcome } => typed(command, outcome.as_ref()),
         Note::Hand(hand) => Told::new(hand_name(hand.what))
             .with("machine", &hand.machine)
             .with("container", &hand.container)
@@ -82,6 +75,16 @@ pub(super) fn noted(note: &Note, directory: &Directory) -> Option<Told> {
         | Note::Wrote { .. }
         | Note::Because(_) => return None,
     })
+}
+
+/// A command, or what came of it.
+fn typed(command: &Str, outcome: Option<&Result<Str, Str>>) -> Told {
+    let told = Told::new("kubectl").with("command", command);
+    match outcome {
+        None => told,
+        Some(Ok(text)) => told.with("answer", text),
+        Some(Err(text)) => told.with("error", text),
+    }
 }
 
 /// Who was turned away, and what the server knows of it.
