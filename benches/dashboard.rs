@@ -22,6 +22,18 @@ use prova::scenario::{Overrides, load};
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
+/// Ways into the views, each back to the map.
+const DEEPER: [(&str, &str); 5] = [
+    ("pods, filtered", ":pods enter / Running esc / Error esc / ma-27 enter down enter 1"),
+    ("one node", ":nodes enter down enter y w esc 1"),
+    (
+        "etcd's folders",
+        ":etcd enter / pod enter enter / backspace backspace backspace enter enter 1",
+    ),
+    ("one zone", "down enter down down 1"),
+    ("why, on the map", "w esc"),
+];
+
 fn millis(start: Instant) -> f64 {
     start.elapsed().as_secs_f64() * 1e3
 }
@@ -94,7 +106,7 @@ fn main() {
             Some(letter) => key(&mut app, Press::letter(letter)),
             None => {
                 let presses = line_of_keys(&format!(":{} enter", view.id));
-                presses.into_iter().map(|press| key(&mut app, press)).sum()
+                presses.into_iter().map(|press| key(&mut app, press)).fold(0.0, f64::max)
             }
         };
         let keys = line_of_keys("down down : g i t");
@@ -109,6 +121,11 @@ fn main() {
             typed / lessons
         );
     }
+    for (what, keys) in DEEPER {
+        let times = line_of_keys(keys).into_iter().map(|press| key(&mut app, press)).collect();
+        tell(what, times);
+    }
+    // On the map, where every frame looks at all nodes.
     let step = key(&mut app, Press::letter('.'));
     println!("one step on                {step:>8.2} ms");
     for (faster, pace) in [("", 5), ("+", 10), ("+", 30), ("+", 60)] {

@@ -472,14 +472,6 @@ fn block<'t>(page: &'t str, fence: &str) -> &'t str {
     rest.split_once("```").unwrap().0
 }
 
-/// The words of a line; numbers (also in hashes) change with every refinement of the cluster.
-fn masked(line: &str) -> String {
-    let word = |word: &str| {
-        if word.contains(|c: char| c.is_ascii_digit()) { "#".to_owned() } else { word.to_owned() }
-    };
-    line.split_whitespace().map(word).collect::<Vec<_>>().join(" ")
-}
-
 /// `PROVA_BLESS=1 cargo test --test cli pages -- --test-threads=1` writes the present run into the pages.
 #[test]
 fn the_pages_show_a_real_run_and_a_valid_scenario() {
@@ -492,9 +484,10 @@ fn the_pages_show_a_real_run_and_a_valid_scenario() {
             std::fs::write(root.join(name), page.replace(shown, &shortened(&run))).unwrap();
             continue;
         }
-        let real: Vec<String> = run.lines().map(masked).collect();
+        // Every letter and every number, in the order of the run.
+        let mut real = run.lines();
         for line in shown.lines().filter(|line| *line != "…") {
-            assert!(real.contains(&masked(line)), "{name}: no run prints `{line}`");
+            assert!(real.any(|real| real == line), "{name}: the run does not print `{line}` here");
         }
         let place = with("readme", "a.ron", block(&page, "```ron\n"));
         let played = prova(&["run", "a.ron"], &place);

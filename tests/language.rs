@@ -167,10 +167,22 @@ fn the_words_are_those_of_the_glossary_and_pods_take_their_suffixes_bare() {
     files.retain(|(name, _)| !name.contains("/en/"));
     assert!(files.len() > 100, "{}", files.len());
     let banned = ["konteynır", "replika", "deploy et", "schedule et", "simülasyon", "mevcut durum"];
+    // Words that say something else than is meant, or that nobody says.
+    let odd = [
+        "saydırır",
+        "sık yapılan bir yanılgı",
+        "kayıplar yineliyor",
+        "istek yit",
+        "liderliği yitir",
+        "uyan bir şey yok",
+        "düzlemiyle bağı ",
+        "henüz gelinmedi",
+        "kendi kümen ",
+    ];
     for (name, text) in &files {
         // A heading of the course notes is quoted as it stands there.
         let text = text.to_lowercase().replace("log replikasyonu", "");
-        for word in banned {
+        for word in banned.iter().chain(&odd) {
             assert!(!text.contains(word), "{name}: {word}");
         }
     }

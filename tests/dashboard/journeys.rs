@@ -12,7 +12,7 @@ use prova::lab::{Options, Run, Timeline};
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, Plan, load};
 
-use crate::stage::{keys, open, screen_text, settle};
+use crate::stage::{keys, open, open_text, planned, screen_text, settle};
 
 /// More nodes than anything is played ahead for; little happens to them.
 fn large() -> (Arc<Plan>, App) {
@@ -131,4 +131,54 @@ fn in_a_small_cluster_a_key_is_answered_at_once() {
         seen.insert(app.digest().map(|digest| digest.to_string()), line);
     }
     assert_eq!(seen.len(), 6, "{seen:?}");
+}
+
+/// More pods and keys than a page reads one by one.
+const CROWD: &str = r#"(
+    title: "Kalabalık",
+    until: "1m",
+    cluster: (
+        nodes: [(name: "n", count: 501, cpu: "8", memory: "32Gi")],
+        addons: [],
+        images: {"scale/app": (size: "20Mi", pull: "1s", start: "300ms")},
+        settings: {
+            "kube-controller-manager.kube-api-qps": 1000,
+            "kube-scheduler.kube-api-qps": 1000,
+        },
+    ),
+    apply: [
+        many("scenarios/manifests/scale/namespace.yaml", {"ns": 2}),
+        many("scenarios/manifests/scale/application.yaml", {"ns": 2, "app": 31}),
+    ],
+)"#;
+
+#[test]
+fn what_is_counted_of_a_crowd_is_what_is_there() {
+    let plan = Arc::new(planned(CROWD));
+    let mut timeline = Timeline::new(plan, Options::default()).expect("a run");
+    timeline.seek(SimTime::ZERO + Span::secs(30));
+    let run = timeline.run();
+    let folders = run.seen().and_then(|seen| seen.folders.as_ref()).expect("keys are counted");
+    let stored = |path: &str| run.sim().world().stored_pairs(&format!("{path}/"));
+    assert!(stored("/registry").len() > 15_000);
+    for (name, folder) in folders.inside("/registry") {
+        let pairs = stored(&format!("/registry/{name}"));
+        assert_eq!(folder.keys, pairs.len(), "{name}");
+        assert!(pairs.iter().all(|pair| pair.mod_revision <= folder.newest), "{name}");
+    }
+    assert_eq!(folders.whole("/registry").keys, stored("/registry").len());
+
+    let mut app = open_text(CROWD, Look { size: (120, 60), ..Look::default() });
+    let mut sees = |line: &str, said: &[&str]| {
+        keys(&mut app, line);
+        let text = screen_text(&mut app);
+        assert!(said.iter().all(|words| text.contains(words)), "{line}: {said:?}\n{text}");
+    };
+    sees("g 30s enter :etcd enter", &["pods/", "minions/", "502 anahtar"]);
+    sees("/ pods enter", &["pods/", "alt klasörlerin"]);
+    // The last of all by name, and all of one state.
+    sees(": pods space takim-2/uygulama-9- enter", &["Pod (100+)", "takim-2/uygulama-9-"]);
+    sees(": pods space running enter", &["Pod (200+)"]);
+    sees(": pods space Pending enter", &["Pod (0+)"]);
+    sees("1 down enter", &["501 düğümden 100 tanesi"]);
 }

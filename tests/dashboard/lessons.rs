@@ -71,7 +71,7 @@ fn a_scenario_to_which_a_chapter_comes_late_opens_with_its_own_notes() {
     let mut app = open("node-unreachable", Look::default());
     keys(&mut app, "tab");
     let text = sentences(&app.screen()).join("\n");
-    assert!(text.contains("kontrol düzlemiyle bağı 60. saniyede kopar"), "{text}");
+    assert!(text.contains("kontrol düzlemiyle bağlantısı 60. saniyede kopar"), "{text}");
     assert!(!text.contains("elektriği") && !text.contains("iki kopya birden"), "{text}");
     keys(&mut app, "end tab tab");
     let text = sentences(&app.screen()).join("\n");

@@ -11,9 +11,9 @@ use prova::dashboard::keys::Press;
 use prova::dashboard::theme::THEMES;
 use prova::kernel::Span;
 use ratatui::buffer::{Buffer, Cell};
-use ratatui::style::Color;
+use ratatui::style::{Color, Modifier};
 
-use crate::stage::{keys, open, open_text, screen_text};
+use crate::stage::{English, keys, open, open_text, screen_text};
 
 fn at(name: &str, moment: &str, size: (u16, u16)) -> App {
     let mut app = open(name, Look { size, ..Look::default() });
@@ -210,6 +210,7 @@ fn a_step_says_what_it_did_and_not_what_was_sent_last() {
 #[test]
 fn nothing_is_called_well_before_it_is() {
     for (name, moment, said) in [
+        ("first-cluster", "2271ms", "Hazır olmayan düğüm var."),
         ("runtime-stopped", "75s", "n2 düğümünde çalışma zamanı çöktü."),
         ("partition", "215s", "2 düğümün döndüğünü henüz bilmiyor"),
         ("node-unreachable", "600500ms", "düğümün döndüğünü henüz bilmiyor"),
@@ -362,4 +363,83 @@ fn five_and_seven_members_stay_in_their_boxes() {
 fn the_names_of_the_views_stay_while_they_fit() {
     let text = screen_text(&mut at("node-failure", "52s", (80, 24)));
     assert!(text.contains("1 Harita 2 Nesne") && text.contains("9 Metrik"), "{text}");
+}
+
+#[test]
+fn the_names_of_the_views_fit_in_english_too() {
+    let mut app = open("node-failure", Look { size: (80, 24), ..English::look() });
+    for line in ["1", "2"] {
+        keys(&mut app, line);
+        let text = screen_text(&mut app);
+        assert!(text.contains("1 Map 2 Objects") && text.contains("9 Metrics"), "{text}");
+    }
+}
+
+#[test]
+fn machines_are_there_before_kubernetes_knows_of_them() {
+    let text = screen_text(&mut at("first-cluster", "100ms", (80, 24)));
+    assert!(text.contains("Küme kuruluyor."), "{text}");
+    assert_eq!(text.matches("açılıyor").count(), 3, "{text}");
+}
+
+#[test]
+fn a_silent_node_is_not_the_cause_of_the_next() {
+    for (node, other) in [("b1", "b2"), ("b2", "b1")] {
+        let mut app = at("partition", "150s", (80, 45));
+        keys(&mut app, &format!(": nodes space {node} enter w"));
+        let text = screen_text(&mut app);
+        assert!(text.contains("ağ bölündü") && text.contains("fark etme"), "{text}");
+        assert!(!text.contains(&format!("{other} adlı düğüm")), "{text}");
+    }
+}
+
+#[test]
+fn an_election_leads_back_to_the_leader_that_fell_silent() {
+    let mut app = at("leader-election", "61331ms", (80, 24));
+    keys(&mut app, "w");
+    let text = screen_text(&mut app);
+    let places = ["lideri seçildi", "aday oldu", "arıza: etcd lideri"].map(|it| text.find(it));
+    assert!(places[0].is_some() && places.is_sorted(), "{text}");
+}
+
+#[test]
+fn the_bar_says_what_its_keys_do_now() {
+    let bar = |app: &mut App| screen_text(app).lines().last().unwrap_or_default().to_owned();
+    let mut app = at("node-failure", "52s", (80, 24));
+    let stands = bar(&mut app);
+    assert!(stands.contains("Space oynat") && stands.contains("Tab ders"), "{stands}");
+    app.press(Press::letter(' '));
+    assert!(bar(&mut app).contains("Space durdur"));
+    keys(&mut app, "space tab");
+    assert!(bar(&mut app).contains("↑↓ oku  Tab görünüm"));
+    keys(&mut app, "tab :sunum enter");
+    assert!(bar(&mut app).contains(":sunum bitir"));
+}
+
+#[test]
+fn no_ladder_runs_down_the_margin_of_a_lesson() {
+    let mut app = at("node-failure", "108674ms", (160, 45));
+    let buffer = drawn(&mut app);
+    assert!(screen_text(&mut app).contains('▌'), "a passage is marked");
+    for row in 0..buffer.area.height {
+        // The lesson's frame, then its margin.
+        let margin = [113, 114].map(|column| &buffer[(column, row)]);
+        let rung = |cell: &&Cell| {
+            [" ", "▌"].contains(&cell.symbol()) && cell.modifier.contains(Modifier::UNDERLINED)
+        };
+        assert!(!margin.iter().any(rung), "row {row}");
+    }
+}
+
+#[test]
+fn two_futures_tell_their_figures_and_fill_their_screen() {
+    for size in [(120, 36), (160, 45)] {
+        let mut app = at("node-failure", "50s", size);
+        keys(&mut app, ": ayar space default-unreachable-toleration-seconds=30 enter end f enter");
+        let text = screen_text(&mut app);
+        let row = text.lines().find(|line| line.contains("database yeniden")).unwrap_or_default();
+        assert!(row.split_whitespace().skip(3).eq(["424", "s", "154", "s"]), "{text}");
+        let empty = text.lines().rev().skip(1).take_while(|line| line.is_empty()).count();
+        assert!(empty * 4 < usize::from(size.1), "{text}");
+    }
 }

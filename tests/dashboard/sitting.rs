@@ -382,3 +382,12 @@ fn every_exercise_opens_at_every_size_with_every_file() {
         }
     }
 }
+
+#[test]
+fn the_reasons_of_right_answers_come_into_sight() {
+    let id = "14-a-dugum-zaman-cizgisi";
+    let mut app = sit(id, "start.ron", Look::default());
+    save(&mut app, id, "(fark_edilme: 49, tahliye: 349, hazir: 353)", 0);
+    let text = screen_text(&mut app);
+    assert!(text.contains("Neden böyle oldu?") && text.contains("Gerçek kümelerde"), "{text}");
+}

@@ -91,7 +91,7 @@ pub(crate) fn digest_of(scenario: &str) -> Digest {
 }
 
 /// A scenario's text as a plan.
-fn planned(scenario: &str) -> Plan {
+pub(crate) fn planned(scenario: &str) -> Plan {
     struct Here(BTreeMap<String, String>);
     impl Sources for Here {
         fn read(&self, name: &str) -> Result<String, ReadError> {

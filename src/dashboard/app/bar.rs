@@ -20,8 +20,13 @@ impl App {
                 let word = word.template(self.look.lang).to_owned();
                 Hint { key: key.to_owned(), said: key.to_owned(), word }
             };
-            let own = [(Command::Play, None), (Command::Projector, Some(keys::PROJECTOR_BAR))];
-            let own = own.into_iter().filter_map(|(command, word)| self.key_of(command, word));
+            // Without a key of its own the way out is its name in the palette.
+            let end = self.key_of(Command::Projector, Some(keys::PROJECTOR_BAR)).or_else(|| {
+                let palette = self.keys.on_bar(Command::Palette, true)?;
+                let key = palette + keys::PROJECTOR.0.template(self.look.lang);
+                Some(hint((&key, keys::PROJECTOR_BAR)))
+            });
+            let own = self.key_of(Command::Play, None).into_iter().chain(end);
             return arrows.into_iter().map(hint).chain(own).collect();
         }
         if self.overlay.is_none() && self.is_in_task() {
@@ -62,8 +67,23 @@ impl App {
                 ];
                 own.into_iter().filter_map(|(key, word)| self.key_of(key, word)).collect()
             }
+            Some(stage) if stage.focus == Focus::Lesson => {
+                let first = [Command::Play, Command::Panel];
+                let rest = BINDINGS.iter().map(|row| row.command).filter(|it| !first.contains(it));
+                let all = first.into_iter().chain(rest).filter_map(|it| self.key_of(it, None));
+                let mut all: Vec<Hint> = all.collect();
+                all.insert(all.len().min(1), self.fixed("↑↓", Say::BarRead));
+                all
+            }
             Some(stage) => {
-                let all = BINDINGS.iter().map(|row| row.command);
+                let mut all: Vec<Command> = BINDINGS.iter().map(|row| row.command).collect();
+                // The way to the lesson is on every bar, however narrow.
+                if self.next_panel() == Some(Focus::Lesson) {
+                    all.retain(|command| *command != Command::Panel);
+                    let why = all.iter().position(|command| *command == Command::Why);
+                    all.insert(why.map_or(0, |why| why + 1), Command::Panel);
+                }
+                let all = all.into_iter();
                 // Whoever opened something is told first how to get out of it.
                 let opened = stage.has_opened();
                 let home = self.sitting.is_some().then_some(keys::TASK_PANEL_BAR);
@@ -94,6 +114,8 @@ impl App {
                 Focus::Why => keys::WHY_BAR,
                 Focus::Task => keys::TASK_PANEL_BAR,
             })
+        } else if command == Command::Play && self.is_playing() {
+            Some(keys::PAUSE_BAR)
         } else {
             word
         };

@@ -22,13 +22,15 @@ impl App {
             return Text::new(Role::Title, say);
         };
         let run = stage.timeline().run();
-        let (key, role) = if stage.is_chasing() {
-            (Say::StateChasing, Role::Warning)
+        // The signs of every player, as above the picture.
+        let (key, role, signs) = if stage.is_chasing() {
+            (Say::StateChasing, Role::Warning, ["▶▶", ">>"])
         } else if stage.playing {
-            (Say::StatePlays, Role::Good)
+            (Say::StatePlays, Role::Good, ["▶", ">"])
         } else {
-            (Say::StateStands, Role::Waiting)
+            (Say::StateStands, Role::Waiting, ["❚❚", "||"])
         };
+        let sign = signs[usize::from(self.look.ascii)];
         let pace = match stage.pace.hundredths() {
             None => Say::PaceFacts.text(lang).to_owned(),
             Some(hundredths) => pace_words(hundredths, lang),
@@ -39,7 +41,7 @@ impl App {
         ];
         let step = form::count(lang, run.steps());
         let seed = run.sim().seed().to_string();
-        let mut top = Text::state(role, format!("{} {pace}", key.text(lang)), self.look.ascii)
+        let mut top = Text::new(role, format!("{sign} {} {pace}", key.text(lang)))
             .and(Role::Plain, "  ")
             .and(Role::Strong, Say::TopTime.fill(lang, &args))
             .and(Role::Faint, format!("  {}  ", Say::TopStep.fill(lang, &[("step", step)])))

@@ -139,8 +139,12 @@ impl App {
         let first = verdict.lines.iter().position(|line| !line.held).map(Place::Line);
         let unanswered = verdict.open.first().cloned();
         let open = unanswered.clone().map(Place::Question);
+        // Behind what is solved stand its reasons, then the way on: all that comes into sight.
+        let solved = verdict.passed() && sitting.exercise.kind.answers();
+        let next = next_after(&id, |id| self.progress.state(id)).filter(|_| solved);
+        let place = first.or(open).or(next.map(|next| Place::Exercise(next.to_owned())));
         // Who has just come reads the task first.
-        let chosen = first.or(open).filter(|_| saved).map(|place| Stop::On(place.target()));
+        let chosen = place.filter(|_| saved).map(|place| Stop::On(place.target()));
         let opened = opened(&sitting.exercise, &text, &attempt);
         let (passed, toast) = (verdict.passed(), toast(&attempt, lang));
         let cases: Vec<_> = attempt.runs.iter().skip(1).cloned().collect();

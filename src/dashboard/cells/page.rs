@@ -81,15 +81,22 @@ fn opens(block: &Block) -> bool {
 
 fn pairs_lines(number: usize, pairs: &[(String, Text)], room: Room) -> Vec<Line> {
     let widest = pairs.iter().map(|(name, _)| width(name)).max().unwrap_or(0);
-    let widest = widest.min(room.width / 3);
+    // Names have a third, and whatever the values do not need.
+    let values = pairs.iter().map(|(_, value)| width(&value.letters())).max().unwrap_or(0);
+    let widest = widest.min((room.width / 3).max(room.width.saturating_sub(values + 2)));
     let mut out = Vec::new();
     for (line, (name, value)) in pairs.iter().enumerate() {
         let stop = Some(Stop::Line(number, line));
         let parts = wrap(value, room.width.saturating_sub(widest + 2));
+        // A long name stands above its value.
+        let above = width(name) > widest;
+        if above {
+            out.push(Line::of(&Text::new(Role::Faint, cut(name, room.width))).with(stop.clone()));
+        }
         for (place, part) in parts.iter().enumerate() {
             let mut row = Line::default();
-            if place == 0 {
-                row.put(Role::Faint, cut(name, widest));
+            if place == 0 && !above {
+                row.put(Role::Faint, name.as_str());
             }
             row.pad(widest + 2);
             row.text(part);
@@ -142,9 +149,14 @@ fn resampled(values: &[u64], count: usize) -> Vec<u64> {
     (0..count).map(stretch).collect()
 }
 
+/// The columns that are left to the text of a cause, however deep it lies.
+const CHAIN_TEXT: usize = 30;
+
 fn chain((number, line): (usize, usize), link: &Link, column: usize, room: Room) -> Vec<Line> {
     let stop = Some(Stop::of(link.target.as_ref(), number, line));
-    let depth = usize::try_from(link.depth).unwrap_or(0).min(8);
+    // The steps to the right end where a pod's name would be broken.
+    let deepest = (room.width.saturating_sub(column + CHAIN_TEXT + 1) / 2).clamp(1, 8);
+    let depth = usize::try_from(link.depth).unwrap_or(0).min(deepest);
     let lead = match depth {
         0 => String::new(),
         depth => format!("{}{} ", "  ".repeat(depth - 1), if room.ascii { "`-" } else { "└─" }),
@@ -166,6 +178,7 @@ fn chain((number, line): (usize, usize), link: &Link, column: usize, room: Room)
 }
 
 fn passage(number: usize, line: usize, passage: &Passage, room: Room) -> Vec<Line> {
+    // The margin has the colour of an accent without its underline, which would draw a ladder.
     let bar = match (passage.now, room.ascii) {
         (false, _) => "  ",
         (true, true) => "# ",
@@ -174,7 +187,7 @@ fn passage(number: usize, line: usize, passage: &Passage, room: Room) -> Vec<Lin
     let mut out = Vec::new();
     if !passage.at.is_empty() {
         let mut head = Line::default();
-        head.put(Role::Accent, bar);
+        head.put(Role::Key, bar);
         let sign = Role::Mark.sign(room.ascii).unwrap_or_default();
         head.put(Role::Mark, format!("{sign} {}", passage.at));
         let stop = Stop::of(passage.target.as_ref(), number, paragraph(line, 0));
@@ -184,12 +197,12 @@ fn passage(number: usize, line: usize, passage: &Passage, room: Room) -> Vec<Lin
         let stop = Stop::Line(number, paragraph(line, place + 1));
         for part in wrap(text, room.width.saturating_sub(2)) {
             let mut row = Line { read: true, ..Line::default() };
-            row.put(Role::Accent, bar);
+            row.put(Role::Key, bar);
             row.text(&part);
             out.push(row.with(Some(stop.clone())));
         }
         let mut gap = Line::default();
-        gap.put(Role::Accent, bar);
+        gap.put(Role::Key, bar);
         out.push(gap);
     }
     out

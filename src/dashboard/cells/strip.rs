@@ -60,7 +60,7 @@ fn time(strip: &Strip, ascii: bool, track: Track, tail: &str) -> Line {
                 let role = role(mark.kind);
                 line.put(role, role.sign(ascii).unwrap_or("|"));
             }
-            None if spot < now => line.put(Role::Accent, past),
+            None if spot < now => line.put(Role::Key, past),
             None if spot <= known => line.put(Role::Faint, ahead),
             None => line.put(Role::Faint, unknown),
         }

@@ -205,7 +205,8 @@ pub struct Node {
     pub place: usize,
     /// What Kubernetes believes.
     pub belief: Belief,
-    /// How long ago the last heartbeat arrived; none before the first.
+    /// How long ago the last heartbeat arrived; none before the first, and among very many machines
+    /// none of one that is well.
     pub beat: Option<Span>,
     /// How long it may be silent.
     pub grace: Span,

@@ -16,6 +16,7 @@ use crate::tell::state;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::objects::ObjectWords as W;
 
+use super::objects::ROWS_MAX;
 use super::parts::{age, column, pod_state, row};
 use super::tables;
 use super::yaml;
@@ -101,16 +102,17 @@ fn owned(scene: &Scene<'_>, kind: Kind, object: &Object) -> Vec<Block> {
         return Vec::new();
     };
     let uid = object.meta().uid;
-    let mine = |other: &&Object| {
-        if let Object::Pod(pod) = other
-            && kind == Kind::Node
-        {
-            return pod.spec.node_name == object.meta().name;
-        }
-        other.meta().controller().is_some_and(|owner| owner.uid == uid)
+    let is_mine = |other: &&Object| {
+        kind == Kind::Node || other.meta().controller().is_some_and(|owner| owner.uid == uid)
     };
-    let rows: Vec<_> =
-        model.all(below).filter(mine).map(|other| tables::row_of(scene, other)).collect();
+    let near: Vec<&Object> = if below == Kind::Pod {
+        let pods = model.pods_of(kind, &object.key());
+        pods.iter().filter_map(|pod| model.get(below, &pod.metadata.key())).collect()
+    } else {
+        model.in_namespace(below, &object.meta().namespace).collect()
+    };
+    let rows = near.into_iter().filter(is_mine).take(ROWS_MAX);
+    let rows: Vec<_> = rows.map(|other| tables::row_of(scene, other)).collect();
     if rows.is_empty() {
         return Vec::new();
     }

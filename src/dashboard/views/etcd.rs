@@ -2,10 +2,9 @@
 //!
 //! This is all that a cluster remembers. Who can read the disk reads it, too, unless it is encrypted.
 
-use std::sync::Arc;
-
 use crate::dashboard::model::{Block, Page, Role, Row, Table, Target, Text, Tier};
 use crate::dashboard::scene::Scene;
+use crate::observe::{Folder, Folders};
 use crate::tell::form;
 use crate::tell::keys::{self, Leaf, Line};
 use crate::texts::Key as _;
@@ -26,6 +25,8 @@ const ROOT: &str = "/registry";
 const TARGET: &str = "key:";
 /// The most lines of a page; who looks for one key among thousands opens its folder, or filters.
 const LINES_MAX: usize = 500;
+/// So many keys are read for one page; of more, what was counted is shown.
+const READ_MAX: usize = 15_000;
 /// So much of a value is shown beside its key: one line.
 const fn bytes_max(tier: Tier) -> usize {
     match tier {
@@ -46,24 +47,53 @@ fn inside(scene: &Scene<'_>, target: &Target) -> Option<Page> {
 }
 
 fn folder(scene: &Scene<'_>, path: &str) -> Page {
-    let lang = scene.lang;
-    let world = scene.run.sim().world();
-    let pairs = keys::inside(world.stored_pairs(path), path);
+    let counted = scene.seen.folders.as_ref().map(|folders| (folders, folders.whole(path).keys));
+    if let Some((folders, count)) = counted.filter(|(_, count)| *count > READ_MAX) {
+        let mut page = table(scene, (path, count), crowded(scene, folders, path));
+        if !scene.filter.is_empty() {
+            page.blocks.push(Block::Prose(vec![Text::new(Role::Faint, W::Many.text(scene.lang))]));
+        }
+        return page;
+    }
+    let pairs = keys::inside(scene.run.sim().world().stored_pairs(path), path);
     if let [only] = pairs.as_slice()
         && only.key == path
     {
         return one(scene, only);
     }
-    let revision = form::count(lang, u64::try_from(world.etcd_revision()).unwrap_or(0));
-    let count = form::count(lang, pairs.len() as u64);
-    let args = [("path", path), ("count", &count), ("revision", &revision)];
-    let title = Text::plain(W::Title.fill(lang, &args));
     // Whoever has opened a folder wants to see what is in it.
     let most = if path == ROOT { 0 } else { LINES_MAX / 4 };
     let most = if scene.filter.is_empty() { most } else { usize::MAX };
     let lines = keys::tree(&pairs, path, most);
     let lines = lines.iter().filter(|line| is_shown(scene, line));
     let rows = lines.take(LINES_MAX).map(|one| line(scene, one)).collect();
+    table(scene, (path, pairs.len()), rows)
+}
+
+/// The rows of a folder with very many keys: its folders, closed, and the first of its own keys.
+fn crowded(scene: &Scene<'_>, folders: &Folders, path: &str) -> Vec<Row> {
+    let shown = |name: &str| scene.filter.lets_through(name);
+    let inside = folders.inside(path).into_iter().filter(|(name, _)| shown(name));
+    let inside = inside.map(|(name, folder)| {
+        let cells = closed(scene, Text::new(Role::Strong, format!("{name}/")), folder);
+        row(Target::Named(format!("{TARGET}{path}/{name}")), cells)
+    });
+    let own = folders.keys_in(path).take(READ_MAX).filter(|key| shown(key)).filter_map(|key| {
+        let pairs = scene.run.sim().world().stored_pairs(key);
+        let what = Leaf::Key(pairs.first().filter(|pair| pair.key == *key)?);
+        Some(line(scene, &Line { depth: 0, name: &key[path.len() + 1..], path: key, what }))
+    });
+    inside.chain(own).take(LINES_MAX).collect()
+}
+
+/// The page of a folder with so many keys.
+fn table(scene: &Scene<'_>, (path, count): (&str, usize), rows: Vec<Row>) -> Page {
+    let lang = scene.lang;
+    let revision = scene.run.sim().world().etcd_revision();
+    let revision = form::count(lang, u64::try_from(revision).unwrap_or(0));
+    let count = form::count(lang, count as u64);
+    let args = [("path", path), ("count", &count), ("revision", &revision)];
+    let title = Text::plain(W::Title.fill(lang, &args));
     let word = |key: W| key.text(lang);
     let columns = vec![
         column(word(W::Key), Tier::Small, 24, 1),
@@ -94,7 +124,9 @@ fn line(scene: &Scene<'_>, line: &Line<'_>) -> Row {
             if is_open {
                 vec![name, Text::default(), Text::default(), Text::default()]
             } else {
-                closed(scene, name, pairs)
+                let newest = pairs.iter().map(|pair| pair.mod_revision).max().unwrap_or(0);
+                let sealed = pairs.iter().filter(|pair| pair.value.seal().is_some()).count();
+                closed(scene, name, Folder { keys: pairs.len(), sealed, newest })
             }
         }
         Leaf::Key(pair) => vec![
@@ -108,12 +140,10 @@ fn line(scene: &Scene<'_>, line: &Line<'_>) -> Row {
 }
 
 /// A closed folder: how many keys it has, when one of them changed last, and how many are encrypted.
-fn closed(scene: &Scene<'_>, name: Text, pairs: &[Arc<KeyValue>]) -> Vec<Text> {
+fn closed(scene: &Scene<'_>, name: Text, Folder { keys, sealed, newest }: Folder) -> Vec<Text> {
     let lang = scene.lang;
     let count = |count: usize| [("count", form::count(lang, count as u64))];
-    let newest = pairs.iter().map(|pair| pair.mod_revision).max().unwrap_or(0);
-    let sealed = pairs.iter().filter(|pair| pair.value.seal().is_some()).count();
-    let keys = Text::new(Role::Faint, W::Count.fill(lang, &count(pairs.len())));
+    let keys = Text::new(Role::Faint, W::Count.fill(lang, &count(keys)));
     let keys = match sealed {
         0 => keys,
         _ => keys.and(Role::Good, format!("  {}", W::SealedSome.fill(lang, &count(sealed)))),

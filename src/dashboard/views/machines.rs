@@ -26,6 +26,8 @@ use super::process;
 
 /// With more nodes than this a zone is one box.
 const BOXES_MAX: usize = 30;
+/// So many nodes of one zone are shown with their pods.
+const ZONE_MAX: usize = 100;
 
 /// The whole cluster, or one zone of it.
 pub(super) fn whole(scene: &Scene<'_>, only: Option<&str>) -> Page {
@@ -47,8 +49,7 @@ pub(super) fn whole(scene: &Scene<'_>, only: Option<&str>) -> Page {
             } else {
                 MapWords::Nodes.text(scene.lang).to_owned()
             };
-            let machines = nodes.iter().map(|node| node_box(scene, node)).collect();
-            Group { title: Text::new(Role::Title, title), machines }
+            zone_group(scene, Text::new(Role::Title, title), nodes)
         }));
     }
     groups.extend(waiting(scene).filter(|_| only.is_none()));
@@ -58,6 +59,18 @@ pub(super) fn whole(scene: &Scene<'_>, only: Option<&str>) -> Page {
         vec![Block::Map(Map { groups })]
     };
     Page { title: Text::plain(summary(scene)), blocks }
+}
+
+/// The nodes of a zone; of very many the first, after those that are not ready.
+fn zone_group(scene: &Scene<'_>, mut title: Text, nodes: &[&Node]) -> Group {
+    let mut shown = nodes.to_vec();
+    if nodes.len() > ZONE_MAX {
+        shown.sort_by_key(|node| node_state(node).0 == Role::Good);
+        shown.truncate(ZONE_MAX);
+        let args = [("count", nodes.len().to_string()), ("shown", ZONE_MAX.to_string())];
+        title = title.and(Role::Faint, format!("  {}", MapWords::FirstOf.fill(scene.lang, &args)));
+    }
+    Group { title, machines: shown.into_iter().map(|node| node_box(scene, node)).collect() }
 }
 
 fn summary(scene: &Scene<'_>) -> String {

@@ -5,24 +5,32 @@ use std::str::FromStr as _;
 use crate::api::Kind;
 use crate::api::Node;
 use crate::api::Object;
+use crate::api::ObjectKey;
 use crate::api::Pod;
 use crate::api::Resource as _;
 use crate::api::rbac;
 use crate::api::reasons;
 use crate::dashboard::model::{Block, Page, Role, Row, Table, Target, Text, Tier};
 use crate::dashboard::scene::Scene;
-use crate::observe::is_of_system;
+use crate::kernel::OrderedSet;
+use crate::observe::{Alike, is_of_system};
 use crate::tell::form;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::objects as words;
 use crate::texts::dashboard::views::objects::ObjectWords;
+use crate::texts::fold;
 
 use super::View;
 use super::parts::{States, all_states, column, node_state, numbers, row};
 use super::tables;
 
 /// The most rows of a list; who looks for one object among thousands filters.
-const ROWS_MAX: usize = 500;
+pub(super) const ROWS_MAX: usize = 500;
+
+/// So many rows are made for a filter to read; of more objects it gets the likely ones.
+const READ_MAX: usize = 6_000;
+/// So many are likely.
+const LIKELY_MAX: usize = 200;
 
 pub(super) const VIEW: View =
     View::new("objects", Some('2'), (words::NAME, words::HINT), page).opening(inside);
@@ -91,21 +99,47 @@ fn list(scene: &Scene<'_>, kind: Kind) -> Page {
     let roles = has_roles.then(|| model.all(kind).filter(is_usual));
     let rows = own.chain(pods.into_iter().flatten()).chain(roles.into_iter().flatten());
     let rows = rows.map(|object| tables::row_of(scene, object));
+    let sifts = !scene.filter.is_empty() && model.count(kind) > READ_MAX;
     let (rows, all) = if scene.filter.is_empty() {
         (rows.take(ROWS_MAX).collect(), model.count(kind))
+    } else if sifts {
+        let likely = likely(scene, kind).into_iter().filter_map(|key| model.get(kind, key));
+        filtered(scene, likely.map(|object| tables::row_of(scene, object)))
     } else {
         filtered(scene, rows)
     };
     let empty = ObjectWords::Empty.text(scene.lang).to_owned();
-    let title = Text::new(Role::Strong, kind.name()).and(Role::Faint, format!(" ({all})"));
+    let count = if sifts { format!(" ({all}+)") } else { format!(" ({all})") };
+    let title = Text::new(Role::Strong, kind.name()).and(Role::Faint, count);
     let table = Table { columns: tables::columns(scene, kind), rows, empty };
     let mut blocks = vec![Block::Table(table)];
-    if all > ROWS_MAX {
+    if sifts {
+        let args = [("count", form::count(scene.lang, LIKELY_MAX as u64))];
+        let how = Text::new(Role::Faint, ObjectWords::Sifted.fill(scene.lang, &args));
+        blocks.insert(0, Block::Prose(vec![how]));
+    } else if all > ROWS_MAX {
         let args = [("count", form::count(scene.lang, (all - ROWS_MAX) as u64))];
         let more = Text::new(Role::Faint, ObjectWords::More.fill(scene.lang, &args));
         blocks.push(Block::Prose(vec![more]));
     }
     Page { title, blocks }
+}
+
+/// Of very many objects, the first that have the filter's first word in their name; pods also in
+/// their node or state. No object is touched for that.
+fn likely<'s>(scene: &Scene<'s>, kind: Kind) -> OrderedSet<&'s ObjectKey> {
+    let model = &scene.seen.model;
+    let mut words = scene.filter.text.split_whitespace();
+    let word = fold(words.find(|word| !word.starts_with('!')).unwrap_or_default());
+    let is_named = |key: &&ObjectKey| match word.split_once('/') {
+        Some((space, name)) => key.namespace.ends_with(space) && key.name.starts_with(name),
+        None => key.name.contains(&word) || key.namespace.contains(&word),
+    };
+    let stands_so = |alike: &Alike| alike.state.word.to_ascii_lowercase().contains(&word);
+    let nodes = model.tally().nodes().filter(|_| kind == Kind::Pod);
+    let nodes = nodes.filter(|(node, all)| node.contains(&word) || all.iter().any(stands_so));
+    let placed = nodes.flat_map(|(node, _)| model.tally().keys_on(node));
+    model.keys(kind).filter(is_named).chain(placed).take(LIKELY_MAX).collect()
 }
 
 /// The first rows that the filter lets through, and how many there are.

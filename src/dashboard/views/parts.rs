@@ -2,6 +2,7 @@
 
 use crate::api::ConditionStatus;
 use crate::api::Kind;
+use crate::api::Lease;
 use crate::api::Node;
 use crate::api::ObjectKey;
 use crate::api::Pod;
@@ -117,6 +118,14 @@ pub(super) fn node_state(node: &Node) -> (Role, &'static str) {
     }
 }
 
+/// When a node has last renewed its Lease. It is read from etcd: of a large cluster the model keeps
+/// no Leases.
+pub(super) fn last_heartbeat(scene: &Scene<'_>, node: &Str) -> Option<SimTime> {
+    let key = ObjectKey::new(reasons::NS_KUBE_NODE_LEASE, node.clone());
+    let lease = scene.run.sim().world().find(Kind::Lease, &key)?;
+    Some(Lease::of(&lease)?.spec.renew_time?.0)
+}
+
 /// How a pod stands: its role on the page, and kubectl's word.
 pub(super) fn pod_state(pod: &Pod, model: &Model) -> (Role, String) {
     let state = PodState::of(pod);
@@ -184,7 +193,7 @@ pub(super) fn is_alive(scene: &Scene<'_>, slot: Slot) -> bool {
 }
 
 /// What names are sorted by: n2 stands before n10.
-pub(super) fn in_order(name: &str) -> (String, u64) {
+pub(super) fn in_order(name: &str) -> (&str, u64) {
     let stem = name.trim_end_matches(|letter: char| letter.is_ascii_digit());
-    (stem.to_owned(), name[stem.len()..].parse().unwrap_or(0))
+    (stem, name[stem.len()..].parse().unwrap_or(0))
 }

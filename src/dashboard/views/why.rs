@@ -1,11 +1,11 @@
 //! Neden?: the chain of causes behind an object, a fact, a process or a message.
 
-use crate::api::{ConditionStatus, Kind, Lease, Node, ObjectKey, Resource as _, reasons};
+use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Resource as _, reasons};
 use crate::dashboard::model::{Block, Link, Page, Role, Target, Text};
 use crate::dashboard::scene::Scene;
 use crate::kernel::KernelNote;
 use crate::kernel::Slot;
-use crate::observe::{FactId, Reason, What, chain, explain_held};
+use crate::observe::{Fact, FactId, Reason, What, chain, explain_held};
 use crate::tell::form;
 use crate::tell::sentence;
 use crate::tell::state;
@@ -13,7 +13,7 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::why::WhyWords;
 use crate::wire::Note;
 
-use super::parts::first_said;
+use super::parts::{first_said, last_heartbeat};
 
 /// The page of reasons for `target`, the latest first.
 #[must_use]
@@ -98,8 +98,8 @@ fn known(scene: &Scene<'_>, id: Option<FactId>) -> Vec<Reason> {
     id.map_or_else(Vec::new, |id| chain(facts, id))
 }
 
-/// The newest fact about the life of a process, or about the fault on its machine; else what it
-/// did last.
+/// The newest fact about the life of a process, about the fault on its machine or about its part in
+/// an election; else what it did last.
 fn of_process(scene: &Scene<'_>, slot: Slot) -> Option<FactId> {
     let facts = &scene.seen.facts;
     let about = |what: &What| match what {
@@ -115,7 +115,9 @@ fn of_process(scene: &Scene<'_>, slot: Slot) -> Option<FactId> {
     let machine = scene.seen.directory.machine_of(slot);
     let fault = machine.and_then(|machine| facts.fault_on(&machine.name));
     let did = || facts.iter().filter(|(_, fact)| fact.actor == slot).last().map(|(id, _)| id);
-    life.or(fault).or_else(did)
+    let votes = |fact: &Fact| fact.actor == slot && matches!(fact.what, What::Noted(Note::Raft(_)));
+    let role = facts.iter().filter(|(_, fact)| votes(fact)).last().map(|(id, _)| id);
+    life.or(fault).max(role).or_else(did)
 }
 
 fn links(scene: &Scene<'_>, reasons: &[Reason]) -> Vec<Link> {
@@ -145,10 +147,12 @@ fn silence(scene: &Scene<'_>, reason: &Reason) -> Option<Link> {
     if change.old.as_ref().and_then(Node::of).is_some_and(|node| given_up(node)) {
         return None;
     }
-    let key = ObjectKey::new(reasons::NS_KUBE_NODE_LEASE, node.metadata.name.clone());
-    let lease = scene.seen.model.get(Kind::Lease, &key).and_then(Lease::of)?;
-    let last = lease.spec.renew_time.map(|at| at.0).filter(|last| *last < fact.at)?;
-    let args = [("span", form::span(scene.lang, fact.at.since(last)))];
+    let last = last_heartbeat(scene, &node.metadata.name).filter(|last| *last < fact.at)?;
+    let grace = scene.run.sim().world().silence_allowed()?;
+    let args = [
+        ("span", form::span(scene.lang, fact.at.since(last))),
+        ("grace", form::short(scene.lang, grace)),
+    ];
     Some(Link {
         target: None,
         depth: reason.depth + 1,

@@ -41,6 +41,9 @@ use agenda::{Due, Rank};
 /// nobody to read, and it would fill the memory.
 pub(super) const LARGE_CLUSTER: usize = 500;
 
+/// Steps after which a run that is watched sorts its new keys.
+const ORDER_EVERY: u64 = 256;
+
 /// How a run is begun.
 #[derive(Clone, Copy, Debug)]
 pub struct Options {
@@ -178,6 +181,26 @@ impl Run {
     #[must_use]
     pub fn seen(&self) -> Option<&Observation> {
         self.seen.as_deref()
+    }
+
+    /// Somebody is going to look at it frame by frame: in a large cluster etcd's keys are counted as
+    /// they come.
+    pub(super) fn be_watched(&mut self) {
+        let large = self.is_large() && self.sim.world().etcd().len() > 0;
+        if let Some(seen) = self.seen.as_mut().filter(|_| large) {
+            seen.count_keys(&self.sim.world().everything());
+        }
+    }
+
+    /// Sorts the keys that came since the last time, which the next look would have to do otherwise:
+    /// after a long way there are so many that it takes several frames.
+    pub(super) fn keep_order(&self) {
+        let Some(seen) = self.seen().filter(|seen| seen.folders.is_some()) else { return };
+        if self.steps.is_multiple_of(ORDER_EVERY) {
+            seen.model.keep_order();
+            // Any range will do, and nothing stands in this one.
+            let _ = self.sim.world().stored_pairs("//");
+        }
     }
 
     /// The moment.

@@ -77,7 +77,8 @@ impl Timeline {
         Ok(Timeline::begin(Run::new(plan, options)?))
     }
 
-    fn begin(begun: Run) -> Timeline {
+    fn begin(mut begun: Run) -> Timeline {
+        begun.be_watched();
         let checkpoints = Checkpoints::new(begun.clone());
         Timeline { checkpoints, cursor: begun, frontier: None, own: Vec::new() }
     }
@@ -134,6 +135,7 @@ impl Timeline {
                 frontier.play_until(end);
                 return false;
             }
+            frontier.keep_order();
             self.checkpoints.offer(frontier);
         }
         true
@@ -176,6 +178,7 @@ impl Timeline {
 
     pub(super) fn step_to(&mut self, at: SimTime) -> bool {
         let moved = self.cursor.step_until(at);
+        self.cursor.keep_order();
         let passed = |known: &Run| known.steps() <= self.cursor.steps();
         if self.frontier.as_deref().is_none_or(passed) {
             // The cursor is the furthest now: no second world is kept.

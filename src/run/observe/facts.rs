@@ -86,6 +86,8 @@ pub struct Facts {
     /// The newest fault on each machine, by its name.
     faults: OrderedMap<Str, FactId>,
     harms: Harms,
+    /// The member of etcd that was elected last.
+    elected: Option<Slot>,
 }
 
 impl Facts {
@@ -233,6 +235,7 @@ impl Facts {
         if let Story::Own(own) = self.story(noted, directory) {
             self.tell_of(id, own);
         }
+        self.tie_election(id, noted);
         if let Note::Decision(decision) = &noted.note {
             self.decided.insert(decision.pod.clone(), id);
         }

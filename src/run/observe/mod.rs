@@ -8,6 +8,7 @@
 //! | `model` | the committed truth: all objects at the last revision, as etcd decided them |
 //! | `tally` | its pods by node and state, kept up with every change |
 //! | `owned` `slices` | its pods by controller, its EndpointSlices by Service, kept up with every change |
+//! | `folders` | etcd's keys by folder, where they are too many to be counted at every look |
 //! | `facts` `notable` `web` | notable facts, and which caused which |
 //! | `disks` | what programs have written, by where it lies |
 //! | `calls` | which messages begin and end a call |
@@ -38,8 +39,9 @@ mod chore;
 mod disks;
 mod facts;
 mod flow;
-mod history;
+mod folders;
 mod harm;
+mod history;
 mod invariants;
 mod metrics;
 mod model;
@@ -59,6 +61,7 @@ mod why;
 pub use disks::Disks;
 pub use facts::{Fact, FactId, Facts, What};
 pub use flow::{Answers, Flow};
+pub use folders::{Folder, Folders};
 pub use history::{History, Operation};
 pub use invariants::{Invariants, Violation};
 pub use metrics::{Latency, Metrics, RequestCounts};
@@ -97,6 +100,8 @@ pub struct Observation {
     pub directory: Directory,
     /// The committed truth.
     pub model: Model,
+    /// etcd's keys by folder; kept only where somebody has asked for it.
+    pub folders: Option<Folders>,
     /// What happened, and why.
     pub facts: Facts,
     /// How much.
@@ -130,6 +135,7 @@ impl Observation {
         Observation {
             directory,
             model: Model::new(brief),
+            folders: None,
             facts: Facts::new(brief),
             metrics: Metrics::new(brief),
             upkeep: Upkeep::default(),
@@ -150,6 +156,11 @@ impl Observation {
             self.invariants.know(&change);
             self.metrics.know(&change);
         }
+    }
+
+    /// From now on etcd's keys are counted by folder; `standing` is what is there so far.
+    pub fn count_keys(&mut self, standing: &AppliedRevision) {
+        self.folders.insert(Folders::default()).apply(standing);
     }
 
     /// A process died: whatever it led, nobody leads, though nobody says so yet.
@@ -220,8 +231,10 @@ impl Observation {
                 self.metrics.count_unready(noted.at, &change);
             }
             self.facts.restored(restored.revision);
+            self.folders.iter_mut().for_each(|folders| folders.restore(restored));
         }
         if let Note::Applied(applied) = &noted.note {
+            self.folders.iter_mut().for_each(|folders| folders.apply(applied));
             for change in self.model.apply(noted.at, applied) {
                 self.invariants.change(noted.at, &change, &self.model);
                 self.metrics.change(noted.at, &change);

@@ -195,6 +195,14 @@ impl Model {
         self.seals.get(&(kind, key.clone()))
     }
 
+    /// Asks for the order of everything. New keys are sorted only when somebody does, all at once; so
+    /// whoever must never wait long asks often.
+    pub fn keep_order(&self) {
+        let _ = self.order.keys().next();
+        let _ = self.owned.keys(Uid::new(0), Kind::Pod).next();
+        let _ = self.tally.nodes().next();
+    }
+
     /// One object.
     #[must_use]
     pub fn get(&self, kind: Kind, key: &ObjectKey) -> Option<&Object> {
@@ -213,12 +221,18 @@ impl Model {
 
     /// All objects of one kind, sorted by key.
     pub fn all(&self, kind: Kind) -> impl Iterator<Item = &Object> {
+        self.places(kind).filter_map(|place| self.kept(place))
+    }
+
+    /// The keys of all objects of one kind, sorted; far cheaper than the objects.
+    pub fn keys(&self, kind: Kind) -> impl Iterator<Item = &ObjectKey> {
+        self.places(kind).map(|(_, key)| key)
+    }
+
+    fn places(&self, kind: Kind) -> impl Iterator<Item = &(Kind, ObjectKey)> {
         let from = (kind, ObjectKey::default());
-        self.order
-            .from(&from)
-            .map(|(place, ())| place)
-            .take_while(move |(found, _)| *found == kind)
-            .filter_map(|place| self.kept(place))
+        let all = self.order.from(&from).map(|(place, ())| place);
+        all.take_while(move |(found, _)| *found == kind)
     }
 
     /// All objects of one kind and namespace, sorted by name.

@@ -14,10 +14,13 @@ use crate::texts::dashboard::views::compare::Fate as W;
 use crate::texts::dashboard::views::picture::Label;
 
 use super::canvas::Canvas;
+use super::figures::{figures, table};
 use super::history;
 
 /// Workloads that are shown of each side, at most.
 const ROWS_MAX: usize = 4;
+/// The rows that one of them takes, at most.
+const STEP_MAX: usize = 4;
 
 /// What all rows share.
 struct Sheet {
@@ -27,8 +30,8 @@ struct Sheet {
     rows: usize,
     /// Requests were lost.
     losses: bool,
-    /// A blank row between the rows.
-    airy: bool,
+    /// The rows that each of them takes: the taller the screen, the more.
+    step: usize,
 }
 
 impl Sheet {
@@ -43,7 +46,12 @@ impl Sheet {
     /// The rows that a side takes.
     fn side(&self) -> usize {
         let rows = self.rows + usize::from(self.losses);
-        1 + if self.airy { rows * 2 } else { rows }
+        1 + rows * self.step
+    }
+
+    /// How many rows a bar is high.
+    fn thick(&self) -> usize {
+        self.step.saturating_sub(1).max(1)
     }
 }
 
@@ -55,12 +63,17 @@ pub(super) fn futures(canvas: &mut Canvas<'_>, top: usize, it: &Futures) {
     let track = Track { from, width: wide.saturating_sub(from + tail).max(8) };
     let losses = it.sides.iter().any(|side| side.lost > 0);
     let rows = it.sides[0].rows.len().min(ROWS_MAX);
-    let mut sheet = Sheet { strip, track, rows, losses, airy: true };
+    let mut sheet = Sheet { strip, track, rows, losses, step: STEP_MAX };
     let why = it.why.iter().flat_map(|text| wrap(&Text::plain(text.as_str()), wide - 4));
     let why: Vec<Text> = why.collect();
     // Besides the sides: what was gained, the axis with its names, the reasons.
     let around = top + 3 + 1 + why.len();
-    sheet.airy = around + 2 * sheet.side() < high;
+    let figures = figures(canvas.lang, it, rows);
+    // The figures need no thick bars beside them, but they do not take the air between the rows.
+    let below = |step: usize| if step > 2 { figures.len() + 1 } else { 0 };
+    while sheet.step > 1 && around + 2 * sheet.side() + below(sheet.step) >= high {
+        sheet.step -= 1;
+    }
     while sheet.rows > 1 && around + 2 * sheet.side() > high {
         sheet.rows -= 1;
     }
@@ -75,6 +88,10 @@ pub(super) fn futures(canvas: &mut Canvas<'_>, top: usize, it: &Futures) {
     for (row, line) in (axis + 3..high).zip(&why) {
         canvas.put(2, row, &line.letters(), Tint::Text);
     }
+    let free = axis + 3 + why.len() + 1;
+    if free + figures.len() <= high {
+        table(canvas, free, &figures);
+    }
 }
 
 /// A branch: its name, then a row for each workload, and the requests that were lost.
@@ -85,7 +102,6 @@ fn side(canvas: &mut Canvas<'_>, y: usize, sheet: &Sheet, side: &Side) {
     let name = if fits { canvas.put(name, y, &note, Tint::Quiet) } else { name };
     let names = side.marks.iter().map(|(at, name)| (sheet.column(*at), name.as_str()));
     labels(canvas, (name + 2, y), sheet.end(), names);
-    let step = if sheet.airy { 2 } else { 1 };
     let mut row = y + 1;
     for one in side.rows.iter().take(sheet.rows) {
         canvas.put(4, row, &cut(&one.name, sheet.track.from - 6), Tint::Text);
@@ -94,7 +110,7 @@ fn side(canvas: &mut Canvas<'_>, y: usize, sheet: &Sheet, side: &Side) {
         for gap in &one.gaps {
             bar(canvas, row, sheet, (*gap, next.next().unwrap_or(sheet.end())));
         }
-        row += step;
+        row += sheet.step;
     }
     if sheet.losses {
         let lost = form::count(canvas.lang, side.lost);
@@ -107,7 +123,9 @@ fn side(canvas: &mut Canvas<'_>, y: usize, sheet: &Sheet, side: &Side) {
             let lost = found.map_or(0, |one| one.lost);
             if lost > 0 {
                 let sign = if lost * 4 > most { "█" } else { "▄" };
-                canvas.put(sheet.track.from + column, row, sign, Tint::Lost);
+                for row in row..row + if sign == "█" { sheet.thick() } else { 1 } {
+                    canvas.put(sheet.track.from + column, row, sign, Tint::Lost);
+                }
             }
         }
     }
@@ -119,7 +137,9 @@ fn bar(canvas: &mut Canvas<'_>, y: usize, sheet: &Sheet, (gap, next): (Gap, usiz
     let from = sheet.column(gap.from);
     let to = gap.until.map_or(sheet.end(), |until| sheet.column(until)).max(from + 1);
     let (sign, tint) = if none { ("█", Tint::Held) } else { ("▄", Tint::Lit) };
-    canvas.put(from, y, &sign.repeat(to - from), tint);
+    for row in y..y + if none { sheet.thick() } else { 1 } {
+        canvas.put(from, row, &sign.repeat(to - from), tint);
+    }
     let word = if none {
         format!(" {} ", W::NoPods.text(canvas.lang))
     } else {

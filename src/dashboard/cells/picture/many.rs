@@ -86,6 +86,9 @@ const fn tint(node: &Option<&Node>) -> Tint {
     }
 }
 
+/// The columns and rows that a machine may take with its gap, the largest first.
+const UNITS: [(usize, usize); 7] = [(8, 4), (7, 3), (6, 3), (5, 3), (4, 2), (3, 2), (2, 1)];
+
 fn area(
     canvas: &mut Canvas<'_>,
     at: (usize, usize),
@@ -96,7 +99,7 @@ fn area(
     let fits = |(across, down): &(usize, usize)| {
         nodes.len().div_ceil((wide / across).max(1)) * down <= high
     };
-    if let Some(unit) = [(4, 2), (3, 2), (2, 1)].iter().find(|unit| fits(unit)) {
+    if let Some(unit) = UNITS.iter().find(|unit| fits(unit)) {
         squares(canvas, at, (wide, *unit), nodes);
     } else if canvas.inks.is_some() && nodes.len() <= 2 * wide * high {
         halves(canvas, at, wide, nodes);
@@ -105,7 +108,7 @@ fn area(
     }
 }
 
-/// A square a machine, with a gap around it.
+/// A square a machine, with a gap around it; one in trouble says its name where that fits.
 fn squares(
     canvas: &mut Canvas<'_>,
     (x, y): (usize, usize),
@@ -119,10 +122,18 @@ fn squares(
         let sign = match rank(tint(node)) {
             3 if poor => "✖",
             2 if poor => "?",
+            // Whole cells without a row between them would be one bar.
+            _ if down == 1 => "■",
             _ => "█",
         };
         let long = across - 1;
-        canvas.put(column, line, &sign.repeat(long), tint(node));
+        for row in line..line + (down - 1).max(1) {
+            canvas.put(column, row, &sign.repeat(long), tint(node));
+        }
+        let troubled = |it: &&Node| down > 1 && rank(tint(node)) > 1 && width(&it.name) <= long;
+        if let Some(it) = node.filter(troubled) {
+            canvas.put(column, line + down - 1, &it.name, tint(node));
+        }
     }
 }
 

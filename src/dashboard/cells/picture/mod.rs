@@ -13,12 +13,13 @@
 //! | `machine` `room` | machines with their pods, by name or by what they ask for |
 //! | `rain` | requests |
 //! | `ballot` | an election |
-//! | `futures` | two branches by what came out |
+//! | `futures` `figures` | two branches by what came out; the same in numbers |
 
 mod ballot;
 mod band;
 mod canvas;
 mod few;
+mod figures;
 mod frame;
 mod futures;
 mod history;

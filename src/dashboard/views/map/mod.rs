@@ -70,7 +70,8 @@ fn page(scene: &Scene<'_>) -> Page {
 
 /// Everything that the picture shows.
 fn cluster(scene: &Scene<'_>) -> Cluster {
-    let versions = rollout::versions(scene);
+    let sets = rollout::sets(scene);
+    let versions = rollout::versions(&sets);
     let etcd = etcd::members(scene);
     let shut = etcd::shut(scene, &etcd);
     let (queue, waiting) = pods::waiting(scene);
@@ -78,11 +79,10 @@ fn cluster(scene: &Scene<'_>) -> Cluster {
         zones: nodes::zones(scene, &versions),
         waiting,
         queue,
-        missing: short::missing(scene),
         short: short::short(scene),
         held: short::held(scene),
         ailing: pods::ailing(scene),
-        rollout: rollout::rollout(scene, &versions),
+        rollout: rollout::rollout(scene, &sets, &versions),
         customers: customers(scene),
         seconds: scene.seen.flow.seconds().collect(),
         log: log::entries(scene),
@@ -90,6 +90,10 @@ fn cluster(scene: &Scene<'_>) -> Cluster {
         shut,
         ..Cluster::default()
     };
+    // Pods that wait for a node say already that not all work.
+    if cluster.queue == 0 || !cluster.is_crowded() {
+        cluster.missing = short::missing(scene);
+    }
     let full = overloaded(&cluster);
     cluster.scaler = rollout::scaler(scene, full.as_deref());
     // Who cannot write cannot keep a Lease: that is no trouble of its own.

@@ -2,7 +2,6 @@
 
 use crate::api::ConditionStatus;
 use crate::api::Kind;
-use crate::api::Lease;
 use crate::api::Node as Told;
 use crate::api::ObjectKey;
 use crate::api::Resource as _;
@@ -12,9 +11,9 @@ use crate::cluster::{Machine, Role as Seat};
 use crate::dashboard::model::Target;
 use crate::dashboard::picture::{Belief, CARDS_MAX, Fault, Node, PodLook, Zone};
 use crate::dashboard::scene::Scene;
-use crate::dashboard::views::parts::in_order;
+use crate::dashboard::views::parts::{in_order, last_heartbeat};
 use crate::dashboard::views::process::is_control_plane;
-use crate::kernel::{ActorState, OrderedMap, SimTime, Slot, Span};
+use crate::kernel::{ActorState, OrderedMap, OrderedSet, Slot, Span};
 use crate::observe::{Alike, Answers};
 use crate::runtime::Runtime;
 use crate::scenario::plan::NodePlan;
@@ -23,8 +22,6 @@ use super::pods::{self, Versions};
 
 /// What is read once for all machines.
 struct Common {
-    /// When the newest renewal of each node's Lease was written.
-    renewed: OrderedMap<Str, SimTime>,
     answers: OrderedMap<Str, Answers>,
     api_servers: Vec<Slot>,
     grace: Span,
@@ -37,27 +34,7 @@ struct Common {
 /// Every machine of the plan has its place from the beginning, so that a node never moves when
 /// others register or go.
 pub(super) fn zones(scene: &Scene<'_>, versions: &Versions) -> Vec<Zone> {
-    let directory = &scene.seen.directory;
-    let works = |host: &Machine| {
-        let mut seats = host.slots.iter().filter_map(|slot| directory.role(*slot));
-        !seats.any(is_control_plane)
-    };
-    let all = scene.seen.model.of::<Told>();
-    let workers = all.filter(|node| directory.machine(&node.metadata.name).is_none_or(works));
-    let mut workers: OrderedMap<&str, &Told> =
-        workers.map(|node| (node.metadata.name.as_str(), node)).collect();
-    let mut zones: OrderedMap<&str, Vec<(&str, Option<&Told>)>> = OrderedMap::new();
-    let registers = |plan: &&NodePlan| plan.known.as_ref().is_none_or(|known| known.registers);
-    let cluster = &scene.run.plan().cluster;
-    let spares = cluster.groups.iter().flat_map(|group| &group.spares);
-    for plan in cluster.nodes.iter().chain(spares).filter(registers) {
-        let name = plan.name.as_str();
-        zones.entry(zone_of(plan)).or_default().push((name, workers.remove(name)));
-    }
-    for (name, told) in workers {
-        let zone = told.metadata.labels.get(&reasons::LABEL_ZONE).map_or("", Str::as_str);
-        zones.entry(zone).or_default().push((name, Some(told)));
-    }
+    let zones = placed(scene);
     let common = common(scene, zones.values().map(Vec::len).sum::<usize>() > CARDS_MAX);
     let booting = scene.run.sim().world().booting();
     let zone = |(name, mut places): (&str, Vec<(&str, Option<&Told>)>)| {
@@ -66,12 +43,47 @@ pub(super) fn zones(scene: &Scene<'_>, versions: &Versions) -> Vec<Zone> {
         let there = places.into_iter().enumerate();
         let nodes = there.filter_map(|(place, (name, told))| match told {
             Some(told) => Some(node(scene, (place, told), &common, versions)),
-            None => booting.contains(name).then(|| boots((place, name), common.grace)),
+            None => (booting.contains(name) || is_new(scene, name, &common))
+                .then(|| boots((place, name), common.grace)),
         });
         let target = Some(Target::Named(format!("zone/{name}")));
         Zone { target, nodes: nodes.collect(), room, name: name.into() }
     };
     zones.into_iter().map(zone).collect()
+}
+
+/// The names of the workers by zone, each with its Node where it has registered.
+fn placed<'s>(scene: &Scene<'s>) -> OrderedMap<&'s str, Vec<(&'s str, Option<&'s Told>)>> {
+    let (directory, model) = (&scene.seen.directory, &scene.seen.model);
+    let told = |name: &Str| {
+        let found = model.get(Kind::Node, &ObjectKey::new(Str::default(), name.clone()));
+        found.and_then(Told::of).map(|node| &**node)
+    };
+    let mut zones: OrderedMap<&str, Vec<(&str, Option<&Told>)>> = OrderedMap::new();
+    let registers = |plan: &&NodePlan| plan.known.as_ref().is_none_or(|known| known.registers);
+    let cluster = &scene.run.plan().cluster;
+    let spares = cluster.groups.iter().flat_map(|group| &group.spares);
+    for plan in cluster.nodes.iter().chain(spares).filter(registers) {
+        let name = plan.name.as_str();
+        zones.entry(zone_of(plan)).or_default().push((name, told(&name.into())));
+    }
+    let rules = |host: &&Machine| {
+        host.slots.iter().filter_map(|slot| directory.role(*slot)).any(is_control_plane)
+    };
+    let planes = directory.machines().iter().take_while(rules).filter_map(|host| told(&host.name));
+    let planned: Vec<&Told> = zones.values().flatten().filter_map(|(_, told)| *told).collect();
+    // Nodes that were written by hand are sought only where there are any.
+    if planned.len() + planes.count() < model.count(Kind::Node) {
+        let planned: OrderedSet<&Str> = planned.iter().map(|node| &node.metadata.name).collect();
+        for node in model.of::<Told>().filter(|node| !planned.contains(&node.metadata.name)) {
+            let name = node.metadata.name.as_str();
+            if directory.machine(name).filter(rules).is_none() {
+                let zone = node.metadata.labels.get(&reasons::LABEL_ZONE).map_or("", Str::as_str);
+                zones.entry(zone).or_default().push((name, Some(node)));
+            }
+        }
+    }
+    zones
 }
 
 /// The zone that a machine's labels tell of.
@@ -88,19 +100,11 @@ fn zone_of(plan: &NodePlan) -> &str {
 fn common(scene: &Scene<'_>, crowded: bool) -> Common {
     let sim = scene.run.sim();
     let world = sim.world();
-    let leases = world.stored(Kind::Lease);
-    let renewals = leases.iter().filter_map(|lease| {
-        let lease = Lease::of(lease)?;
-        let of_node = lease.metadata.namespace == reasons::NS_KUBE_NODE_LEASE;
-        let at = lease.spec.renew_time.filter(|_| of_node)?;
-        Some((lease.metadata.name.clone(), at.0))
-    });
     let slots = (0..scene.seen.directory.counts().control_planes)
         .map(|number| scene.seen.directory.slot(Seat::ApiServer(number)));
     let mut answers = scene.seen.flow.of_late(scene.run.now());
     waited_for(scene, &mut answers);
     Common {
-        renewed: renewals.collect(),
         answers,
         api_servers: slots.filter(|slot| sim.state(*slot) == ActorState::Running).collect(),
         grace: world.silence_allowed().unwrap_or_default(),
@@ -127,7 +131,16 @@ pub(super) fn waited_for(scene: &Scene<'_>, answers: &mut OrderedMap<Str, Answer
     }
 }
 
-/// A machine that was ordered from a cloud and is no node yet.
+/// Whether a machine works and Kubernetes has never heard of it.
+fn is_new(scene: &Scene<'_>, name: &str, common: &Common) -> bool {
+    let is_there = |slot: Slot| !scene.run.sim().world().has_no_machine(slot);
+    !common.crowded
+        && scene.run.sim().world().runtime_of(name).is_some_and(is_there)
+        && fault(scene, name, common).is_none()
+        && scene.seen.facts.newest(Kind::Node, &ObjectKey::new("", name)).is_none()
+}
+
+/// A machine that was switched on, or ordered from a cloud, and is no node yet.
 fn boots((place, name): (usize, &str), grace: Span) -> Node {
     Node {
         target: Target::Object(Kind::Node, ObjectKey::new("", name)),
@@ -159,7 +172,11 @@ fn node(
     };
     let fault = fault(scene, name, common);
     let pods = if common.crowded { Vec::new() } else { pods::aboard(scene, name, fault, versions) };
-    let cpu = told.status.allocatable.get(&reasons::CPU).map_or(0, |cpu| cpu.milli_value());
+    // Among thousands only those in trouble are asked for their heartbeats, and none for its room.
+    let is_told = !common.crowded || fault.is_some() || belief != Belief::Ready;
+    let beat = is_told.then(|| last_heartbeat(scene, name)).flatten();
+    let cpu = (!common.crowded).then(|| told.status.allocatable.get(&reasons::CPU)).flatten();
+    let cpu = cpu.map_or(0, |cpu| cpu.milli_value());
     let mut answers = common.answers.get(name).copied().unwrap_or_default();
     // What was answered before the machine fell silent is no answer of the dead.
     if matches!(fault, Some(Fault::Dead | Fault::Frozen)) && answers.lost > 0 {
@@ -170,7 +187,7 @@ fn node(
         name: name.clone(),
         place,
         belief,
-        beat: common.renewed.get(name).map(|at| scene.run.now().since(*at)),
+        beat: beat.map(|at| scene.run.now().since(at)),
         grace: common.grace,
         fault,
         cordoned: told.spec.unschedulable,
@@ -211,7 +228,9 @@ fn fault(scene: &Scene<'_>, name: &str, common: &Common) -> Option<Fault> {
         ActorState::Crashed => Some(Fault::KubeletDead),
         ActorState::Paused => Some(Fault::KubeletFrozen),
         ActorState::Running => {
-            let works = sim.world().runtime(name).is_none_or(Runtime::daemon_up);
+            // Among thousands only those that were ever struck are looked into.
+            let spared = common.crowded && scene.seen.facts.fault_on(name).is_none();
+            let works = spared || sim.world().runtime(name).is_none_or(Runtime::daemon_up);
             (!works).then_some(Fault::RuntimeDead)
         }
     }

@@ -25,6 +25,8 @@ const FULL: Span = Span::millis(250);
 
 /// Pods that are told as waiting; the others are counted.
 const WAITING_MAX: usize = 200;
+/// The oldest are sought among so many, by their names: nobody sorts thousands for every frame.
+const SOUGHT_MAX: usize = 500;
 
 /// The pods of a machine as they are, whoever knows of it.
 pub(super) fn aboard(
@@ -128,9 +130,12 @@ fn name(scene: &Scene<'_>, told: &Told) -> String {
 
 /// Pods without a node: how many, and the oldest of them.
 pub(super) fn waiting(scene: &Scene<'_>) -> (usize, Vec<Waiting>) {
-    let mut all: Vec<&Told> = scene.seen.model.pods_on(&Str::default()).collect();
-    all.retain(|pod| !pod.is_terminal() && !pod.metadata.is_terminating());
-    let count = all.len();
+    let model = &scene.seen.model;
+    let waits = model.tally().on("").iter().filter(|alike| alike.state.health == Health::Waiting);
+    let count = waits.map(|alike| alike.pods).sum();
+    let nowhere = Str::default();
+    let all = model.pods_on(&nowhere).filter(|pod| PodState::of(pod).health == Health::Waiting);
+    let mut all: Vec<&Told> = all.take(SOUGHT_MAX).collect();
     all.sort_unstable_by(|one, two| {
         let age = |pod: &Told| pod.metadata.creation_timestamp;
         age(one).cmp(&age(two)).then_with(|| one.metadata.name.cmp(&two.metadata.name))

@@ -2,6 +2,7 @@
 
 use crate::api::Deployment;
 use crate::api::HorizontalPodAutoscaler;
+use crate::api::Kind;
 use crate::api::ObjectKey;
 use crate::api::ReplicaSet;
 use crate::api::reasons;
@@ -14,11 +15,23 @@ use super::pods::Versions;
 
 /// More ReplicaSets than this are looked through by nobody at every key.
 const SETS_MAX: usize = 2_000;
+/// So many Deployments are always looked through.
+const FEW: usize = 200;
 
-/// The ReplicaSets with pods, by their Deployment, the oldest revision first.
-fn sets<'a>(scene: &Scene<'a>) -> OrderedMap<ObjectKey, Vec<(u64, &'a ReplicaSet)>> {
-    let mut all: OrderedMap<ObjectKey, Vec<(u64, &ReplicaSet)>> = OrderedMap::new();
-    for set in scene.seen.model.of::<ReplicaSet>().take(SETS_MAX) {
+/// The ReplicaSets with pods of each Deployment that has several, the oldest revision first.
+pub(super) type Sets<'a> = OrderedMap<ObjectKey, Vec<(u64, &'a ReplicaSet)>>;
+
+/// The Deployments that are between versions.
+pub(super) fn sets<'a>(scene: &Scene<'a>) -> Sets<'a> {
+    let mut all = Sets::new();
+    let model = &scene.seen.model;
+    // Where each of many has one, nobody need look.
+    if model.count(Kind::ReplicaSet) <= model.count(Kind::Deployment)
+        && model.count(Kind::Deployment) > FEW
+    {
+        return all;
+    }
+    for set in model.of::<ReplicaSet>().take(SETS_MAX) {
         let Some(owner) = set.metadata.controller() else { continue };
         if set.status.replicas == 0 && set.spec.replicas == 0 {
             continue;
@@ -28,19 +41,20 @@ fn sets<'a>(scene: &Scene<'a>) -> OrderedMap<ObjectKey, Vec<(u64, &'a ReplicaSet
         let key = ObjectKey::new(set.metadata.namespace.clone(), owner.name.clone());
         all.entry(key).or_default().push((revision, set));
     }
+    all.retain(|_, sets| sets.len() > 1);
     all.values_mut().for_each(|sets| sets.sort_by_key(|(revision, _)| *revision));
     all
 }
 
 /// The versions of all Deployments that have pods of two.
-pub(super) fn versions(scene: &Scene<'_>) -> Versions {
+pub(super) fn versions(sets: &Sets<'_>) -> Versions {
     let mut versions = Versions::new();
-    for sets in sets(scene).into_values().filter(|sets| sets.len() > 1) {
+    for sets in sets.values() {
         let tags: Vec<String> = sets.iter().map(|(_, set)| tag(set)).collect();
         // Where the image is the same, the revision tells them apart.
         let told = tags.windows(2).all(|pair| pair[0] != pair[1]);
         let newest = sets.len() - 1;
-        for (place, ((revision, set), tag)) in sets.into_iter().zip(tags).enumerate() {
+        for (place, ((revision, set), tag)) in sets.iter().zip(tags).enumerate() {
             let tag = if told { tag } else { format!("r{revision}") };
             versions.insert(set.metadata.key(), (tag, place == newest));
         }
@@ -57,17 +71,17 @@ fn tag(set: &ReplicaSet) -> String {
 }
 
 /// The first Deployment that is between two versions.
-pub(super) fn rollout(scene: &Scene<'_>, versions: &Versions) -> Option<Rollout> {
-    let (key, sets) = sets(scene).into_iter().find(|(_, sets)| sets.len() > 1)?;
+pub(super) fn rollout(scene: &Scene<'_>, sets: &Sets<'_>, versions: &Versions) -> Option<Rollout> {
+    let (key, sets) = sets.first_key_value()?;
     let count = |number: i32| usize::try_from(number).unwrap_or(0);
     let (old, new) = (&sets[sets.len() - 2].1, &sets[sets.len() - 1].1);
     let version = |set: &ReplicaSet| {
         versions.get(&set.metadata.key()).map(|(version, _)| version.clone()).unwrap_or_default()
     };
-    let deployment = scene.seen.model.get(crate::api::Kind::Deployment, &key);
+    let deployment = scene.seen.model.get(Kind::Deployment, key);
     let deployment = deployment.and_then(<Deployment as crate::api::Resource>::of);
     Some(Rollout {
-        name: shown(&key),
+        name: shown(key),
         versions: [version(old), version(new)],
         ready: [count(old.status.ready_replicas), count(new.status.ready_replicas)],
         coming: count(new.status.replicas - new.status.ready_replicas),

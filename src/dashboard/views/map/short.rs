@@ -23,7 +23,12 @@ fn counted(scene: &Scene<'_>, object: &Object) -> Option<[u64; 2]> {
 
 /// How many pods are wanted and not there, those of the system left out.
 pub(super) fn missing(scene: &Scene<'_>) -> usize {
-    let all = KINDS.iter().flat_map(|kind| scene.seen.model.all(*kind));
+    let model = &scene.seen.model;
+    // In a large cluster ReplicaSets are taken for those of Deployments, where these are enough.
+    let owned =
+        scene.run.is_large() && model.count(Kind::ReplicaSet) <= model.count(Kind::Deployment);
+    let kinds = KINDS.iter().filter(|kind| !owned || **kind != Kind::ReplicaSet);
+    let all = kinds.flat_map(|kind| model.all(*kind));
     let own = all.filter(|object| {
         let meta = object.meta();
         meta.namespace != reasons::NS_KUBE_SYSTEM

@@ -16,9 +16,9 @@ type Said = (String, String);
 /// The sentences above the picture.
 pub(super) fn headline(scene: &Scene<'_>, cluster: &Cluster) -> Headline {
     let lang = scene.lang;
-    let ways: [fn(&Cluster, Lang) -> Option<Said>; 13] = [
+    let ways: [fn(&Cluster, Lang) -> Option<Said>; 14] = [
         building, closed, machines, silent, waiting, offices, load, broken, short, held, ailing,
-        rollout, remains,
+        rollout, remains, boots,
     ];
     let mut found = ways.iter().filter_map(|way| way(cluster, lang));
     let (says, mut more) = found.next().unwrap_or_else(|| calm(cluster, lang));
@@ -41,14 +41,23 @@ fn plain(says: W, more: W, lang: Lang) -> Said {
 
 /// The cluster is not there yet.
 fn building(cluster: &Cluster, lang: Lang) -> Option<Said> {
-    let nodes = cluster.nodes().count();
-    if nodes == 0 {
+    if cluster.nodes().all(|node| node.belief == Belief::Nothing) {
         return Some(plain(W::Building, W::BuildingMore, lang));
     }
-    let never = |node: &&Node| node.belief == Belief::NotReady && node.fault.is_none();
-    let waits = cluster.nodes().filter(never).count();
-    let args = [("nodes", nodes.to_string()), ("ready", (nodes - waits).to_string())];
-    (waits > 0).then(|| (W::NotAllReady.text(lang).to_owned(), W::BuildingNodes.fill(lang, &args)))
+    let waits = |node: &Node| node.belief == Belief::NotReady && node.fault.is_none();
+    cluster.nodes().any(waits).then(|| not_all_ready(cluster, lang))
+}
+
+/// A machine is no node yet; whatever else is wrong matters more.
+fn boots(cluster: &Cluster, lang: Lang) -> Option<Said> {
+    let boots = cluster.nodes().any(|node| node.belief == Belief::Nothing);
+    boots.then(|| not_all_ready(cluster, lang))
+}
+
+fn not_all_ready(cluster: &Cluster, lang: Lang) -> Said {
+    let ready = cluster.nodes().filter(|node| node.belief == Belief::Ready).count();
+    let args = [("nodes", cluster.nodes().count().to_string()), ("ready", ready.to_string())];
+    (W::NotAllReady.text(lang).to_owned(), W::BuildingNodes.fill(lang, &args))
 }
 
 /// Nothing can be written.
@@ -56,6 +65,9 @@ fn closed(cluster: &Cluster, lang: Lang) -> Option<Said> {
     Some(match cluster.shut? {
         Shut::NoApi => plain(W::NoApi, W::NoApiMore, lang),
         Shut::NoLeader => plain(W::NoLeader, W::NoLeaderMore, lang),
+        Shut::NoMajority if cluster.etcd.iter().all(|member| member.standing.is_down()) => {
+            plain(W::NoMember, W::NoMajorityMore, lang)
+        }
         Shut::NoMajority => {
             let alive = cluster.etcd.iter().filter(|member| !member.standing.is_down()).count();
             let args = [("all", cluster.etcd.len().to_string()), ("alive", alive.to_string())];

@@ -69,6 +69,8 @@ commands! {
 
 /// On the bar.
 pub const PLAY_BAR: Pair = pair("oynat", "play");
+/// On the bar, while it plays.
+pub const PAUSE_BAR: Pair = pair("durdur", "pause");
 /// On the bar.
 pub const STEP_BAR: Pair = pair("adım", "step");
 /// On the bar.
@@ -112,7 +114,7 @@ pub const EDIT_BAR: Pair = pair("düzenle", "edit");
 /// On the bar of an exercise with questions.
 pub const ANSWER_BAR: Pair = pair("yanıtla", "answer");
 /// On the bar before an audience.
-pub const PROJECTOR_BAR: Pair = pair("sunumu bitir", "end");
+pub const PROJECTOR_BAR: Pair = pair("bitir", "end");
 /// On the bar of an exercise that was just solved.
 pub const NEXT_BAR: Pair = pair("sıradaki", "next");
 /// On the bar of an exercise that is done.

@@ -82,7 +82,7 @@ super::codes! {
         "{target} bir etcd üyesi değil", "{target} is no member of etcd";
         help: "`etcd(1)` ya da `leader(etcd)` yazın", "write `etcd(1)` or `leader(etcd)`";
         page: "`lose_disk` bir etcd üyesinin veri dizinini yok eder: bellekteki ve diskteki kopyası gider. Hedef \
-               yazılmazsa bütün üyeler dizinlerini yitirir.",
+               yazılmazsa bütün üyeler dizinlerini kaybeder.",
               "`lose_disk` destroys the data directory of an etcd member, and with it the member's copy of \
                everything. Without a target all members lose theirs.";
     }

@@ -6,7 +6,7 @@ use crate::cluster::Directory;
 use crate::kernel::{KernelNote, Noted, SimTime};
 use crate::wire::Note;
 use crate::wire::etcd::Revision;
-use crate::wire::note::{CallNote, RequestLost, RequestNote};
+use crate::wire::note::{CallNote, RaftNote, RaftRole, RequestLost, RequestNote};
 
 use super::{Fact, FactId, Facts, What};
 use crate::observe::harm::runtime_of;
@@ -74,6 +74,28 @@ impl Facts {
         let fault = directory.machine_of(slot).and_then(|machine| self.fault_on(&machine.name));
         let fault = fault.filter(|id| self.get(*id).is_some_and(|fault| fault.at == at));
         fault.map_or(Story::Inherited, |fault| Story::Own(Some(fault)))
+    }
+
+    /// A member asks for votes because it hears no leader, and silence sends no message: the cause is
+    /// the fault that struck the last leader, or that cut off the member itself.
+    pub(super) fn tie_election(&mut self, id: FactId, noted: &Noted<Note>) {
+        let Note::Raft(RaftNote::Role { role, .. }) = &noted.note else { return };
+        // Who has asked first whether it would get votes has told why.
+        let has_probed = self.web.causes(id).filter_map(|cause| self.get(cause)).any(|cause| {
+            let role = RaftRole::PreCandidate;
+            matches!(&cause.what, What::Noted(Note::Raft(RaftNote::Role { role: it, .. })) if *it == role)
+        });
+        match role {
+            RaftRole::Leader => self.elected = Some(noted.actor),
+            RaftRole::Follower => {}
+            RaftRole::Candidate if has_probed => {}
+            RaftRole::Candidate | RaftRole::PreCandidate => {
+                let mut silent = self.elected.into_iter().chain([noted.actor]);
+                if let Some(fault) = silent.find_map(|slot| self.harms.after(slot, noted.at)) {
+                    self.link(fault, id);
+                }
+            }
+        }
     }
 
     /// Why a request was lost: a fault that silenced whom it went to while it was on its way;
@@ -173,6 +195,8 @@ impl Facts {
             Some(Object::Event(event)) if event.involved_object.kind == Kind::Pod => {
                 &event.involved_object.key()
             }
+            // One pass of a controller goes over all nodes: none is the cause of the next.
+            Some(Object::Node(_)) => return asked.filter(|it| !self.is_of_other_node(*it, change)),
             Some(_) | None => return asked,
         };
         let other =
@@ -189,10 +213,20 @@ impl Facts {
         asked
     }
 
+    /// Whether a fact is the change of a node, and of another one than this change.
+    fn is_of_other_node(&self, id: FactId, change: &Change) -> bool {
+        let what = self.get(id).map(|fact| &fact.what);
+        matches!(what, Some(What::Changed(it)) if it.kind == Kind::Node && it.key != change.key)
+    }
+
     /// Whether a cause of a change was tied to it for what it says, not for the event's sake.
     fn belongs(&self, cause: FactId, id: FactId) -> bool {
-        let (Some(cause), Some(fact)) = (self.get(cause), self.get(id)) else { return false };
+        let Some(fact) = self.get(id) else { return false };
         let What::Changed(change) = &fact.what else { return true };
+        if change.kind == Kind::Node && self.is_of_other_node(cause, change) {
+            return false;
+        }
+        let Some(cause) = self.get(cause) else { return false };
         if let Some(Object::Event(event)) = &change.new {
             let about = &event.involved_object;
             return cause.is_about(about.kind, &about.key());

@@ -23,6 +23,10 @@ crate::texts! {
         SealedSome { tr: "{count} tanesi şifreli", en: "{count} encrypted" },
         Sealed { tr: "şifreli", en: "encrypted" },
         Nothing { tr: "Burada anahtar yok.", en: "There are no keys here." },
+        Many {
+            tr: "Bu kadar çok anahtar varken süzgeç alt klasörlerin içine bakmaz; aramak için bir klasör açın.",
+            en: "Among so many keys the filter does not look into folders; open one to search it.",
+        },
         Created { tr: "yaratıldığı revizyon", en: "created at revision" },
         Changed { tr: "son değiştiği revizyon", en: "last changed at revision" },
         Lease { tr: "kira; bitince anahtar silinir", en: "lease; the key goes with it" },

@@ -63,6 +63,7 @@ crate::texts! {
         Candidate { tr: "aday", en: "candidate" },
         Standby { tr: "yedekte", en: "stands by" },
         Term { tr: "{role}, dönem {term}", en: "{role}, term {term}" },
+        FirstOf { tr: "{count} düğümden {shown} tanesi, hazır olmayanlar başta; hepsi için :nodes", en: "{shown} of {count} nodes, those that are not ready first; :nodes has all" },
         NodeCount { tr: "{zone}: {count} düğüm", en: "{zone}: {count} nodes" },
         NodesIn { tr: "{count} düğüm {state}", en: "{count} nodes {state}" },
         Process { tr: "süreç", en: "process" },

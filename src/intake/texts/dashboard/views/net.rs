@@ -5,7 +5,7 @@
 use crate::texts::Pair;
 
 /// The view's name.
-pub const NAME: Pair = Pair { tr: "Ağ", en: "Network" };
+pub const NAME: Pair = Pair { tr: "Ağ", en: "Net" };
 
 /// What it shows, and what to try there.
 pub const HINT: Pair = Pair {

@@ -49,6 +49,10 @@ crate::texts! {
         Object { tr: "Nesne", en: "Object" },
         Message { tr: "İleti", en: "Message" },
         More { tr: "ve {count} tane daha; / ile süzün", en: "and {count} more; filter with /" },
+        Sifted {
+            tr: "Nesne çok: süzgeç, ilk sözcüğü adında, düğümünde ya da durumunda taşıyan ilk {count} tanesine bakar.",
+            en: "There are many: the filter reads the first {count} with its first word in their name, node or state.",
+        },
         Empty { tr: "Bu türden nesne yok.", en: "There is no object of this kind." },
         NoObjects { tr: "Henüz hiç nesne yok.", en: "There are no objects yet." },
         Gone { tr: "Bu nesne artık (ya da henüz) yok.", en: "This object does not exist (any more, or yet)." },

@@ -207,6 +207,7 @@ crate::texts! {
             tr: "etcd çoğunluğunu kaybetti: {all} üyeden {alive} tanesi ayakta.",
             en: "etcd has lost its majority: {alive} of {all} members stand.",
         },
+        NoMember { tr: "etcd'nin hiçbir üyesi çalışmıyor.", en: "No member of etcd works." },
         NoMajorityMore { tr: "Hiçbir şey yazılamaz. Çalışan podlar çalışmayı sürdürür.", en: "Nothing can be written. Running pods run on." },
         NoApi { tr: "API sunucusu yanıt vermiyor.", en: "No API server answers." },
         NoApiMore { tr: "Kimse durumu öğrenemez ya da değiştiremez. Çalışan podlar çalışmayı sürdürür.", en: "Nobody can learn or change the state. Running pods run on." },

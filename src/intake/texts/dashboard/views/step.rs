@@ -157,7 +157,7 @@ crate::texts! {
         OnWork { tr: "{from}, sırasındaki nesneyi gözden geçirdi.", en: "{from} looked at the next object of a queue." },
         OnLook { tr: "{from}, kümeyi düzenli aralıklarla yaptığı gibi gözden geçirdi.", en: "{from} went through the cluster, as they do regularly." },
         OnWake { tr: "{from}, beklettiği nesneyi yeniden sıraya aldı.", en: "{from} put an object that had to wait back into its queue." },
-        OnRestart { tr: "{from}, liderliği yitirince durmuştu; yeniden başladı.", en: "{from} started again after losing the lead." },
+        OnRestart { tr: "{from}, liderliği kaybedince durmuştu; yeniden başladı.", en: "{from} started again after losing the lead." },
         OnTick { tr: "{from}, seçim saatini bir adım ilerletti.", en: "{from} moved its election clock on by one tick." },
         OnSynced { tr: "{from}, yeni girdileri diskine yazdı.", en: "{from} has written new entries to its disk." },
         OnRequests { tr: "{from}, yanıt bekleyen isteklere baktı.", en: "{from} looked at the requests that wait for an answer." },

@@ -15,8 +15,8 @@ crate::texts! {
         Recent { tr: "Kümedeki son Event kayıtları", en: "The last Events of the cluster" },
         Events { tr: "Event kayıtları", en: "Events" },
         Silence {
-            tr: "son yaşam sinyali; kira sonraki {span} boyunca yenilenmedi",
-            en: "the last heartbeat; the Lease was not renewed for the next {span}",
+            tr: "son yaşam sinyali; kira sonraki {span} boyunca yenilenmedi (fark etme payı: {grace})",
+            en: "the last heartbeat; the Lease was not renewed for the next {span} (grace period: {grace})",
         },
         Alone {
             tr: "Bunun bilinen bir nedeni yok: hikâye burada başlıyor.",
