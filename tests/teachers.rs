@@ -83,7 +83,7 @@ fn a_course_of_ones_own_is_listed_played_and_verified() {
     for (line, says) in [
         ("learn --list --course", "İkinci kasa"),
         ("learn --list --course", "14-b-alarmi-kisalt"),
-        ("quiz --course", "Kantin"),
+        ("quiz --course", "21-kantin"),
         ("run kantin --course", "Kantin"),
         ("learn --verify --seeds 2 --course", "1 alıştırma denetlendi"),
     ] {
@@ -114,6 +114,6 @@ fn a_bug_is_found_and_its_night_shrunk_to_the_step_that_wakes_it() {
     let line = "sweep two-managers --seeds 1..2 --bug no-leader-election --shrink";
     let (code, said) = prova(line, &["--json", "--measure", "pods-created"], &place);
     let sweep: Value = serde_json::from_str(&said).expect(&said);
-    let steps = sweep["shrunk"]["steps"].as_array().expect(&said);
-    assert!(code == 1 && steps.len() == 1 && steps[0].to_string().contains("scale("), "{said}");
+    let needed = json!([r#"(at: "1m40s", do: scale("deployment/frontend", 6))"#]);
+    assert_eq!((code, &sweep["shrunk"]["steps"]), (1, &needed));
 }

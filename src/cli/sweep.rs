@@ -9,7 +9,6 @@ use serde_json::{Value, json};
 
 use crate::kernel::SimTime;
 use crate::lab::{Distribution, MEASURES, Measure, Sample, Sweep, measure, quantiles, shrink};
-use crate::scenario::plan::PlannedStep;
 use crate::scenario::suggest::nearest;
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -262,7 +261,7 @@ fn counterexample(staged: &Staged, sample: &Sample, kept: &[usize], screen: &mut
     screen.line("");
     screen.wrapped("", &head.fill(lang, &args), Paint::Bold, 2);
     for number in kept {
-        screen.line(&format!("  {},", written(&plan.steps[*number])));
+        screen.line(&format!("  {},", written(staged, *number)));
     }
     if let Some(broken) = sample.broken.first().and_then(|number| plan.expect.get(*number)) {
         let what = [("what", demands::title(&broken.value, lang))];
@@ -270,10 +269,16 @@ fn counterexample(staged: &Staged, sample: &Sample, kept: &[usize], screen: &mut
     }
 }
 
-/// A step in the scenario language; of a manifest only that there is one.
-fn written(step: &PlannedStep) -> String {
-    let action = &step.action.value;
-    let words = action.written().unwrap_or_else(|| format!("{}(…)", action.word()));
+/// A step as its author wrote it; of one that takes several lines only its word.
+fn written(staged: &Staged, number: usize) -> String {
+    let step = &staged.plan.steps[number];
+    let (word, span) = (step.action.value.word(), step.action.span);
+    let texts = staged.shelf.read_so_far();
+    let own = staged.names.iter().filter_map(|name| texts.get(name));
+    let mut own =
+        own.filter_map(|text| text.trim_start_matches('\u{feff}').get(span.start..span.end));
+    let own = own.find(|words| words.starts_with(word) && !words.contains('\n'));
+    let words = own.map_or_else(|| format!("{word}(…)"), str::to_owned);
     format!("(at: \"{}\", do: {words})", step.at.since(SimTime::ZERO))
 }
 
@@ -309,7 +314,7 @@ fn to_json(
     lang: Lang,
 ) -> Value {
     let shrunk = shrunk.map(|(sample, kept)| {
-        let steps = kept.iter().map(|number| written(&staged.plan.steps[*number]));
+        let steps = kept.iter().map(|number| written(staged, *number));
         json!({"seed": sample.seed, "steps": steps.collect::<Vec<_>>()})
     });
     let failed: Vec<Value> = result
