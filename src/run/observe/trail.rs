@@ -101,7 +101,12 @@ fn body(call: &ApiCall) -> Option<Value> {
             Patch::Merge(changes) => Some(changes.clone()),
             Patch::Scale(replicas) => Some(json!({"spec": {"replicas": replicas}})),
             Patch::Unschedulable(is) => Some(json!({"spec": {"unschedulable": is}})),
-            Patch::Status(object) => Some(object.to_json()),
+            // Of the rest of the object only the identity is sent.
+            Patch::Status(object) => {
+                let (uid, status) = (object.meta().uid, object.to_json()["status"].clone());
+                let metadata = if uid.is_unset() { json!({}) } else { json!({"uid": uid}) };
+                Some(json!({"metadata": metadata, "status": status}))
+            }
             Patch::Conditions(_)
             | Patch::Unscheduled { .. }
             | Patch::Taints { .. }

@@ -69,6 +69,11 @@ crate::texts! {
         Switch { tr: "`true` ya da `false`", en: "`true` or `false`" },
         Addresses { tr: "10.96.0.0/12 gibi bir adres aralığı", en: "a range such as 10.96.0.0/12" },
         Ports { tr: "30000-32767 gibi bir kapı aralığı", en: "a range such as 30000-32767" },
+        ProxyMode { tr: "iptables, nftables ya da ipvs", en: "iptables, nftables or ipvs" },
+        IpvsScheduler {
+            tr: "rr (sırayla) ya da sh (istemcinin adresine göre)",
+            en: "rr (round robin) or sh (source hashing)",
+        },
         AtLeast { tr: "en az {least}", en: "at least {least}" },
         Word { tr: "boşluksuz bir sözcük", en: "a word without spaces" },
         Words { tr: "virgülle ayrılmış sözcükler", en: "words with commas between them" },
