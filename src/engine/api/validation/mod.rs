@@ -146,7 +146,8 @@ pub(crate) fn not_negative(
 /// What is wrong with a new object called `a`, for the tests of this room.
 #[cfg(test)]
 fn said(kind: crate::api::Kind, mut object: Value) -> Vec<String> {
-    object["metadata"] = serde_json::json!({"name": "a"});
+    let namespace = if kind.is_namespaced() { "default" } else { "" };
+    object["metadata"] = serde_json::json!({"name": "a", "namespace": namespace});
     let object = crate::api::Object::from_json(kind, object).expect("an object");
     create(&object).iter().map(ToString::to_string).collect()
 }
