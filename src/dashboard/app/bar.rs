@@ -15,19 +15,7 @@ impl App {
     /// The keys that matter, the most important first.
     pub(super) fn bar(&self) -> Vec<Hint> {
         if self.look.projector.is_some() && self.overlay.is_none() && self.stage.is_some() {
-            let arrows = [("←→", keys::FACT_BAR), ("↑", keys::WHY_BAR), ("↓", keys::OUT_BAR)];
-            let hint = |(key, word): (&str, Pair)| {
-                let word = word.template(self.look.lang).to_owned();
-                Hint { key: key.to_owned(), said: key.to_owned(), word }
-            };
-            // Without a key of its own the way out is its name in the palette.
-            let end = self.key_of(Command::Projector, Some(keys::PROJECTOR_BAR)).or_else(|| {
-                let palette = self.keys.on_bar(Command::Palette, true)?;
-                let key = palette + keys::PROJECTOR.0.template(self.look.lang);
-                Some(hint((&key, keys::PROJECTOR_BAR)))
-            });
-            let own = self.key_of(Command::Play, None).into_iter().chain(end);
-            return arrows.into_iter().map(hint).chain(own).collect();
+            return self.projector_bar();
         }
         if self.overlay.is_none() && self.is_in_task() {
             return self.task_bar();
@@ -95,6 +83,23 @@ impl App {
                 all.filter_map(|(command, word)| self.key_of(command, word)).collect()
             }
         }
+    }
+
+    /// Before a class: the arrows, playing, and the way out.
+    fn projector_bar(&self) -> Vec<Hint> {
+        let arrows = [("←→", keys::FACT_BAR), ("↑", keys::WHY_BAR), ("↓", keys::OUT_BAR)];
+        let hint = |(key, word): (&str, Pair)| {
+            let word = word.template(self.look.lang).to_owned();
+            Hint { key: key.to_owned(), said: key.to_owned(), word }
+        };
+        // Without a key of its own the way out is its name in the palette.
+        let end = self.key_of(Command::Projector, Some(keys::PROJECTOR_BAR)).or_else(|| {
+            let palette = self.keys.on_bar(Command::Palette, true)?;
+            let key = palette + keys::PROJECTOR.0.template(self.look.lang);
+            Some(hint((&key, keys::PROJECTOR_BAR)))
+        });
+        let own = self.key_of(Command::Play, None).into_iter().chain(end);
+        arrows.into_iter().map(hint).chain(own).collect()
     }
 
     /// A key that nobody can give away, and its word.

@@ -100,7 +100,7 @@ fn one(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec<String> {
     let cases = exercise.checks.iter().all(|check| known(&check.case));
     demand(cases, Course::UnknownCase.text(lang).to_owned());
     let told = [&exercise.debrief.why, &exercise.debrief.real];
-    let told = told.iter().all(|both| !both.tr.trim().is_empty() && !(ours && both.en.is_empty()));
+    let told = !told.iter().any(|both| both.tr.trim().is_empty() || ours && both.en.is_empty());
     demand(told, Course::NoDebrief.text(lang).to_owned());
     let varied = !exercise.almost.is_empty() && !exercise.also_right.is_empty();
     demand(varied || !ours || exercise.kind.answers(), Course::NoVariants.text(lang).to_owned());
