@@ -8,7 +8,10 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde_json::{Value, json};
 
 use crate::kernel::SimTime;
-use crate::lab::{Distribution, MEASURES, Measure, Sample, Sweep, measure, quantiles, shrink};
+use crate::lab::{
+    Distribution, MEASURES, Measure, Options, Report, Run, Sample, Sweep, measure, quantiles,
+    shrink,
+};
 use crate::scenario::suggest::nearest;
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -19,7 +22,7 @@ use super::exit::Exit;
 use super::screen::{Paint, Screen};
 use super::stage::{Staged, again, load_given};
 use super::wishes::{Form, SweepWishes};
-use super::{demands, form};
+use super::{demands, form, report, verdict};
 
 /// Most seeds of one sweep.
 const SEEDS_MAX: u64 = 1_000_000;
@@ -60,15 +63,21 @@ pub(super) fn sweep(wishes: &SweepWishes, screen: &mut Screen) -> Exit {
         }
     };
     let shrunk = result.failed().next().zip(kept.as_deref());
+    let objected = objected(&staged, &result);
     match wishes.form {
         Form::Text => {
             to_text(&staged, &result, &measures, screen);
+            match &objected {
+                Some((run, end)) => verdict::closing(&staged, run, end, screen),
+                None => failures(&staged, &result, screen),
+            }
             if let Some((sample, kept)) = shrunk {
                 counterexample(&staged, sample, kept, screen);
             }
         }
         Form::Json => {
-            screen.line(&to_json(&staged, (&result, shrunk), &measures, lang).to_string())
+            let told = (&result, shrunk, objected.as_ref());
+            screen.line(&to_json(&staged, told, &measures, lang).to_string());
         }
         Form::Csv => to_csv(&result, &measures, screen),
     }
@@ -77,8 +86,19 @@ pub(super) fn sweep(wishes: &SweepWishes, screen: &mut Screen) -> Exit {
     } else if result.failed().next().is_some() {
         Exit::Failed
     } else {
-        Exit::Fine
+        objected.map_or(Exit::Fine, |(run, end)| report::exit_of(&run, &end))
     }
+}
+
+/// The first seed's run, where no seed broke anything and the answer is not yes all the same: an object was
+/// refused, or something that is not simulated could turn it.
+fn objected(staged: &Staged, result: &Sweep) -> Option<(Run, Report)> {
+    let plan = &staged.plan;
+    let is_open = result.failed().next().is_none() && (plan.is_bare || !plan.doubts.is_empty());
+    let seed = result.samples.first().filter(|_| is_open)?.seed;
+    let mut run = Run::new(plan.clone(), Options { seed: Some(seed), observe: true }).ok()?;
+    let end = run.finish();
+    (report::exit_of(&run, &end) != Exit::Fine).then_some((run, end))
 }
 
 /// `1..1000`, `1..=1000`, or a single seed.
@@ -176,7 +196,9 @@ fn to_text(staged: &Staged, result: &Sweep, measures: &[&Measure], screen: &mut 
         }
     }
     screen.line("");
-    failures(staged, result, screen);
+    if result.samples.iter().any(|sample| sample.assumes_dns) {
+        screen.wrapped("· ", Verdict::DnsAssumed.text(lang), Paint::Warning, 2);
+    }
 }
 
 /// The distribution in two lines, each value divided by `size`.
@@ -306,10 +328,13 @@ fn about(measure: &Measure, lang: Lang) -> String {
     key.text(lang).to_owned()
 }
 
+/// All seeds, the steps that the first failure needs, and the run that was [`objected`] to.
+type Found<'a> = (&'a Sweep, Option<(&'a Sample, &'a [usize])>, Option<&'a (Run, Report)>);
+
 /// One object for one measure, a list of them for several.
 fn to_json(
     staged: &Staged,
-    (result, shrunk): (&Sweep, Option<(&Sample, &[usize])>),
+    (result, shrunk, objected): Found<'_>,
     measures: &[&Measure],
     lang: Lang,
 ) -> Value {
@@ -325,6 +350,8 @@ fn to_json(
             json!({"seed": sample.seed, "broken": broken, "down": sample.down, "violations": sample.violations})
         })
         .collect();
+    let assumes = result.samples.iter().any(|sample| sample.assumes_dns);
+    let assumed = assumes.then(|| Verdict::DnsAssumed.text(lang));
     let one = |(place, measure): (usize, &&Measure)| {
         let values = result.values(place);
         let mut one = json!({
@@ -334,7 +361,11 @@ fn to_json(
             "samples": values,
             "seeds": result.samples.len(),
             "failed": failed,
+            "remarks": assumed.as_slice(),
         });
+        if let Some((run, end)) = objected {
+            one["objected"] = report::to_json(staged, run, end, lang);
+        }
         if let Some(shrunk) = &shrunk {
             one["shrunk"] = shrunk.clone();
         }

@@ -136,4 +136,10 @@ fn services_answer_without_a_control_plane_and_the_run_says_what_that_rests_on()
     let dead = scenario(r#"(at: "40s", do: crash(target: control_plane(1), for: "1m"))"#);
     has(&holds("failures-dns-assumed", &dead), &[ASSUMED, "--set dns-queries=true"]);
     assert!(!holds("failures-dns-assumed", &scenario("")).contains(ASSUMED));
+    let place = with("failures-dns-assumed", "a.ron", &dead);
+    has(&said(&["sweep", "a.ron", "--seeds", "1..2"], &place), &[ASSUMED]);
+    let frame =
+        |keys| said(&["frame", "a.ron", "--at", "60s", "--size", "160x45", "--keys", keys], &place);
+    has(&frame("7"), &[ASSUMED]);
+    has(&frame("1"), &["DNS is assumed to work."]);
 }

@@ -4,6 +4,8 @@
 use super::{code, folder, out, prova, with};
 
 mod applies;
+mod hindered;
+mod operators;
 mod programs;
 mod storage;
 mod workloads;
@@ -215,4 +217,18 @@ fn a_scenario_without_expectations_is_judged_by_its_end() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
     // A folder per test: they run side by side.
     assert!(folder("judged-scenario").exists());
+}
+
+#[test]
+fn many_seeds_are_no_greener_than_one() {
+    let refused = format!(
+        "{}---\n{{apiVersion: a.example/v1, kind: B, metadata: {{name: c}}}}\n",
+        pod("", "")
+    );
+    let profile = "securityContext: {seccompProfile: {type: Localhost, localhostProfile: a.json}},";
+    for (expected, text) in [(UP, pod("", "")), (DOWN, refused), (UNTOLD, pod(profile, ""))] {
+        let place = with("judged-sweep", "m.yaml", &text);
+        let output = prova(&["sweep", "m.yaml", "--seeds", "1..2", "--lang", "en"], &place);
+        assert_eq!(code(&output), expected, "{text}\n{}", out(&output));
+    }
 }

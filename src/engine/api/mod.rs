@@ -75,6 +75,7 @@ pub mod limit_range;
 mod limit_range_rules;
 pub mod meta;
 pub mod misc;
+pub mod monitoring;
 pub mod names;
 pub mod network_policy;
 pub mod node;

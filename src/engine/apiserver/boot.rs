@@ -6,7 +6,6 @@
 //!
 //! Simplified: the class is no part of Kubernetes; whoever sets a cluster up brings it. This one is that
 //! of clusters for learning, made of folders of the machines (kubernetes-sigs/kind:pkg/build/nodeimage).
-//! Upstream also writes the endpoints of `kubernetes` (the API servers themselves).
 //! Source: kubernetes/kubernetes:pkg/controlplane/controller/{systemnamespaces,kubernetesservice},
 //! pkg/registry/scheduling/rest/storage_scheduling.go, pkg/registry/rbac/rest/storage_rbac.go.
 
@@ -26,12 +25,16 @@ use crate::wire::api::{ApiCall, ApiOk, ApiRequest, Status, StatusReason};
 use crate::wire::apiserver::ApiServerTimer;
 
 use super::config::Config;
-use super::fairness;
 use super::server::{ApiServer, timer};
 use super::sync::BOOT;
+use super::{endpoint_leases, fairness};
 
 /// The user that the server's own calls name.
 const USER: Str = arcstr::literal!("system:apiserver");
+/// The name of the Service through which pods reach the API servers.
+pub(super) const SERVICE: Str = arcstr::literal!("kubernetes");
+/// Where they listen. Source: kubernetes/kubernetes:cmd/kubeadm/app/constants/constants.go `KubeAPIServerPort`.
+pub(super) const SECURE_PORT: i32 = 6443;
 /// Between two attempts.
 const RETRY: Span = Span::secs(1);
 
@@ -66,20 +69,27 @@ impl ApiServer {
             if known.is_none() {
                 (self.boot.next, self.boot.busy) = (number, true);
                 let call = ApiCall::Create { object: object.clone() };
-                let request = ApiRequest { id: number as u64, user: USER, login: None, call };
-                return self.arrive(cx, None, Box::new(request));
+                return self.call_itself(cx, number as u64, call);
             }
             self.boot.next = number + 1;
         }
+    }
+
+    /// A call that passes the same guards as those of clients.
+    pub(super) fn call_itself(&mut self, cx: &mut Cx<'_>, id: u64, call: ApiCall) {
+        self.arrive(cx, None, Box::new(ApiRequest { id, user: USER, login: None, call }));
     }
 
     /// One was made, or not.
     pub(super) fn boot_answered(
         &mut self,
         cx: &mut Cx<'_>,
-        _number: u64,
+        number: u64,
         result: Result<ApiOk, Status>,
     ) {
+        if number == endpoint_leases::CALL {
+            return;
+        }
         self.boot.busy = false;
         match result {
             Err(status) if status.reason != StatusReason::AlreadyExists => {
@@ -105,12 +115,16 @@ pub fn objects(config: &Config) -> Vec<Object> {
         let metadata = ObjectMeta::named("", name);
         Object::from(PriorityClass { metadata, value, ..PriorityClass::default() })
     };
+    let servers = &config.servers;
     let classes = SYSTEM_CLASSES.into_iter().map(class);
     namespaces
         .into_iter()
         .map(namespace)
         .chain(classes)
         .chain([kubernetes_service(config)])
+        .chain(
+            (!servers.is_empty()).then(|| endpoint_leases::slice(servers.iter().cloned()).into()),
+        )
         .chain(config.default_storage_class.then(storage_class))
         .chain(config.stores_roles.then(rbac::usual).into_iter().flatten().cloned())
         // The last ones, since a server can learn later that it makes them.
@@ -135,7 +149,7 @@ fn storage_class() -> Object {
 /// The Service through which pods reach the API servers: the first address of the range.
 fn kubernetes_service(config: &Config) -> Object {
     let mut service =
-        Service { metadata: ObjectMeta::named(NS_DEFAULT, "kubernetes"), ..Service::default() };
+        Service { metadata: ObjectMeta::named(NS_DEFAULT, SERVICE), ..Service::default() };
     let labels = [("component", "apiserver"), ("provider", "kubernetes")];
     service.metadata.labels =
         labels.into_iter().map(|(k, v)| (Str::from(k), Str::from(v))).collect();
@@ -144,7 +158,7 @@ fn kubernetes_service(config: &Config) -> Object {
         name: arcstr::literal!("https"),
         protocol: arcstr::literal!("TCP"),
         port: 443,
-        target_port: Some(IntOrString::Int(6443)),
+        target_port: Some(IntOrString::Int(SECURE_PORT)),
         node_port: 0,
     });
     service.into()

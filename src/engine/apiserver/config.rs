@@ -86,6 +86,8 @@ pub struct Config {
     pub stores_roles: bool,
     /// Whether the cluster was there before, with components and roles of its own making. Default: no.
     pub was_there: bool,
+    /// The addresses of all API servers, its own among them. Default: none, as without a cluster around it.
+    pub servers: Arc<[Str]>,
     /// What webhooks answer, by name. Default: all of them let everything pass.
     pub webhooks: Arc<OrderedMap<Str, WebhookSaid>>,
 }
@@ -123,6 +125,7 @@ impl Default for Config {
             flow_control: false,
             stores_roles: false,
             was_there: false,
+            servers: Arc::default(),
             webhooks: Arc::default(),
         }
     }

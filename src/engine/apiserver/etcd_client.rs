@@ -32,6 +32,8 @@ pub(super) enum Asker {
     List(Kind),
     /// Events need a lease.
     Lease,
+    /// The server shows its peers that it lives.
+    EndpointLease,
     /// This balancer asked for a health check, then.
     Health(Slot, SimTime),
     /// The compactor took (or lost) its turn.

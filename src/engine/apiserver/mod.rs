@@ -28,6 +28,7 @@
 //! | `etcd_client` `sync` | the way to etcd, and keeping in step with it |
 //! | `watchcache` `watching` | present state, history, watchers |
 //! | `event_leases` `compaction` `boot` | Events die, history is forgotten, what every cluster has |
+//! | `endpoint_leases` | which servers stand behind the Service `kubernetes` |
 //! | `status` | refusals, as Kubernetes words them |
 //! | `balancer` | the layer-4 balancer before the servers, an actor of its own |
 //!
@@ -49,6 +50,7 @@ mod connections;
 mod custom;
 mod door;
 mod encryption;
+mod endpoint_leases;
 mod etcd_client;
 mod event_leases;
 mod eviction;

@@ -150,6 +150,7 @@ impl ApiServer {
             self.list_kind(cx, kind);
         }
         cx.after(HOUSEKEEPING_PERIOD, timer(ApiServerTimer::Housekeeping));
+        self.arm_endpoint_lease(cx);
         if !self.config.etcd_compaction_interval.is_zero() {
             cx.after(self.config.etcd_compaction_interval, timer(ApiServerTimer::Compact));
         }
@@ -246,6 +247,7 @@ impl ApiServer {
                     Asker::Call(call) => self.etcd_answered(cx, call, *result),
                     Asker::List(kind) => self.kind_listed(cx, kind, *result),
                     Asker::Lease => self.lease_answered(cx, *result),
+                    Asker::EndpointLease => self.endpoint_lease_answered(cx, *result),
                     Asker::CompactTurn => self.compaction_decided(cx, *result),
                     Asker::Health(balancer, asked) => {
                         let waited = cx.now().since(asked);
@@ -277,6 +279,7 @@ impl ApiServer {
             ApiServerTimer::Housekeeping => self.keep_house(cx),
             ApiServerTimer::Retry(what) => self.retry(cx, what),
             ApiServerTimer::Compact => self.compact(cx),
+            ApiServerTimer::RenewEndpoint => self.renew_endpoint(cx),
             ApiServerTimer::Gathered(kind) => {
                 self.caches[usize::from(kind)].hand_out(cx, &mut self.connections);
             }

@@ -95,7 +95,7 @@ impl ApiServer {
                 Asker::Call(call) => self.lost(cx, call),
                 Asker::List(kind) => self.list_later(cx, kind),
                 Asker::Lease => self.lease_failed(cx, &status::unreachable()),
-                Asker::Health(..) | Asker::CompactTurn | Asker::Compact => {}
+                Asker::Health(..) | Asker::EndpointLease | Asker::CompactTurn | Asker::Compact => {}
             }
         }
     }
@@ -134,7 +134,7 @@ impl ApiServer {
                 Asker::Call(call) => self.timed_out(cx, call),
                 Asker::List(kind) => self.list_later(cx, kind),
                 Asker::Lease => self.lease_failed(cx, &status::deadline()),
-                Asker::Health(..) | Asker::CompactTurn | Asker::Compact => {}
+                Asker::Health(..) | Asker::EndpointLease | Asker::CompactTurn | Asker::Compact => {}
             }
         }
         if let Some(member) = silent {

@@ -89,6 +89,9 @@ pub fn build(spec: &ClusterSpec, seed: u64) -> Result<Sim<Cluster>, BuildError> 
     let names = names(spec, counts, &nodes);
     let directory = Directory::new(counts, machines, names, zones);
     let actors = Actors { spec, configs: &configs, counts, nodes: &nodes, directory: &directory };
+    let planes = (0..spec.control_planes).zip(&nodes);
+    configs.apiserver.servers = planes.map(|(n, node)| actors.facts(n, node).address).collect();
+    let actors = Actors { spec, configs: &configs, counts, nodes: &nodes, directory: &directory };
     let mut cluster = actors.cluster()?;
     let first = || -> Vec<Object> {
         let shows_bindings = shows_bindings(spec);

@@ -16,6 +16,7 @@
 //! | `key_names` | how their keys read |
 //! | `claim` `adoption` `expectations` `revisions` | what several controllers need |
 //! | `deployment` `replicaset` `statefulset` `daemonset` `job` `cronjob` `garbage_collector` `pod_gc` `namespace` `node_lifecycle` `taint_eviction` `endpoint_slice` `hpa` `service_account` `service_account_token` `root_ca_publisher` `disruption` `resource_quota` `service_lb` `ingress` `gateway` `certificates` `volume_binder` `volume_provisioner` `attach_detach` `pvc_protection` `pv_protection` `ephemeral_volume` `resource_claim` `device_taint_eviction` | controllers |
+//! | `prometheus_operator` `longhorn_manager` | programs that people install, and whose manifests alone do not tell which pods there will be |
 //!
 //! Floor: 3
 //! Imports: kernel, api, wire, client
@@ -43,11 +44,13 @@ pub mod hpa;
 pub mod ingress;
 pub mod job;
 mod key_names;
+pub mod longhorn_manager;
 pub mod namespace;
 pub mod node_lifecycle;
 mod others;
 pub mod pod_counts;
 pub mod pod_gc;
+pub mod prometheus_operator;
 pub mod pv_protection;
 pub mod pvc_protection;
 pub mod reconcile;

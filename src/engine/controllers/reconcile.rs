@@ -49,9 +49,11 @@ use super::hpa::HorizontalPodAutoscalerController;
 use super::ingress::IngressController;
 use super::job::JobController;
 use super::job::ttl::TtlAfterFinishedController;
+use super::longhorn_manager::LonghornManager;
 use super::namespace::NamespaceController;
 use super::node_lifecycle::NodeLifecycleController;
 use super::pod_gc::PodGarbageCollector;
+use super::prometheus_operator::PrometheusOperator;
 use super::pv_protection::PvProtectionController;
 use super::pvc_protection::PvcProtectionController;
 use super::replicaset::ReplicaSetController;
@@ -102,6 +104,8 @@ pub const CONTROLLERS: &[Entry] = &[
     Runner::<CertificateApprover>::ENTRY,
     Runner::<CertificateSigner>::ENTRY,
     Runner::<DeviceTaintEvictionController>::ENTRY,
+    Runner::<PrometheusOperator>::ENTRY,
+    Runner::<LonghornManager>::ENTRY,
 ];
 
 /// One controller.
@@ -422,6 +426,8 @@ mod tests {
         // Not of Kubernetes itself: whoever wants one installs it.
         "ingress-controller",
         "gateway-controller",
+        "prometheus-operator",
+        "longhorn-manager",
     ];
 
     #[test]

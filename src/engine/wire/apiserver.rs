@@ -75,6 +75,8 @@ pub enum ApiServerTimer {
     Retry(u8),
     /// Ask etcd to forget old revisions.
     Compact,
+    /// Show the other servers that this one lives.
+    RenewEndpoint,
     /// Send what was gathered for watchers of a kind (by [`crate::api::Kind::index`]).
     Gathered(u8),
 }
@@ -134,6 +136,7 @@ impl ApiServerIn {
                 ApiServerTimer::Retry(what) => u64::from(*what) << 8 | 0xe5,
                 ApiServerTimer::Housekeeping => 0xe3,
                 ApiServerTimer::Compact => 0xe4,
+                ApiServerTimer::RenewEndpoint => 0xea,
                 ApiServerTimer::Gathered(kind) => u64::from(*kind) << 8 | 0xe6,
             }),
         }

@@ -6,6 +6,7 @@
 //!
 //! What becomes simulated is no doubt any more: then its line in `outside`, or its whole file, is removed.
 
+pub(super) mod accounts;
 pub(super) mod commands;
 pub(super) mod doors;
 mod files;
@@ -16,11 +17,13 @@ pub(super) mod made;
 mod mounts;
 pub(super) mod network;
 pub(super) mod objects;
+pub(super) mod operators;
 mod outside;
 mod peers;
 mod ports;
 mod probes;
 mod programs;
+pub(super) mod requests;
 mod rights;
 mod web;
 mod web_places;
@@ -90,7 +93,9 @@ const EXTERNAL_NAME: &str = "spec.externalName";
 
 /// Everything in the manifests that could turn the answer about them.
 pub(super) fn find(manifests: &[&Manifest]) -> Vec<Doubt> {
-    let objects = || manifests.iter().flat_map(|manifest| &manifest.objects).map(|it| &it.object);
+    let written = || manifests.iter().flat_map(|manifest| &manifest.objects).map(|it| &it.object);
+    let made = operators::made(&written().collect::<Vec<_>>());
+    let objects = || written().chain(&made);
     let all = Objects::of(objects().collect());
     let bound = machine::bound(&all);
     let mut doubts = Vec::new();
@@ -126,6 +131,7 @@ pub(super) fn find(manifests: &[&Manifest]) -> Vec<Doubt> {
     doubts.extend(rights::astray(&all));
     doubts.extend(outside::held_back(manifests));
     doubts.extend(brought(manifests, &all));
+    doubts.extend(operators::hindrances(&all));
     doubts.extend(labelled::services(manifests, &all));
     doubts.sort();
     doubts.dedup();
@@ -300,6 +306,9 @@ impl Doubt {
     pub fn turns(&self, expectation: &Expectation, broken: bool) -> bool {
         if self.turn == Turn::Brings && !broken {
             return false;
+        }
+        if self.turn == Turn::Forbidden && accounts::are_rights(self.of.kind) {
+            return !broken;
         }
         if let Some(client) = &self.client {
             let Expectation::Requests(it) = expectation else { return false };

@@ -291,6 +291,9 @@ impl<'s> Loading<'s> {
             all.iter().flat_map(|manifest| &manifest.objects).map(|it| &it.object).collect();
         doubts.extend(doubt::doors::beside(&objects, &scenario.traffic));
         doubts.extend(doubt::network::strangers(&objects, &scenario.traffic));
+        doubts.extend(doubt::requests::hindered(&objects, &scenario.traffic));
+        doubts
+            .extend(doubt::accounts::deleted(scenario.steps.iter().map(|step| &step.action.value)));
         doubts.retain(|it| if is_bare { it.holds_pods_back() } else { it.is_asked() });
         doubts.retain(|it| it.is_called(&scenario.traffic) && it.turn != Turn::Answers);
         Some(self.plan(Plan { is_bare, doubts, ..Plan::new(scenario, &manifests, &later) }))

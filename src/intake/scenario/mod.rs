@@ -22,7 +22,7 @@
 //! | `written` | the text of a scenario that plays what the command line named |
 //! | `source` `diagnostic` `suggest` `render` | places, findings, did-you-mean, how they are shown |
 //!
-//! Imports: api, cluster, hosts, kernel, runtime, texts, wire
+//! Imports: api, cluster, controllers, etcd, hosts, kernel, runtime, texts, wire
 //! Floor: 5
 
 pub mod bare;

@@ -30,6 +30,7 @@ crate::texts! {
         NoRule { tr: "{node} düğümünde bu adres için kural yok", en: "{node} has no rule for this address" },
         NoPod { tr: "{node} düğümünün kuralları hiçbir poda götürmüyor", en: "the rules of {node} lead to no pod" },
         Random { tr: "{node} düğümünde {mode}: {ends} arasından rastgele biri", en: "{mode} on {node}: one of {ends}, at random" },
+        ByHand { tr: "{node} makinesinde elle yazılmış adresler: {ends} arasından biri", en: "addresses written by hand on {node}: one of {ends}" },
         InTurn { tr: "{node} düğümünde {mode} (rr): {ends} arasından sırası gelen", en: "{mode} (rr) on {node}: the next of {ends}" },
         ByAddress { tr: "{node} düğümünde {mode} (sh): {ends} arasından istemcinin adresine düşen", en: "{mode} (sh) on {node}: one of {ends}, by the client's address" },
         AsBefore { tr: "{node} düğümünde sessionAffinity: istemcinin önceki podu", en: "sessionAffinity on {node}: the pod that the client had before" },

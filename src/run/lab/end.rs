@@ -11,9 +11,10 @@ use crate::api::job::{COMPLETE, FAILED};
 use crate::api::pod_status::{ContainerState, ContainerStatus};
 use crate::api::{
     ConditionStatus, Container, HorizontalPodAutoscaler, Job, Kind, Object, ObjectKey, Pod,
-    PodPhase, Resource as _, Service, Str, reasons,
+    PodPhase, Resource as _, Service, Str, monitoring, reasons,
 };
 use crate::controllers::hpa::decide::{ABLE_TO_SCALE, AMBIGUOUS_SELECTOR, SCALING_ACTIVE};
+use crate::controllers::prometheus_operator::{operator_in, set_of, stateful_set};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::Model;
 use crate::runtime::shell;
@@ -240,7 +241,10 @@ fn stuck(object: &Object, now: SimTime) -> Option<Why> {
 
 /// What is wrong with a workload or a Service as a whole.
 fn whole(object: &Object, model: &Model, now: SimTime) -> Option<Why> {
-    if object.meta().is_terminating() || object.meta().controller().is_some() {
+    // Nobody here can say how a custom resource stands, so what an operator has made speaks for it.
+    let is_part =
+        object.meta().controller().is_some_and(|own| !matches!(own.kind, Kind::Custom(_)));
+    if object.meta().is_terminating() || is_part {
         return None;
     }
     if let Object::Service(service) = object {
@@ -258,6 +262,9 @@ fn whole(object: &Object, model: &Model, now: SimTime) -> Option<Why> {
     }
     if let Object::HorizontalPodAutoscaler(scaler) = object {
         return not_scaling(scaler, object, model);
+    }
+    if monitoring::KINDS.contains(&object.kind()) {
+        return unmade(object, model);
     }
     if object.kind() == Kind::Ingress {
         return routes::no_backend(object, model);
@@ -283,6 +290,14 @@ fn whole(object: &Object, model: &Model, now: SimTime) -> Option<Why> {
     let pods = model.pods_of(object.kind(), &object.key());
     let unwell = pods.into_iter().find(|pod| !pod.is_well() && !pod.is_terminal());
     Some(unwell.map_or(Why::TooFew { ready, wanted }, |pod| Why::Pod(pod.metadata.key())))
+}
+
+/// A Prometheus or an Alertmanager whose operator is installed and has made no StatefulSet of it.
+fn unmade(object: &Object, model: &Model) -> Option<Why> {
+    let operator = model.all(Kind::Deployment).find_map(operator_in)?;
+    let wanted = stateful_set(object, operator)?.spec.replicas;
+    let is_missing = model.get(Kind::StatefulSet, &set_of(object)).is_none();
+    (is_missing && wanted > 0).then_some(Why::TooFew { ready: 0, wanted })
 }
 
 /// Why an autoscaler does not scale. Metrics and requests may come later; where its target has no scale,

@@ -29,6 +29,8 @@ pub struct Sample {
     pub down: usize,
     /// How many laws were broken.
     pub violations: usize,
+    /// Whether names were assumed to resolve while the control plane was out of reach.
+    pub assumes_dns: bool,
     /// The values of each measure, in the order asked for.
     pub values: Vec<Vec<u64>>,
 }
@@ -88,6 +90,7 @@ pub fn sweep(
                 .filter(|_| plan.is_bare)
                 .map_or(0, |seen| down(plan, &seen.model, run.now()).len() + fallen(&run).len()),
             violations: report.violations.len(),
+            assumes_dns: run.sim().world().assumes_dns(),
             values: measures.iter().map(|measure| measure.of(&run)).collect(),
         };
         progress(&sample);

@@ -99,6 +99,7 @@ const fn api_server(timer: &ApiServerTimer) -> &'static str {
         ApiServerTimer::Housekeeping => "check watches",
         ApiServerTimer::Retry(_) => "ask etcd again",
         ApiServerTimer::Compact => "compact",
+        ApiServerTimer::RenewEndpoint => "renew endpoint",
         ApiServerTimer::Gathered(_) => "tell watchers",
     }
 }

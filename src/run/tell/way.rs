@@ -152,7 +152,9 @@ fn rule(hop: &Hop, choice: &Choice, lang: Lang) -> String {
         Nearness::Zone => W::ForZone,
     };
     let ends = ends.fill(lang, &[("count", choice.among.to_string())]);
+    let is_by_hand = hop.service.as_ref().is_some_and(|own| own.metadata.resource_version == 0);
     let (words, mode) = match choice.by {
+        Chooser::Rules(_) if is_by_hand => (W::ByHand, String::new()),
         Chooser::Rules(balancing) => {
             let words = match balancing.scheduler() {
                 None => W::Random,

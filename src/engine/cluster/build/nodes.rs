@@ -63,7 +63,7 @@ impl Actors<'_> {
         (0u32..).zip(self.nodes).map(build).collect()
     }
 
-    fn facts(&self, n: u32, node: &NodeSpec) -> NodeFacts {
+    pub(super) fn facts(&self, n: u32, node: &NodeSpec) -> NodeFacts {
         let runtime = self.counts.slot(Role::Runtime(n));
         let size = (node.cpu_milli, node.memory);
         let index = u16::try_from(n).unwrap_or(u16::MAX);

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use crate::api::stateful_set::UpdateStrategyType;
 use crate::api::{ControllerRevision, DaemonSet, Kind, Node, ObjectKey, Pod, Resource, Str, Uid};
 use crate::client::BackOff;
-use crate::kernel::{OrderedSet, Span};
+use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Part};
 
 use super::super::adoption::{Claimed, Claiming, creations, deletions};
@@ -20,6 +20,7 @@ use super::super::replicaset::status::available_in;
 use super::super::revisions::{self, History, LABEL_REVISION, Search, Searched, Subject};
 use super::eligibility::Mould;
 use super::plan::{Changes, Survey, has_failed};
+use super::tally::Tally;
 
 /// Most pods that one step makes or deletes.
 /// Source: kubernetes/kubernetes:pkg/controller/daemon/daemon_controller.go `BurstReplicas`.
@@ -31,6 +32,8 @@ pub(super) struct Memory {
     pub(super) expectations: Expectations,
     /// How long a failed pod stays before it is replaced, by set, generation and node.
     pub(super) failed: BackOff<(Uid, i64, Str)>,
+    /// The counts of each set that was looked at.
+    pub(super) tallies: OrderedMap<Uid, Tally>,
 }
 
 /// One look at a DaemonSet.
@@ -91,7 +94,8 @@ impl Look {
         if meta.is_terminating() {
             return Plan::done();
         }
-        let owned = view.caches.controlled_by::<Pod>(meta.uid);
+        let all_fit = memory.tallies.get(&meta.uid).is_some_and(|own| own.all_fit(set));
+        let owned = view.caches.controlled_by::<Pod>(meta.uid).take_while(|_| !all_fit);
         let orphans = view.caches.orphans::<Pod>(&meta.namespace);
         let claims = claim(meta, &set.spec.selector, owned, orphans);
         let claimed = Claiming::begin(claims, (Kind::DaemonSet, meta));
@@ -123,10 +127,10 @@ impl Look {
             Doing::Delete => self.deleted(view, memory, answers),
             Doing::CleanUp => {
                 self.failed |= answers.iter().any(is_failure);
-                self.report(view, false, None)
+                self.report(view, memory, false)
             }
             Doing::Report(again) => self.reported(view, again, answers),
-            Doing::Reread => self.reread(view, answers),
+            Doing::Reread => self.reread(view, memory, answers),
         }
     }
 
@@ -154,18 +158,26 @@ impl Look {
         }
         if !memory.expectations.satisfied(&self.set.key(), view.now) {
             self.acted = false;
-            return self.report(view, false, None);
+            return self.report(view, memory, false);
         }
-        let set = self.set.clone();
-        let survey = self.survey(view, &set);
-        let mut changes = survey.manage();
+        let mut changes = self.tally(view, memory).unsettled(view).manage();
+        debug_assert!(is_large(view) || changes.names() == self.survey(view).manage().names());
         self.replace_ended(view, memory, &mut changes);
-        self.work(view, memory, changes, Some(&survey))
+        self.work(view, memory, changes)
     }
 
-    /// The set, its nodes and its pods as the caches show them now. Going through all of them is expensive:
-    /// until the next API call the steps that follow use the same survey, which they get as `known`.
-    fn survey<'a>(&self, view: &View<'a>, set: &'a DaemonSet) -> Survey<'a> {
+    /// The counts of the set as the caches show them now.
+    fn tally<'m>(&self, view: &View<'_>, memory: &'m mut Memory) -> &'m Tally {
+        let (set, hash) = (&self.set, revisions::hash_of(&self.history.present));
+        let known = memory.tallies.remove(&set.metadata.uid).filter(|own| own.is_of(set, &hash));
+        let mut tally = known.unwrap_or_else(|| Tally::new(view, set, hash));
+        tally.refresh(view);
+        memory.tallies.entry(set.metadata.uid).or_insert(tally)
+    }
+
+    /// The set with all its nodes and pods, as an update needs them.
+    fn survey<'a>(&'a self, view: &View<'a>) -> Survey<'a> {
+        let set = &self.set;
         let pods = view.caches.controlled_by::<Pod>(set.metadata.uid);
         let pods = pods.filter(|pod| set.spec.selector.matches(&pod.metadata.labels));
         let hash = revisions::hash_of(&self.history.present);
@@ -197,13 +209,7 @@ impl Look {
     }
 
     /// Makes and deletes pods.
-    fn work(
-        mut self: Box<Self>,
-        view: &View<'_>,
-        memory: &mut Memory,
-        changes: Changes,
-        known: Option<&Survey<'_>>,
-    ) -> Step {
+    fn work(mut self: Box<Self>, view: &View<'_>, memory: &mut Memory, changes: Changes) -> Step {
         let Changes { mut create, mut delete, .. } = changes;
         create.truncate(BURST_REPLICAS);
         delete.truncate(BURST_REPLICAS);
@@ -212,20 +218,15 @@ impl Look {
         self.create = create.into();
         self.delete = delete;
         self.batch = 1;
-        self.make(view, memory, known)
+        self.make(view, memory)
     }
 
     /// Makes the next batch of pods, or goes on to the deletions.
-    fn make(
-        mut self: Box<Self>,
-        view: &View<'_>,
-        memory: &mut Memory,
-        known: Option<&Survey<'_>>,
-    ) -> Step {
+    fn make(mut self: Box<Self>, view: &View<'_>, memory: &mut Memory) -> Step {
         if self.create.is_empty() {
             let calls: Vec<ApiCall> = self.delete.iter().map(delete_pod).collect();
             return if calls.is_empty() {
-                self.worked(view, memory, known)
+                self.worked(view, memory)
             } else {
                 self.ask(calls, Doing::Delete)
             };
@@ -253,7 +254,7 @@ impl Look {
             self.create.clear();
             memory.expectations.creations_observed(&self.set.key(), missing);
         }
-        self.make(view, memory, None)
+        self.make(view, memory)
     }
 
     fn deleted(
@@ -266,34 +267,27 @@ impl Look {
         let expectations = (&mut memory.expectations, &self.set.key());
         let refused = deletions(&mut self.voice, expectations, &pods, answers);
         self.failed |= !refused.is_empty();
-        self.worked(view, memory, None)
+        self.worked(view, memory)
     }
 
     /// After the standing order comes the update, then the history.
-    fn worked(
-        mut self: Box<Self>,
-        view: &View<'_>,
-        memory: &mut Memory,
-        known: Option<&Survey<'_>>,
-    ) -> Step {
+    fn worked(mut self: Box<Self>, view: &View<'_>, memory: &mut Memory) -> Step {
         if self.failed {
-            return self.report(view, false, known);
+            return self.report(view, memory, false);
         }
         let rolls = self.set.spec.update_strategy.kind == UpdateStrategyType::RollingUpdate;
         let seen = memory.expectations.satisfied(&self.set.key(), view.now);
         if rolls && seen && !self.updates {
             self.updates = true;
-            let set = self.set.clone();
-            let fresh = known.is_none().then(|| self.survey(view, &set));
-            let known = known.or(fresh.as_ref());
-            let changes = known.map(Survey::update).unwrap_or_default();
-            return self.work(view, memory, changes, known);
+            let has_work = self.tally(view, memory).has_old_pods();
+            let changes = if has_work { self.survey(view).update() } else { Changes::default() };
+            return self.work(view, memory, changes);
         }
         let calls = self.superfluous(view);
         if !calls.is_empty() {
             return self.ask(calls, Doing::CleanUp);
         }
-        self.report(view, false, known)
+        self.report(view, memory, false)
     }
 
     /// Deletions of the oldest revisions beyond the limit that no pod was made from.
@@ -314,9 +308,10 @@ impl Look {
     }
 
     /// Writes the status if it says something new.
-    fn report(self: Box<Self>, view: &View<'_>, again: bool, known: Option<&Survey<'_>>) -> Step {
-        let said = |survey: &Survey<'_>| survey.status(self.history.collisions, self.acted);
-        let status = known.map_or_else(|| said(&self.survey(view, &self.set)), said);
+    fn report(self: Box<Self>, view: &View<'_>, memory: &mut Memory, again: bool) -> Step {
+        let (collisions, acted) = (self.history.collisions, self.acted);
+        let status = self.tally(view, memory).status(&self.set, collisions, acted);
+        debug_assert!(is_large(view) || status == self.survey(view).status(collisions, acted));
         if status == self.set.status {
             return self.finish(view);
         }
@@ -337,7 +332,12 @@ impl Look {
         self.ask(vec![call], Doing::Reread)
     }
 
-    fn reread(mut self: Box<Self>, view: &View<'_>, answers: &[Answer]) -> Step {
+    fn reread(
+        mut self: Box<Self>,
+        view: &View<'_>,
+        memory: &mut Memory,
+        answers: &[Answer],
+    ) -> Step {
         let Some(fresh) = same_object(answers, self.set.as_ref()) else {
             return Plan::retry().saying(self.voice.said);
         };
@@ -345,7 +345,7 @@ impl Look {
         let mut set = DaemonSet::clone(fresh);
         set.metadata.generation = self.set.metadata.generation;
         self.set = Arc::new(set);
-        self.report(view, true, None)
+        self.report(view, memory, true)
     }
 
     /// Fails if something failed; else comes back when a pod becomes available or may be replaced.
@@ -362,6 +362,11 @@ impl Look {
         }
         Plan { calls: Vec::new(), events: self.voice.said, next: Next::Done { after } }
     }
+}
+
+/// Whether it would take too long to hold every tally against a survey of all nodes, as tests do.
+fn is_large(view: &View<'_>) -> bool {
+    view.caches.all::<Node>().len() > 50
 }
 
 fn subject(set: &DaemonSet) -> Subject<'_> {

@@ -4,20 +4,23 @@
 //! names the node. One look: claim, find the revision of the template, make and delete what differs,
 //! then the next step of an update, the history, the status.
 //!
-//! Soft state: what was made or deleted and is not yet seen in the cache, and how long failed pods
-//! must wait. A restarted controller looks at a fresh list.
+//! Soft state: what was made or deleted and is not yet seen in the cache, how long failed pods
+//! must wait, and the counts. A restarted controller looks at a fresh list.
 //!
 //! | file | what lives there |
 //! |---|---|
 //! | `eligibility` | which nodes suit; the pod of one node |
-//! | `plan` | what is missing and too many; rolling updates; the counts |
+//! | `plan` | what is missing and too many; rolling updates |
+//! | `counts` `tally` | what nodes add to the status; the same, kept from look to look |
 //! | `look` | one look, step by step |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/daemon.
 
+mod counts;
 pub mod eligibility;
 mod look;
 pub mod plan;
+mod tally;
 #[cfg(test)]
 mod tests;
 
@@ -25,7 +28,7 @@ use std::sync::Arc;
 
 use crate::api::{DaemonSet, Kind, Node, ObjectKey, Pod, Resource};
 use crate::client::BackOff;
-use crate::kernel::Span;
+use crate::kernel::{OrderedMap, Span};
 
 use super::adoption::{concerned, matters, owner_of};
 use super::caches::Change;
@@ -57,7 +60,8 @@ impl Controller for DaemonSetController {
 
     fn new(_config: &Config) -> Self {
         let failed = BackOff::new(FAILED_PODS.0, FAILED_PODS.1);
-        DaemonSetController { memory: Memory { expectations: Expectations::default(), failed } }
+        let (expectations, tallies) = (Expectations::default(), OrderedMap::new());
+        DaemonSetController { memory: Memory { expectations, failed, tallies } }
     }
 
     fn workers(config: &Config) -> u32 {
@@ -68,12 +72,13 @@ impl Controller for DaemonSetController {
         if let Some((old, new)) = change.of::<Pod>() {
             self.pod_changed(view, (old, new), queue);
         } else if let Some((old, new)) = change.of::<Node>() {
-            node_changed(view, (old, new), queue);
+            self.node_changed(view, (old, new), queue);
         } else if let Some((old, new)) = change.of::<DaemonSet>() {
             let another =
                 |old: &DaemonSet| new.is_none_or(|new| new.metadata.uid != old.metadata.uid);
             if let Some(old) = old.filter(|old| another(old)) {
                 self.memory.expectations.forget(&old.key());
+                self.memory.tallies.remove(&old.metadata.uid);
             }
             queue.add(change.key());
         }
@@ -116,6 +121,19 @@ impl DaemonSetController {
         if !matters(old, new) {
             return;
         }
+        let set_of = |pod: &Pod| {
+            pod.metadata.controller().filter(|own| own.kind == Kind::DaemonSet).map(|own| own.uid)
+        };
+        if let Some((pod, tally)) =
+            old.and_then(|pod| Some((pod, self.memory.tallies.get_mut(&set_of(pod)?)?)))
+        {
+            tally.remove(pod);
+        }
+        if let Some((pod, tally)) =
+            new.and_then(|pod| Some((pod, self.memory.tallies.get_mut(&set_of(pod)?)?)))
+        {
+            tally.add(pod);
+        }
         if let Some(pod) = new.or(old)
             && let Some(key) = owner_of::<DaemonSet>(view, &pod.metadata)
         {
@@ -129,29 +147,33 @@ impl DaemonSetController {
         let keys = concerned::<DaemonSet>(view, (old, new), |set| &set.spec.selector);
         keys.into_iter().for_each(|key| queue.add(key));
     }
-}
 
-/// A node concerns the sets that it suits now and did not before, or the other way round.
-fn node_changed(
-    view: &View<'_>,
-    (old, new): (Option<&Arc<Node>>, Option<&Arc<Node>>),
-    queue: &mut Queue<'_, ObjectKey>,
-) {
-    if let (Some(old), Some(new)) = (old, new)
-        && old.metadata.labels == new.metadata.labels
-        && old.spec.taints == new.spec.taints
-    {
-        return;
-    }
-    for set in view.caches.all::<DaemonSet>().iter() {
-        let eligibility = Eligibility::of(&set.spec.template.spec);
-        let concerns = match (old, new) {
-            (Some(old), Some(new)) => eligibility.is_affected(old, new),
-            (Some(node), None) | (None, Some(node)) => eligibility.verdict(node).run,
-            (None, None) => false,
-        };
-        if concerns {
-            queue.add(set.key());
+    /// A node concerns the sets that it suits now and did not before, or the other way round.
+    fn node_changed(
+        &mut self,
+        view: &View<'_>,
+        (old, new): (Option<&Arc<Node>>, Option<&Arc<Node>>),
+        queue: &mut Queue<'_, ObjectKey>,
+    ) {
+        if let (Some(old), Some(new)) = (old, new)
+            && old.metadata.labels == new.metadata.labels
+            && old.spec.taints == new.spec.taints
+        {
+            return;
+        }
+        if let Some(node) = new.or(old) {
+            self.memory.tallies.values_mut().for_each(|tally| tally.touch(&node.metadata.name));
+        }
+        for set in view.caches.all::<DaemonSet>().iter() {
+            let eligibility = Eligibility::of(&set.spec.template.spec);
+            let concerns = match (old, new) {
+                (Some(old), Some(new)) => eligibility.is_affected(old, new),
+                (Some(node), None) | (None, Some(node)) => eligibility.verdict(node).run,
+                (None, None) => false,
+            };
+            if concerns {
+                queue.add(set.key());
+            }
         }
     }
 }

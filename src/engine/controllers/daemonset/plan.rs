@@ -11,6 +11,7 @@ use crate::api::{DaemonSet, IntOrString, Node, Pod, PodPhase, Str, Time};
 
 use super::super::replicaset::status::is_available;
 use super::super::revisions::LABEL_REVISION;
+use super::counts::{Counts, Standing};
 use super::eligibility::{Eligibility, Verdict, target_node};
 
 /// The pod of the present template, and the one of an older.
@@ -41,6 +42,14 @@ pub struct Changes {
     pub delete: Vec<Arc<Pod>>,
     /// Pods among them that have ended by themselves, in the order of their nodes.
     pub ended: Vec<Arc<Pod>>,
+}
+
+impl Changes {
+    /// The same by names: two views of one pod may differ in what does not matter here.
+    pub(super) fn names(&self) -> [Vec<Str>; 3] {
+        let names = |pods: &[Arc<Pod>]| pods.iter().map(|pod| pod.metadata.name.clone()).collect();
+        [self.create.clone(), names(&self.delete), names(&self.ended)]
+    }
 }
 
 impl<'a> Survey<'a> {
@@ -262,32 +271,50 @@ impl<'a> Survey<'a> {
     /// The counts; those of a generation that was not acted on yet keep the old number.
     #[must_use]
     pub fn status(&self, collisions: i32, acted: bool) -> DaemonSetStatus {
-        let known = &self.set.status;
-        let generation =
-            if acted { self.set.metadata.generation } else { known.observed_generation };
-        let mut status = DaemonSetStatus {
-            observed_generation: generation,
-            collision_count: known.collision_count.or((collisions > 0).then_some(collisions)),
-            conditions: known.conditions.clone(),
-            ..DaemonSetStatus::default()
-        };
+        let mut sum = Counts::default();
         for (_, verdict, pods) in self.each_node() {
-            let Some((_, pod)) = pods.first() else {
-                status.desired_number_scheduled += i32::from(verdict.run);
-                continue;
-            };
-            if !verdict.run {
-                status.number_misscheduled += 1;
-                continue;
-            }
-            status.desired_number_scheduled += 1;
-            status.current_number_scheduled += 1;
-            status.number_ready += i32::from(pod.is_ready());
-            status.number_available += i32::from(self.is_available(pod));
-            status.updated_number_scheduled += i32::from(self.is_new(pod));
+            sum.replace(Counts::default(), self.counts(verdict, pods));
         }
-        status.number_unavailable = status.desired_number_scheduled - status.number_available;
-        status
+        sum.status(self.set, collisions, acted)
+    }
+
+    /// What one node adds to the status: of its pods the oldest counts.
+    fn counts(&self, verdict: Verdict, pods: &[Placed<'a>]) -> Counts {
+        let Some((_, pod)) = pods.first() else {
+            return Counts { desired: i32::from(verdict.run), ..Counts::default() };
+        };
+        if !verdict.run {
+            return Counts { misscheduled: 1, ..Counts::default() };
+        }
+        Counts {
+            desired: 1,
+            current: 1,
+            ready: i32::from(pod.is_ready()),
+            available: i32::from(self.is_available(pod)),
+            updated: i32::from(self.is_new(pod)),
+            misscheduled: 0,
+        }
+    }
+
+    /// How things stand under the name of a node.
+    pub(super) fn standing(&self, name: &Str) -> Standing {
+        let place = self.nodes.binary_search_by(|(node, _)| node.metadata.name.cmp(name));
+        let (verdict, pods) = (place.ok().map(|place| self.nodes[place].1), self.on(name));
+        let is_settled = match pods {
+            [] => verdict.is_none_or(|own| !own.run),
+            [(_, only)] => {
+                verdict.is_some_and(|own| own.keep)
+                    && !only.is_terminal()
+                    && !only.metadata.is_terminating()
+            }
+            _ => false,
+        };
+        Standing {
+            counts: verdict.map(|own| self.counts(own, pods)).unwrap_or_default(),
+            is_unsettled: !is_settled,
+            is_outdated: pods.iter().any(|(_, pod)| !self.is_new(pod)),
+            waits: pods.iter().any(|(_, pod)| pod.is_ready() && !self.is_available(pod)),
+        }
     }
 }
 

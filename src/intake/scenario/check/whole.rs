@@ -6,7 +6,8 @@ use super::world::{NODES_REFUSED, machine_names, spare_names};
 use super::{Check, contradictions};
 use crate::api::Object;
 use crate::cluster::Version;
-use crate::kernel::{OrderedMap, SimTime};
+use crate::etcd::EtcdConfig;
+use crate::kernel::{self, OrderedMap, SimTime};
 use crate::scenario::diagnostic::{Arg, Diagnostic};
 use crate::scenario::expect::Demand;
 use crate::scenario::file::{
@@ -23,7 +24,7 @@ use crate::scenario::tree::spanned::Spanned;
 use crate::scenario::values::Duration;
 use crate::texts::diagnostics::{Label, kubernetes, names, physics, settings as setting_texts};
 use crate::wire::ingress::Url;
-use crate::wire::setting::AT_LEAST;
+use crate::wire::setting::{AT_LEAST, SettingValue as _};
 
 /// Kubernetes' published limit.
 /// Source: kubernetes/community:sig-scalability/configs-and-limits/thresholds.md
@@ -118,6 +119,26 @@ pub(crate) fn cluster(cluster: &Cluster, check: &mut Check<'_>) {
     }
     for (name, value) in &cluster.settings {
         setting((&name.value, name.span), (&value.value.0, value.span), check);
+    }
+    patience(cluster, check);
+}
+
+/// An election timeout with which a real etcd does not start.
+///
+/// Source: etcd-io/etcd:server/embed/config.go `Validate`.
+fn patience(cluster: &Cluster, check: &mut Check<'_>) {
+    let given = |flag: &str| {
+        let (_, value) = cluster.settings.iter().find(|(name, _)| name.value.ends_with(flag))?;
+        Some((kernel::Span::read(&value.value.0)?, value.span))
+    };
+    let (timeout, interval) = (given("election-timeout"), given("heartbeat-interval"));
+    let Some((_, place)) = timeout.or(interval) else { return };
+    let usual = EtcdConfig::default();
+    let timeout = timeout.map_or(usual.election_timeout, |own| own.0);
+    let interval = interval.map_or(usual.heartbeat_interval, |own| own.0);
+    if timeout < interval.saturating_mul(5) {
+        let found = Diagnostic::warning(&names::ETCD_IMPATIENT, check.place(place));
+        check.push(found.arg("timeout", timeout.write()).arg("interval", interval.write()));
     }
 }
 

@@ -6,6 +6,7 @@ use super::Names;
 use crate::api::{Kind, Object, Pod};
 use crate::cluster::{SYSTEM_PODS, Version, kube_system};
 use crate::kernel::{OrderedMap, OrderedSet};
+use crate::scenario::doubt::operators;
 use crate::scenario::dump::Standing;
 use crate::scenario::file::{Addon, Cluster, NodeGroup, Scenario};
 use crate::scenario::manifest::Manifest;
@@ -96,7 +97,11 @@ impl World {
         let mut world = World { until: scenario.until.clone(), ..World::of(&scenario.cluster) };
         if let Some(said) = &scenario.before_kubernetes {
             world.add_by_hand(&said.value);
-        } else if has_system_pods(&scenario.cluster) {
+        } else {
+            let first = ("default".to_owned(), "kubernetes".to_owned());
+            world.objects.entry(Kind::Service).or_default().insert(first);
+        }
+        if scenario.before_kubernetes.is_none() && has_system_pods(&scenario.cluster) {
             kube_system(Version::default()).iter().for_each(|object| world.add(object));
         }
         for traffic in &scenario.traffic {
@@ -107,7 +112,10 @@ impl World {
         world.images.extend(names.images);
         world.faults = names.faults;
         world.snapshots = names.snapshots;
-        for item in manifests.iter().flat_map(|manifest| &manifest.objects) {
+        let items = || manifests.iter().flat_map(|manifest| &manifest.objects);
+        let made = operators::made(&items().map(|item| &item.object).collect::<Vec<_>>());
+        made.iter().for_each(|object| world.add(object));
+        for item in items() {
             world.add(&item.object);
             if let Object::Pod(pod) = &item.object {
                 for node in &names.folders {

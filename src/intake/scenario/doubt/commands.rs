@@ -177,7 +177,7 @@ fn ended(
 /// Whether the programs of a pod can look up Services.
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/network/dns/dns.go `getPodDNSType`.
-fn knows_services(spec: &PodSpec) -> bool {
+pub(super) fn knows_services(spec: &PodSpec) -> bool {
     match spec.rest.get("dnsPolicy").and_then(|own| own.as_str()) {
         None | Some("ClusterFirst") => !spec.host_network,
         Some(policy) => policy != "Default",

@@ -46,7 +46,7 @@ pub(in crate::scenario) fn beside(objects: &[&Object], traffic: &[Traffic]) -> V
 }
 
 /// Whether rules name a Service as their backend.
-fn leads_to(rules: &Value, service: &str) -> bool {
+pub(super) fn leads_to(rules: &Value, service: &str) -> bool {
     match rules {
         Value::Object(fields) => fields.iter().any(|(name, value)| {
             let own = match name.as_str() {

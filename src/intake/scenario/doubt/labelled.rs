@@ -10,8 +10,8 @@ use crate::scenario::manifest::Manifest;
 const MAKE_PODS: [Kind; 5] =
     [Kind::Pod, Kind::DaemonSet, Kind::Deployment, Kind::ReplicaSet, Kind::StatefulSet];
 
-/// Services that mean no pod of the manifests, where a program of them may label pods or make some: the
-/// managers of Longhorn label themselves, and Prometheus' operator makes what its Services mean.
+/// Services that mean no pod of the manifests, where a program of them may label pods or make some, as
+/// operators do.
 pub(super) fn services(manifests: &[&Manifest], objects: &Objects<'_>) -> Vec<Doubt> {
     let items = || manifests.iter().flat_map(|manifest| &manifest.objects);
     let allowed = |verb: &str, kind: Kind| items().any(|it| may(&it.node, verb, kind));

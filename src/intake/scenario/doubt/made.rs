@@ -145,6 +145,16 @@ fn issued(items: &[&ManifestObject]) -> OrderedSet<(String, String)> {
 
 /// Whether the account of an object's pods may create objects of a kind in its namespace.
 pub(super) fn may_create(object: &Object, policy: &Policy, kind: Kind) -> bool {
+    may_do(object, policy, ("create", kind), &object.meta().namespace)
+}
+
+/// The same for any verb and namespace; an empty one means all.
+pub(super) fn may_do(
+    object: &Object,
+    policy: &Policy,
+    (verb, kind): (&str, Kind),
+    place: &str,
+) -> bool {
     let Some(spec) = object.pod_spec() else { return false };
     let (namespace, account) = (&object.meta().namespace, spec.service_account_name.as_str());
     let usual = DEFAULT_SERVICE_ACCOUNT;
@@ -153,7 +163,7 @@ pub(super) fn may_create(object: &Object, policy: &Policy, kind: Kind) -> bool {
     let (group, resource) = (kind.group(), kind.facts().plural);
     let target = Target::Resource { group, resource, subresource: "", name: "" };
     let caller = Caller { name: &name, groups: &[] };
-    policy.allows(caller, namespace, ("create", target)).is_some()
+    policy.allows(caller, place, (verb, target)).is_some()
 }
 
 /// Whether anything in an object's pods could make [`names`] true.

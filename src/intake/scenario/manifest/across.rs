@@ -6,6 +6,7 @@ use crate::api::autoscaling::CrossVersionObjectReference;
 use crate::api::{Kind, Object, Pod, Service};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
+use crate::scenario::doubt::operators;
 use crate::scenario::source::Place;
 use crate::scenario::suggest::nearest;
 use crate::texts::diagnostics::{Label, kubernetes};
@@ -88,12 +89,14 @@ fn namespaces(manifests: &[&Manifest], found: &mut Diagnostics) {
 #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds refer to nothing")]
 fn references(manifests: &[&Manifest], found: &mut Diagnostics) {
     let objects = || manifests.iter().flat_map(|manifest| &manifest.objects);
+    let made = operators::made(&objects().map(|item| &item.object).collect::<Vec<_>>());
+    let all = || objects().map(|item| &item.object).chain(&made);
     for item in objects() {
         let namespace = &item.object.meta().namespace;
         match &item.object {
             Object::Service(service)
                 if !service.spec.selector.is_empty()
-                    && !objects().any(|other| selects(service, &other.object)) =>
+                    && !all().any(|other| selects(service, other)) =>
             {
                 let selector = item.node.at(&["spec", "selector"]);
                 let span = selector.map_or(item.place.span, |node| node.span);

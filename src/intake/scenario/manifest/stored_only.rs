@@ -3,7 +3,8 @@
 use super::definitions::Definitions;
 use super::document::Manifest;
 use crate::api::facts::Effect;
-use crate::api::{Kind, gateway};
+use crate::api::{Kind, gateway, monitoring};
+use crate::controllers::prometheus_operator::operator_in;
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::texts::diagnostics::shape;
@@ -15,14 +16,17 @@ const AS_IN_LIFE: [Kind; 2] = [Kind::PodTemplate, Kind::RuntimeClass];
 /// One note for all such objects of a load. A kind that nobody defines is not stored, and has a warning.
 pub(crate) fn note_stored_only(manifests: &[&Manifest], found: &mut Diagnostics) {
     let defined = Definitions::of(manifests.iter().copied());
+    let all = || manifests.iter().flat_map(|manifest| &manifest.objects);
+    let has_operator = all().any(|item| operator_in(&item.object).is_some());
     let is_only_stored = |kind: Kind| {
+        let is_acted_on =
+            gateway::KINDS.contains(&kind) || has_operator && monitoring::KINDS.contains(&kind);
         kind.facts().effect == Effect::Stored
             && !AS_IN_LIFE.contains(&kind)
-            && !gateway::KINDS.contains(&kind)
+            && !is_acted_on
             && (!matches!(kind, Kind::Custom(_)) || defined.find(kind).is_some())
     };
-    let objects = manifests.iter().flat_map(|manifest| &manifest.objects);
-    let objects: Vec<_> = objects.filter(|item| is_only_stored(item.object.kind())).collect();
+    let objects: Vec<_> = all().filter(|item| is_only_stored(item.object.kind())).collect();
     let Some(first) = objects.first() else { return };
     let mut counts: OrderedMap<&str, usize> = OrderedMap::new();
     for item in &objects {

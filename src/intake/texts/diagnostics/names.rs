@@ -195,6 +195,16 @@ super::codes! {
               "A quorum is more than half of the members: 4 survive one failure, as 3 do, and 2 survive none. \
                The further member only slows every write.";
     }
+    ETCD_IMPATIENT = "P0477" {
+        "gerçek etcd bu ayarlarla açılmaz: election-timeout {timeout}, heartbeat-interval {interval}",
+        "a real etcd does not start with election-timeout {timeout} and heartbeat-interval {interval}";
+        help: "zaman aşımı, yaşam sinyali aralığının en az beş katı olmalı",
+              "the timeout must be at least five heartbeat intervals";
+        page: "Zaman aşımı çok kısaysa geciken tek bir yaşam sinyali bile seçim başlatır; etcd böyle bir ayarı \
+               açılırken reddeder. Prova ise ne olacağını görebilesiniz diye senaryoyu yine de oynatır.",
+              "With too short a timeout a single late heartbeat begins an election, so etcd refuses such a setting \
+               when it starts. Prova plays the scenario all the same, to show what would happen.";
+    }
     GROUP_SIZES = "P0475" {
         "en az {min}, en çok {max} düğümlük bir grup {count} düğümle başlayamaz",
         "a group of at least {min} and at most {max} nodes cannot begin with {count}";

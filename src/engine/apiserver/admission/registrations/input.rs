@@ -118,6 +118,10 @@ fn shown(call: &Attributes<'_>, object: &Object) -> Value {
         let mut json = object.to_json();
         complete(&mut json);
         if object.kind() == Kind::Pod {
+            // A default of pods, not of their templates. Source: `SetDefaults_Pod`.
+            if let Some(spec) = json["spec"].as_object_mut() {
+                spec.entry("enableServiceLinks").or_insert(json!(true));
+            }
             mount_token(&mut json["spec"]);
         }
         return Value::from(&json);
@@ -143,6 +147,7 @@ fn complete(json: &mut Json) {
             ("terminationGracePeriodSeconds", json!(30)),
             ("dnsPolicy", json!("ClusterFirst")),
             ("securityContext", json!({})),
+            ("schedulerName", json!("default-scheduler")),
         ] {
             fields.entry(name).or_insert(value);
         }
@@ -150,6 +155,8 @@ fn complete(json: &mut Json) {
             let all = fields.get_mut(name).and_then(Json::as_array_mut);
             for own in all.into_iter().flatten().filter_map(Json::as_object_mut) {
                 own.entry("resources").or_insert_with(|| json!({}));
+                own.entry("terminationMessagePath").or_insert(json!("/dev/termination-log"));
+                own.entry("terminationMessagePolicy").or_insert(json!("File"));
             }
         }
     }

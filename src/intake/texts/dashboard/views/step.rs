@@ -161,6 +161,7 @@ crate::texts! {
         OnCalls { tr: "{from}, etcd'den yanıt bekleyen isteklere baktı.", en: "{from} looked at the calls that wait for etcd." },
         OnWatches { tr: "{from}, açık izlemeleri gözden geçirdi.", en: "{from} went through its open watches." },
         OnEtcd { tr: "{from}, yanıt alamadığı etcd'ye yeniden sordu.", en: "{from} asked etcd again." },
+        OnRenewEndpoint { tr: "{from}, etcd'deki adres kaydını yenileme zamanının geldiğini gördü.", en: "{from} saw that its address in etcd is due to be renewed." },
         OnCompact { tr: "{from}, etcd'den eski sürümleri silmesini istedi.", en: "{from} asked etcd to forget old revisions." },
         OnGathered { tr: "{from}, biriken haberleri izleyenlere gönderdi.", en: "{from} sent what had gathered to its watchers." },
         OnServers { tr: "{from}, API sunucularının ayakta olup olmadığına baktı.", en: "{from} looked whether the API servers are up." },

@@ -13,6 +13,9 @@ crate::texts! {
             en: "Nothing was seen about this. Choose a pod, a node or a line of the log and ask again.",
         },
         Recent { tr: "Kümedeki son Event kayıtları", en: "The last Events of the cluster" },
+        Chosen { tr: "Seçili satırın içi", en: "Inside the chosen line" },
+        Machines { tr: "Makineler", en: "Machines" },
+        Happened { tr: "Son olanlar, en yenisi üstte", en: "What happened last, the newest on top" },
         Events { tr: "Event kayıtları", en: "Events" },
         Silence {
             tr: "son yaşam sinyali; kira sonraki {span} boyunca yenilenmedi (fark etme payı: {grace})",

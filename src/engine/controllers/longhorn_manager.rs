@@ -1,0 +1,67 @@
+//! Longhorn's managers label their own pods when they have begun to listen; only then do Longhorn's Services
+//! lead to them. No manifest shows these labels on a pod.
+//!
+//! Soft state: none.
+//!
+//! Simplified: each manager does this itself; here the controller manager does, for those that are ready.
+//! Nothing else that they do is simulated.
+//!
+//! Source: longhorn/longhorn-manager:app/daemon.go `startManager`, types/types.go.
+
+use crate::api::{DaemonSet, Kind, Labels, Object, ObjectKey, Pod};
+use crate::wire::api::{ApiCall, Patch};
+use crate::wire::image_name::repository;
+
+use super::caches::Change;
+use super::config::Config;
+use super::reconcile::{Controller, Plan, Queue, View};
+
+/// What they listen for; each has a label and a Service.
+const SERVERS: [&str; 3] = ["admission-webhook", "conversion-webhook", "recovery-backend"];
+
+/// The labels that the pods of an object give themselves; none unless they are Longhorn's managers.
+#[must_use]
+pub fn own_labels(object: &Object) -> Option<Labels> {
+    let mut containers = object.as_kind::<DaemonSet>()?.spec.template.spec.containers.iter();
+    let label = |own| (format!("longhorn.io/{own}"), format!("longhorn-{own}"));
+    containers
+        .any(|own| repository(&own.image).ends_with("longhorn-manager"))
+        .then(|| SERVERS.into_iter().map(label).collect())
+}
+
+/// The managers of Longhorn.
+#[derive(Clone, Debug)]
+pub struct LonghornManager;
+
+impl Controller for LonghornManager {
+    /// Their DaemonSet, whose status tells when one more is ready.
+    type Key = ObjectKey;
+    type Progress = ();
+
+    const NAME: &'static str = "longhorn-manager";
+    const KINDS: &'static [Kind] = &[Kind::DaemonSet];
+
+    fn new(_config: &Config) -> Self {
+        LonghornManager
+    }
+
+    fn observe(&mut self, _view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+        if change.new.as_ref().and_then(own_labels).is_some() {
+            queue.add(change.key());
+        }
+    }
+
+    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
+        let Some(set) = view.caches.object(Kind::DaemonSet, key) else { return Plan::done() };
+        let Some(labels) = own_labels(&set) else { return Plan::done() };
+        let set_all = || labels.iter().map(|(key, value)| (key.clone(), Some(value.clone())));
+        let pods = view.caches.controlled_by::<Pod>(set.meta().uid);
+        let bare = pods.filter(|pod| pod.is_ready() && !pod.metadata.labels.contains_all(&labels));
+        let calls = bare.map(|pod| ApiCall::Patch {
+            kind: Kind::Pod,
+            key: pod.metadata.key(),
+            patch: Box::new(Patch::Labels(set_all().collect())),
+        });
+        Plan::last(calls.collect())
+    }
+}

@@ -1,0 +1,41 @@
+//! Scenarios that hold here only because something is not simulated.
+
+use super::{UNTOLD, UP, judged, pod};
+
+fn service(name: &str, fields: &str, port: &str) -> String {
+    format!(
+        "---\n{{apiVersion: v1, kind: Service, metadata: {{name: {name}}}, \
+         spec: {{{fields} selector: {{app: p}}, ports: [{{port: 80, {port}}}]}}}}\n"
+    )
+}
+
+#[test]
+fn what_would_stop_requests_elsewhere_leaves_the_answer_open() {
+    let two = format!("{}{}", service("a", "", ""), service("b", "", ""));
+    let through = r#"through: ["b"]"#;
+    let balancer = "type: LoadBalancer, loadBalancerSourceRanges: [10.9.0.0/24],";
+    let rows = [
+        (UP, pod("", "") + &two, through, ""),
+        (UP, pod("dnsPolicy: Default,", "") + &two, "", ""),
+        (UNTOLD, pod("dnsPolicy: Default,", "") + &two, through, ""),
+        (UNTOLD, pod("hostNetwork: true,", "") + &two, through, ""),
+        (UNTOLD, pod("", "") + &service("a", "", "protocol: UDP"), "", ""),
+        (UNTOLD, pod("", "") + &service("a", balancer, ""), "", ""),
+        (
+            UNTOLD,
+            pod("", "") + &two,
+            "",
+            r#"(at: "20s", do: delete("clusterrolebinding/system:coredns"))"#,
+        ),
+    ];
+    let play = |(expected, manifests, client, steps): &(i32, String, &str, &str)| {
+        let text = format!(
+            r##"(title: "t", until: "40s", apply: [inline(r#"{manifests}"#)], steps: [{steps}],
+            traffic: [(name: "c", service: "a", rate: constant(2), start: "30s", {client})],
+            expect: [requests(lost_at_most: 0)])"##
+        );
+        judged("judged-hindered", "s.ron", &text, *expected)
+    };
+    let wrong: Vec<String> = rows.iter().filter_map(play).collect();
+    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+}
