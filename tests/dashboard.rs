@@ -22,6 +22,8 @@ mod picture;
 mod sessions;
 #[path = "dashboard/sitting.rs"]
 mod sitting;
+#[path = "dashboard/spare.rs"]
+mod spare;
 #[path = "dashboard/stage.rs"]
 mod stage;
 

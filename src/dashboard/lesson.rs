@@ -180,6 +180,11 @@ impl<'r> Reading<'r> {
             _ => paragraphs(&blocks, self.words),
         };
         let name = own.unwrap_or_default();
+        if self.original.is_some() {
+            let note =
+                self.bookmarks.iter().find(|own| own.name.value == name && !own.note.is_empty());
+            lines.splice(..0, note.map(|own| Text::plain(own.note.as_str())));
+        }
         if let Some((then, at)) = self.original.and_then(|marks| moment_of(marks, name)).zip(at) {
             let args = [("then", form::moment(lang, then)), ("at", form::moment(lang, at))];
             lines.insert(0, Text::new(Role::Strong, Say::BranchMoment.fill(lang, &args)));
@@ -250,14 +255,15 @@ fn sentences(text: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-/// The blocks without the sentences that tell times or counts of another run.
+/// The blocks without the paragraphs that tell times or counts of another run; what single sentences
+/// leave behind makes no sense.
 fn timeless(blocks: Vec<ProseBlock>) -> Vec<ProseBlock> {
     let lasts = |sentence: &&str| {
         let folded = fold(sentence);
         let timed = ["saniye", "dakika"].iter().any(|word| folded.contains(word));
         !timed && !sentence.contains(|letter: char| letter.is_ascii_digit())
     };
-    let kept = |text: &str| sentences(text).filter(lasts).collect::<Vec<_>>().join(" ");
+    let kept = |text: &str| if lasts(&text) { text.to_owned() } else { String::new() };
     let blocks = blocks.into_iter().filter_map(|block| match &block {
         ProseBlock::Text(text) => Some(ProseBlock::Text(kept(text))),
         ProseBlock::Item(text) => Some(ProseBlock::Item(kept(text))),

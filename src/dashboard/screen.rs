@@ -79,6 +79,8 @@ pub struct Panel {
     pub title: Text,
     /// What it says.
     pub page: Arc<Page>,
+    /// What is drawn, only to be looked at, in the room that the page leaves; a key opens all of it, too.
+    pub spare: Vec<Arc<Page>>,
     /// The line that the reader stands on.
     pub chosen: Option<Stop>,
     /// The keys go to it.

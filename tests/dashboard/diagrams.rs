@@ -121,6 +121,14 @@ fn a_machine_of_the_old_world_says_why_it_is_down() {
 }
 
 #[test]
+fn an_address_in_the_table_leads_to_a_container_or_to_nobody() {
+    let mut app = at("before-kubernetes-six", "g 2600s enter t enter");
+    assert_eq!((diagram(&mut app).stations.len(), end(&mut app)), (3, String::new()));
+    let mut app = at("before-kubernetes-six", "g 1900s enter t down down down enter");
+    assert!(end(&mut app).starts_with("o adreste"), "{}", screen_text(&mut app));
+}
+
+#[test]
 fn golden_screens_of_the_ways() {
     let ways = [
         ("call", "who-asks", "g 96s enter 8 enter"),

@@ -182,3 +182,15 @@ fn no_pod_lies_on_the_large_letters() {
 fn letters_of(row: &&str) -> bool {
     row.contains("█ █") || row.contains("▀ ▀")
 }
+
+#[test]
+fn going_to_one_bookmark_does_not_tell_when_the_next_comes() {
+    let mut app = open("node-failure", Look::default());
+    keys(&mut app, "g fark enter 2");
+    let names: Vec<String> =
+        app.screen().strip.into_iter().flat_map(|own| own.marks).map(|mark| mark.name).collect();
+    assert!(
+        names.contains(&"fark edildi".to_owned()) && !names.contains(&"tahliye".to_owned()),
+        "{names:?}"
+    );
+}

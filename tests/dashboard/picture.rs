@@ -214,6 +214,12 @@ fn nothing_is_called_well_before_it_is() {
         ("runtime-stopped", "75s", "n2 düğümünde çalışma zamanı çöktü."),
         ("partition", "215s", "2 düğümün döndüğünü henüz bilmiyor"),
         ("node-unreachable", "600500ms", "düğümün döndüğünü henüz bilmiyor"),
+        ("full-disk", "250s", "n1 düğümü darda: DiskPressure."),
+        ("full-disk", "250s", "▲ DiskPressure"),
+        ("isolated-leader", "61s", "etcd-3, etcd'nin çoğunluğundan koptu."),
+        ("fixed-address", "100s", "n1 düğümünde kube-proxy durdu."),
+        ("etcd-full", "545s", "NOSPACE"),
+        ("expired-certificates", "630s", "sertifikalarını kabul etmiyor"),
         ("leader-election", "62s", "1 üyesi çalışmıyor; çoğunluk ayakta."),
         ("rolling-update", "5m", "frontend v3 podu hazır değil: ImagePullBackOff."),
     ] {
@@ -397,7 +403,7 @@ fn a_silent_node_is_not_the_cause_of_the_next() {
 
 #[test]
 fn an_election_leads_back_to_the_leader_that_fell_silent() {
-    let mut app = at("leader-election", "61331ms", (80, 24));
+    let mut app = at("leader-election", "61332ms", (80, 24));
     keys(&mut app, "w");
     let text = screen_text(&mut app);
     let places = ["lideri seçildi", "aday oldu", "arıza: etcd lideri"].map(|it| text.find(it));

@@ -24,6 +24,7 @@
 //! | `menu` | what can be done to what is chosen |
 //! | `home` | the list of lessons and scenarios |
 //! | `sitting` `questions` `violation` `desk` | an exercise at work; its answers; from its verdict to the run; its other keys |
+//! | `spare` | what stands in the room that a page leaves |
 //! | `view` `head` `bar` | from the state to a screen; what stands around the panels; its keys |
 
 mod answer;
@@ -45,6 +46,7 @@ mod palette;
 mod questions;
 mod reading;
 mod sitting;
+mod spare;
 mod stage;
 mod travel;
 mod view;

@@ -95,7 +95,13 @@ impl Stage {
         let mut marks = self.marks();
         let own = |mark: &Mark| matches!(mark.kind, MarkKind::Own | MarkKind::Action);
         let seen = |mark: &Mark| !self.asks && mark.at <= self.reached;
-        marks.retain(|mark| !self.secret || own(mark) || seen(mark));
+        // A lesson asks when a moment that nobody planned will come, however its scenario was opened.
+        let is_asked = |mark: &Mark| {
+            let mut all = self.timeline().run().plan().bookmarks.iter();
+            self.lesson.is_some()
+                && all.any(|own| own.first.is_some() && own.name.value == mark.name)
+        };
+        marks.retain(|mark| !self.secret && !is_asked(mark) || own(mark) || seen(mark));
         marks
     }
 

@@ -58,7 +58,8 @@ impl App {
             stage.look();
         }
         let look = self.look;
-        let panels = self.panels();
+        let mut panels = self.panels();
+        self.fill(&mut panels);
         if let (Some(stage), Some(panel)) =
             (&mut self.stage, panels.iter().find(|panel| panel.focus == Focus::Main))
         {
@@ -229,7 +230,7 @@ impl App {
             title = title.and(Role::Accent, format!("  {}", Say::Filtered.fill(lang, &args)));
         }
         let moved = pane.chosen.is_some();
-        Panel { focus, title, chosen: pane.stop(&page), page, active, moved }
+        Panel { focus, title, chosen: pane.stop(&page), page, spare: Vec::new(), active, moved }
     }
 
     /// A panel's page; made anew only when something that it depends on changed.
@@ -295,14 +296,14 @@ impl App {
         })
     }
 
-    fn build(&self, focus: Focus) -> Page {
-        let Some(stage) = self.stage.as_deref() else { return self.home_page() };
+    /// What the pages of a panel are made from.
+    pub(super) fn scene<'s>(&self, stage: &'s Stage, focus: Focus) -> Scene<'s> {
         let lang = self.look.lang;
         let pane = stage.pane_of(focus);
         let chosen = pane.chosen.as_ref().and_then(|stop| stop.target());
         let run = stage.timeline().run();
         let seen = stage.seen();
-        let scene = Scene {
+        Scene {
             run,
             seen,
             known: stage.timeline().known().seen().unwrap_or(seen),
@@ -314,7 +315,12 @@ impl App {
             raw: pane.raw.is_some(),
             filter: &pane.filter,
             asks: stage.asks,
-        };
+        }
+    }
+
+    fn build(&self, focus: Focus) -> Page {
+        let Some(stage) = self.stage.as_deref() else { return self.home_page() };
+        let scene = self.scene(stage, focus);
         match focus {
             Focus::Task => self.task_page(),
             Focus::Main => match &stage.other {

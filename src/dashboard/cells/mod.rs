@@ -10,6 +10,7 @@
 //! | `page` `table` `map` `lanes` `diagram` | blocks as lines |
 //! | `picture` | the cluster, or an election, as a picture |
 //! | `strip` `edges` | the timeline; it and what else lies around the panels or on them |
+//! | `spare` | the room that a page leaves |
 //! | `ascii` | the same in letters of ASCII |
 
 mod ascii;
@@ -20,6 +21,7 @@ mod line;
 mod map;
 mod page;
 mod picture;
+mod spare;
 mod strip;
 mod table;
 
@@ -295,7 +297,15 @@ impl Brush<'_> {
         };
         let tier =
             if self.screen.panels.len() == 1 { tier } else { tier.min(of_width(inner.width)) };
-        self.page(&panel.page, panel.chosen.as_ref(), panel.active, (inner, tier, panel.focus));
+        let room = self.room(usize::from(inner.width.saturating_sub(1)), tier);
+        let (own, left) = match panel.spare.is_empty() {
+            true => (inner, None),
+            false => spare::divide(&page::lines(&panel.page, room), inner),
+        };
+        self.page(&panel.page, panel.chosen.as_ref(), panel.active, (own, tier, panel.focus));
+        if let Some(left) = left {
+            self.spare(&panel.spare, left);
+        }
     }
 
     fn room(&self, width: usize, tier: Tier) -> Room {

@@ -32,6 +32,8 @@ pub struct Seat {
     pub name: Str,
     /// How it stands.
     pub standing: Standing,
+    /// It runs, and reaches no majority.
+    pub is_cut: bool,
     /// It led when it died or froze, or still believes to lead.
     pub led: bool,
     /// It only asks whether asking would be worth while.

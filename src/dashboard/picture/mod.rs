@@ -127,6 +127,8 @@ pub struct Member {
     pub name: Str,
     /// How it stands.
     pub standing: Standing,
+    /// It runs, and reaches no majority.
+    pub is_cut: bool,
 }
 
 /// Why no write passes.
@@ -138,6 +140,8 @@ pub enum Shut {
     NoMajority,
     /// No API server answers.
     NoApi,
+    /// etcd has reached its quota.
+    NoSpace,
 }
 
 /// Work that one process of several does.
@@ -177,6 +181,8 @@ pub enum Fault {
     KubeletDead,
     /// Its containerd is dead; its pods and its heartbeats are not.
     RuntimeDead,
+    /// Its kube-proxy is dead or stands still; the rules that it wrote stay.
+    ProxyDead,
 }
 
 impl Fault {
@@ -190,6 +196,7 @@ impl Fault {
             Fault::KubeletFrozen => Label::KubeletFrozen,
             Fault::KubeletDead => Label::KubeletDead,
             Fault::RuntimeDead => Label::RuntimeDead,
+            Fault::ProxyDead => Label::ProxyDead,
         }
     }
 }
@@ -214,6 +221,8 @@ pub struct Node {
     pub fault: Option<Fault>,
     /// No new pods are wanted here.
     pub cordoned: bool,
+    /// What its kubelet says runs short, as the condition is called: `MemoryPressure`.
+    pub pressure: Option<Str>,
     /// What runs there.
     pub pods: Vec<Pod>,
     /// Processors that pods may use \[thousandths\].
@@ -319,13 +328,15 @@ impl Cluster {
 
     /// What is in trouble, the worst first.
     fn trouble(&self) -> Option<&Target> {
-        let down = |member: &&Member| member.standing.is_down();
+        let down = |member: &&Member| member.standing.is_down() || member.is_cut;
         let member = self.etcd.iter().find(down).map(|member| &member.target);
         if self.shut.is_some() && member.is_some() {
             return member;
         }
         if self.is_crowded() {
-            let troubled = |zone: &&Zone| zone.nodes.iter().any(|node| node.fault.is_some());
+            let troubled = |zone: &&Zone| {
+                zone.nodes.iter().any(|node| node.fault.is_some() || node.pressure.is_some())
+            };
             let zone = self.zones.iter().find(troubled);
             let ailing = self.ailing.as_ref().map(|pod| &pod.target);
             return zone.and_then(|zone| zone.target.as_ref()).or(member).or(ailing);
@@ -341,7 +352,8 @@ impl Cluster {
             self.nodes().find(|node| node.name == held.node).map(|node| &node.target)
         });
         let ailing = self.ailing.as_ref().map(|pod| &pod.target);
-        own.or(short).or(held).or(member).or(ailing)
+        let pressed = self.nodes().find(|node| node.pressure.is_some()).map(|node| &node.target);
+        own.or(pressed).or(short).or(held).or(member).or(ailing)
     }
 
     /// Everything that can be chosen, in the order of reading.

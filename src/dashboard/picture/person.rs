@@ -22,6 +22,8 @@ pub struct Knows {
     pub is_wrong: bool,
     /// How long ago that was, in words.
     pub ago: String,
+    /// These two in fewer words, for a narrow machine.
+    pub brief: [String; 2],
     /// Lines of this machine's table of addresses that lead nowhere, in words; empty when all are right.
     pub stale: String,
 }

@@ -48,12 +48,14 @@ fn standing(standing: Standing, lang: Lang) -> &'static str {
 fn of_cluster<'a>(cluster: &'a Cluster, lang: Lang, said: &mut Vec<Said<'a>>) {
     for member in &cluster.etcd {
         let text = format!("{}: {}", member.name, standing(member.standing, lang));
+        let text = if member.is_cut { format!("{text}; {}", Label::Cut.text(lang)) } else { text };
         said.push((Some(&member.target), text));
     }
     let shut = cluster.shut.map(|shut| match shut {
         Shut::NoLeader => Label::NoLeader,
         Shut::NoMajority => Label::NoMajority,
         Shut::NoApi => Label::NoApi,
+        Shut::NoSpace => Label::NoSpace,
     });
     let idle = cluster.idle.iter().map(|office| match office {
         Office::Scheduler => Label::NoScheduler,
@@ -137,6 +139,7 @@ fn node<'a>(node: &'a Node, lang: Lang, said: &mut Vec<Said<'a>>) {
         }
     }
     parts.extend(node.fault.map(|it| it.label().text(lang).to_owned()));
+    parts.extend(node.pressure.iter().map(|it| it.to_string()));
     if node.cordoned {
         parts.push(Label::Cordoned.text(lang).to_owned());
     }
@@ -265,6 +268,7 @@ fn of_ballot<'a>(ballot: &'a Ballot, lang: Lang, said: &mut Vec<Said<'a>>) {
             parts.push(Label::OldLeader.text(lang).to_owned());
         }
         parts.push(Label::Term.fill(lang, &[("term", seat.term.to_string())]));
+        parts.extend(seat.is_cut.then(|| Label::Cut.text(lang).to_owned()));
         if seat.standing == Standing::Candidate {
             let votes = format!("{} {}/{}", Label::Votes.text(lang), seat.votes, ballot.majority);
             parts.push(votes);

@@ -11,7 +11,7 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::picture::Headline as W;
 
-use super::map::{leader, log, standing, step};
+use super::map::{is_cut, leader, log, standing, step};
 
 /// So many entries of the logs are shown.
 const LOG: u64 = 9;
@@ -86,6 +86,7 @@ fn seat(
         target: Target::Process(slot),
         name: directory.name(slot),
         standing: stands,
+        is_cut: is_cut(scene, slot),
         led: stands != Standing::Leader && node.role() == RaftRole::Leader,
         asks_first: node.role() == RaftRole::PreCandidate,
         term: node.term(),
@@ -110,6 +111,9 @@ fn headline(ballot: &Ballot, lang: Lang) -> Headline {
     } else {
         (W::Leaderless.text(lang).to_owned(), W::NoLeaderMore.text(lang).to_owned())
     };
+    let cut = ballot.seats.iter().filter(|seat| seat.is_cut).map(|seat| seat.name.as_str());
+    let cut = cut.collect::<Vec<_>>().join(", ");
+    let more = if cut.is_empty() { more } else { W::MemberCut.fill(lang, &[("names", cut)]) };
     Headline { says, more, step: String::new() }
 }
 

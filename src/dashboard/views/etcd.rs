@@ -31,7 +31,9 @@ const BAR: (usize, usize) = (5, 20);
 /// What a row is called whose folder or key can be opened; the path follows.
 const TARGET: &str = "key:";
 /// The most lines of a page; who looks for one key among thousands opens its folder, or filters.
-const LINES_MAX: usize = 500;
+const LINES_MAX: usize = 200;
+/// A folder that was opened shows its folders open, as long as that takes no more lines than this.
+const OPEN_MAX: usize = 125;
 /// So many keys are read for one page; of more, what was counted is shown.
 const READ_MAX: usize = 15_000;
 /// So much of a value is shown beside its key: one line.
@@ -71,7 +73,7 @@ fn folder(scene: &Scene<'_>, path: &str) -> Page {
         return one(scene, only);
     }
     // Whoever has opened a folder wants to see what is in it.
-    let most = if path == ROOT { 0 } else { LINES_MAX / 4 };
+    let most = if path == ROOT { 0 } else { OPEN_MAX };
     let most = if scene.filter.is_empty() { most } else { usize::MAX };
     let lines = keys::tree(&pairs, path, most);
     let lines: Vec<Line<'_>> = lines.into_iter().filter(|line| is_shown(scene, line)).collect();

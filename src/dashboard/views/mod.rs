@@ -62,7 +62,7 @@ mod yaml;
 
 pub use compare::compare_page;
 pub use futures::futures_page;
-pub use why::{known_beside, why};
+pub use why::{known_beside, last_events, last_happened, why};
 
 use crate::texts::Pair;
 

@@ -19,6 +19,7 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::net as words;
 use crate::texts::dashboard::views::net::NetWords as W;
 use crate::texts::dashboard::views::objects::ObjectWords;
+use crate::texts::verdict::Verdict;
 use crate::wire::runtime::ServiceRules;
 
 use super::View;
@@ -60,6 +61,12 @@ fn page(scene: &Scene<'_>) -> Page {
         .collect();
     let mut blocks: Vec<Block> =
         super::way::of_moment(scene).map(Block::Diagram).into_iter().collect();
+    if scene.run.sim().world().assumes_dns() {
+        blocks.push(Block::Prose(vec![Text::new(
+            Role::Warning,
+            Verdict::DnsAssumed.text(scene.lang),
+        )]));
+    }
     blocks.extend([services(scene, None), heading(W::Requests.text(scene.lang)), clients(scene)]);
     if !scene.seen.metrics.ways.is_empty() {
         blocks.extend([heading(doors(scene)), ways(scene)]);
@@ -112,7 +119,7 @@ fn is_of_cluster(service: &Service) -> bool {
     service.metadata.namespace == NS_KUBE_SYSTEM || is_api(service)
 }
 
-/// Whether it is the Service of the API servers, whose endpoints are not simulated.
+/// Whether it is the Service of the API servers.
 fn is_api(service: &Service) -> bool {
     service.metadata.namespace == "default" && service.metadata.name == "kubernetes"
 }
@@ -144,10 +151,7 @@ fn service_row(scene: &Scene<'_>, service: &Service, is_judged: bool) -> Row {
     let cells = vec![
         Text::new(Role::Strong, shown(&key)),
         Text::plain(service.spec.cluster_ip.as_str()),
-        match is_api(service) {
-            true => Text::new(Role::Faint, "-"),
-            false => Text::new(role, format!("{ready}/{}", ends.len())),
-        },
+        Text::new(role, format!("{ready}/{}", ends.len())),
         rules,
         Text::plain(form::count(scene.lang, won)),
         Text::new(lost_role, form::count(scene.lang, lost)),

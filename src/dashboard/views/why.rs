@@ -2,6 +2,7 @@
 
 use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Resource as _, reasons};
 use crate::dashboard::model::{Block, Link, Page, Role, Target, Text};
+use crate::dashboard::picture::Entry;
 use crate::dashboard::scene::Scene;
 use crate::kernel::KernelNote;
 use crate::kernel::Slot;
@@ -92,6 +93,28 @@ pub fn known_beside(scene: &Scene<'_>, target: Option<&Target>) -> Vec<Block> {
         blocks.push(Block::Prose(events));
     }
     blocks
+}
+
+/// So many lines fill the room of any page.
+const LINES: usize = 40;
+
+/// The last Events of the cluster as a page of their own; none where there are none.
+#[must_use]
+pub fn last_events(scene: &Scene<'_>) -> Option<Page> {
+    let events = super::detail::recent_events(scene, LINES);
+    let title = Text::new(Role::Faint, WhyWords::Recent.text(scene.lang));
+    (!events.is_empty()).then(|| Page { title, blocks: vec![Block::Prose(events)] })
+}
+
+/// The lines below the map, and those before them, the newest first; none before anything has happened.
+#[must_use]
+pub fn last_happened(scene: &Scene<'_>) -> Option<Page> {
+    let entries = super::map::log::last(scene, LINES).into_iter().rev();
+    let link =
+        |one: Entry| Link { target: None, depth: 0, at: one.at, text: Text::plain(one.text) };
+    let links: Vec<Link> = entries.map(link).collect();
+    let title = Text::new(Role::Faint, WhyWords::Happened.text(scene.lang));
+    (!links.is_empty()).then(|| Page { title, blocks: vec![Block::Chain(links)] })
 }
 
 /// What explains an object. A node whose machine has just died tells nothing of it yet: the fault

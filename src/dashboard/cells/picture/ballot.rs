@@ -88,6 +88,9 @@ fn member(
     let name = cut(&format!(" {} ", seat.name), x + wide - 1 - start);
     canvas.put(start, y, &name, if down { tint } else { Tint::Text });
     canvas.stands_for((start + 1, y), (width(name.trim()), 1), &seat.target);
+    if seat.is_cut {
+        canvas.barrier((x, y + 1), wide, "✂", Label::Cut.text(lang));
+    }
     let key = match seat.standing {
         Standing::Leader => Label::Leader,
         _ if seat.led && room > width(Label::OldLeader.text(lang)) + 1 => Label::OldLeader,

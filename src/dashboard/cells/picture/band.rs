@@ -1,6 +1,6 @@
 //! What Kubernetes believes: one place for each node, right above its machine.
 
-use crate::dashboard::cells::line::width;
+use crate::dashboard::cells::line::{cut, width};
 use crate::dashboard::inks::Tint;
 use crate::dashboard::picture::{Belief, Cluster, Fault, Member, Node, Office, Standing};
 use crate::texts::Key as _;
@@ -36,7 +36,7 @@ pub(super) fn band(canvas: &mut Canvas<'_>, y: usize, cluster: &Cluster, members
 pub(super) fn etcd(canvas: &mut Canvas<'_>, (x, y): (usize, usize), members: &[Member]) {
     let mut x = canvas.put(x, y, "etcd ", Tint::Quiet);
     for member in members {
-        let (sign, tint) = sign(member.standing);
+        let (sign, tint) = if member.is_cut { ("✂", Tint::Wait) } else { sign(member.standing) };
         let end = canvas.put(x, y, sign, tint);
         canvas.stands_for((x, y), (1, 1), &member.target);
         x = end + 1;
@@ -96,7 +96,8 @@ pub(super) fn node(
     node: &Node,
 ) {
     // Where belief and truth differ, the belief is what catches the eye.
-    let wrong = node.fault.is_some() && node.belief == Belief::Ready;
+    let wrong =
+        node.fault.is_some_and(|fault| fault != Fault::ProxyDead) && node.belief == Belief::Ready;
     let (word, tint) = match node.belief {
         Belief::Ready if wrong => ("Ready", Tint::Wait),
         Belief::Ready => ("Ready", Tint::Quiet),
@@ -120,6 +121,10 @@ pub(super) fn node(
     }
     if node.is_late() && node.fault != Some(Fault::Dead) || beat.is_some() {
         fuse(canvas, (x, y + 1), below, node);
+    } else if let Some(pressure) = &node.pressure {
+        let short = pressure.trim_end_matches("Pressure");
+        let word = if width(pressure) + 2 <= below { pressure.as_str() } else { short };
+        canvas.put(x, y + 1, &cut(&format!("▲ {word}"), below), Tint::Wait);
     }
 }
 

@@ -140,6 +140,7 @@ pub(super) fn lid(canvas: &mut Canvas<'_>, y: usize, shut: Option<Shut>) {
         Some(Shut::NoLeader) => Label::NoLeader,
         Some(Shut::NoMajority) => Label::NoMajority,
         Some(Shut::NoApi) => Label::NoApi,
+        Some(Shut::NoSpace) => Label::NoSpace,
     };
     let wide = canvas.width().saturating_sub(4);
     canvas.barrier((2, y), wide, "✖", key.text(canvas.lang));
@@ -160,12 +161,15 @@ fn members(canvas: &mut Canvas<'_>, (y, way): (usize, usize), members: &[Member]
             Standing::Dead => (Label::Dead, Tint::Lost),
             Standing::Frozen => (Label::Frozen, Tint::Wait),
         };
-        let broken = matches!(member.standing, Standing::Dead | Standing::Frozen);
+        let edge = if member.is_cut { Tint::Wait } else { edge };
+        let broken = member.standing.is_down() || member.is_cut;
         canvas.frame((x, y), (wide, 3), edge, broken);
         canvas.put(x + 2, y, &format!(" {} ", member.name), Tint::Text);
         canvas.put(x + 2, y + 1, &format!("{mark} {}", key.text(canvas.lang)), tint);
         canvas.stands_for((x + 3, y), (member.name.chars().count(), 1), &member.target);
-        if member.standing == Standing::Leader {
+        if member.is_cut {
+            canvas.barrier((x, y + 2), wide, "✂", Label::Cut.text(canvas.lang));
+        } else if member.standing == Standing::Leader {
             canvas.put(x + wide / 2, way, "┃", Tint::Live);
         }
         x += wide + 4;

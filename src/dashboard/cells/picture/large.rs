@@ -62,7 +62,7 @@ pub(super) fn state(canvas: &mut Canvas<'_>, at: Place, node: &Node) {
         (Some(Fault::Frozen), _) => (Large::Frozen, Tint::Wait),
         (Some(Fault::Cut), _) => (Large::Cut, Tint::Wait),
         (Some(Fault::KubeletFrozen | Fault::KubeletDead), _) => (Large::Silent, Tint::Wait),
-        (Some(Fault::RuntimeDead), _) => (Large::Broken, Tint::Wait),
+        (Some(Fault::RuntimeDead | Fault::ProxyDead), _) => (Large::Broken, Tint::Wait),
         (None, Belief::Ready) => (Large::Ready, Tint::Text),
         (None, Belief::NotReady | Belief::Unknown | Belief::Nothing) => (Large::Waits, Tint::Quiet),
     };

@@ -80,6 +80,7 @@ const fn tint(node: &Option<&Node>) -> Tint {
         (Some(Fault::Dead | Fault::Frozen), _) => Tint::Lost,
         (_, Belief::Unknown) => Tint::Wait,
         (_, Belief::NotReady | Belief::Nothing) => Tint::Rest,
+        (_, Belief::Ready) if node.pressure.is_some() => Tint::Wait,
         // It works, and takes no new pods.
         (_, Belief::Ready) if node.cordoned => Tint::Quiet,
         (_, Belief::Ready) => Tint::Lit,

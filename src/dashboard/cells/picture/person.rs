@@ -53,8 +53,12 @@ pub(super) fn node(
     let tint = if knows.is_wrong { Tint::Wait } else { Tint::Quiet };
     let end = canvas.put(x, y, &cut(&node.name, room), Tint::Text);
     canvas.stands_for((x, y), (end - x, 1), &node.target);
-    canvas.put(end + 1, y, &cut(&knows.saw, (x + room).saturating_sub(end + 1)), tint);
-    canvas.put(x, y + 1, &cut(&knows.ago, room), Tint::Quiet);
+    let fitting = |whole: &str, brief: &str, room| {
+        cut(if width(whole) <= room { whole } else { brief }, room)
+    };
+    let [saw, ago] = &knows.brief;
+    canvas.put(end + 1, y, &fitting(&knows.saw, saw, (x + room).saturating_sub(end + 1)), tint);
+    canvas.put(x, y + 1, &fitting(&knows.ago, ago, room), Tint::Quiet);
 }
 
 /// Tables of addresses that lead nowhere, right above the machines that read them.

@@ -151,8 +151,12 @@ fn card(canvas: &mut Canvas<'_>, (x, y): (usize, usize), cards: Cards, node: &No
     if !dead {
         canvas.fill((x, y), (wide, high), Tint::Node);
     }
-    let tint = if dead { Tint::Lost } else { Tint::Text };
-    let sign = if node.cordoned { format!("{CLOSED} ") } else { String::new() };
+    let (sign, tint) = match (node.cordoned, &node.pressure) {
+        (_, Some(_)) => ("▲ ".to_owned(), Tint::Wait),
+        (true, None) => (format!("{CLOSED} "), Tint::Text),
+        (false, None) => (String::new(), Tint::Text),
+    };
+    let tint = if dead { Tint::Lost } else { tint };
     canvas.put(x + 1, y, &cut(&format!("{sign}{}", node.name), wide - 2), tint);
     canvas.stands_for((x, y), (wide, high), &node.target);
     // On a narrow card the cross leaves the name, the pods and the age in sight.
@@ -240,9 +244,13 @@ fn in_squares(
                 Some(Fault::Dead | Fault::Frozen) => ("✖", Tint::Lost),
                 Some(Fault::Cut) if severed => ("■", Tint::Live),
                 Some(Fault::Cut) => ("✂", Tint::Wait),
-                Some(Fault::KubeletFrozen | Fault::KubeletDead | Fault::RuntimeDead) => {
-                    ("▲", Tint::Wait)
-                }
+                Some(
+                    Fault::KubeletFrozen
+                    | Fault::KubeletDead
+                    | Fault::RuntimeDead
+                    | Fault::ProxyDead,
+                ) => ("▲", Tint::Wait),
+                None if node.pressure.is_some() => ("▲", Tint::Wait),
                 None if node.cordoned => (CLOSED, Tint::Text),
                 None if node.belief == Belief::Ready => ("■", Tint::Live),
                 None => ("□", Tint::Live),

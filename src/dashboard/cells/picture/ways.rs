@@ -46,10 +46,11 @@ fn way(canvas: &mut Canvas<'_>, (top, end): (usize, usize), place: Place, node: 
             canvas.put(x, top, "╵", Tint::Wait);
         }
         // Heartbeats pass without containerd.
-        Some(Fault::RuntimeDead) | None => open(canvas, (top, end), x, node),
+        Some(Fault::RuntimeDead | Fault::ProxyDead) | None => open(canvas, (top, end), x, node),
     }
-    if let Some(fault @ (Fault::KubeletFrozen | Fault::KubeletDead | Fault::RuntimeDead)) =
-        node.fault
+    if let Some(
+        fault @ (Fault::KubeletFrozen | Fault::KubeletDead | Fault::RuntimeDead | Fault::ProxyDead),
+    ) = node.fault
     {
         // It sits on its machine: the machine itself is well.
         let word = fault.label().text(canvas.lang);
@@ -62,7 +63,7 @@ pub(super) const fn mark(fault: Fault) -> &'static str {
     match fault {
         Fault::Cut => "✂",
         Fault::Frozen | Fault::KubeletFrozen => "❚❚",
-        Fault::Dead | Fault::KubeletDead | Fault::RuntimeDead => "✖",
+        Fault::Dead | Fault::KubeletDead | Fault::RuntimeDead | Fault::ProxyDead => "✖",
     }
 }
 

@@ -160,6 +160,7 @@ const CHORES: &[(&str, W)] = &[
     ("check watches", W::OnWatches),
     ("ask etcd again", W::OnEtcd),
     ("compact", W::OnCompact),
+    ("renew endpoint", W::OnRenewEndpoint),
     ("tell watchers", W::OnGathered),
     ("check servers", W::OnServers),
     ("work", W::OnWork),

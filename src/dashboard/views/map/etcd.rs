@@ -7,6 +7,7 @@ use crate::dashboard::scene::Scene;
 use crate::dashboard::views::parts::is_alive;
 use crate::kernel::{ActorState, Slot};
 use crate::raft::Role as RaftRole;
+use crate::wire::etcd::AlarmType;
 
 /// The members, as they stand in truth.
 pub(super) fn members(scene: &Scene<'_>) -> Vec<Member> {
@@ -19,6 +20,7 @@ pub(super) fn members(scene: &Scene<'_>) -> Vec<Member> {
             target: Target::Process(slot),
             name: directory.name(slot),
             standing: standing(scene, slot, node.role(), leader),
+            is_cut: is_cut(scene, slot),
         })
     };
     (0..).zip(0..world.etcd().len()).filter_map(member).collect()
@@ -27,6 +29,17 @@ pub(super) fn members(scene: &Scene<'_>) -> Vec<Member> {
 /// The member that leads: in the highest term of those that live.
 pub(in crate::dashboard::views) fn leader(scene: &Scene<'_>) -> Option<Slot> {
     scene.run.sim().world().leader(Group::Etcd, |slot| is_alive(scene, slot))
+}
+
+/// Whether a member runs and the network parts it from so many others that no majority is left to it.
+pub(in crate::dashboard::views) fn is_cut(scene: &Scene<'_>, slot: Slot) -> bool {
+    let (sim, directory) = (scene.run.sim(), &scene.seen.directory);
+    let all = directory.counts().etcd_members;
+    let others =
+        (0..all).map(|number| directory.slot(Seat::Etcd(number))).filter(|other| *other != slot);
+    let is_parted =
+        |other: &Slot| sim.links().severs(slot, *other) || sim.links().severs(*other, slot);
+    is_alive(scene, slot) && others.filter(is_parted).count() * 2 >= all as usize
 }
 
 /// How a member stands; of those that believe to lead, one does.
@@ -56,6 +69,9 @@ pub(super) fn shut(scene: &Scene<'_>, members: &[Member]) -> Option<Shut> {
     let alive = members.iter().filter(|member| !member.standing.is_down()).count();
     if alive * 2 <= members.len() {
         return Some(Shut::NoMajority);
+    }
+    if sim.world().etcd().any(|member| member.store().has_alarm(AlarmType::NoSpace)) {
+        return Some(Shut::NoSpace);
     }
     let leads = |member: &Member| member.standing == Standing::Leader;
     // Before the first election nobody has missed a leader yet.

@@ -28,6 +28,11 @@ const STREAK: Span = Span::secs(10);
 
 /// The last things that changed the picture, the newest last.
 pub(in crate::dashboard::views) fn entries(scene: &Scene<'_>) -> Vec<Entry> {
+    last(scene, ENTRIES)
+}
+
+/// The same, at most `most` of them.
+pub(in crate::dashboard::views) fn last(scene: &Scene<'_>, most: usize) -> Vec<Entry> {
     let mut found: Vec<(FactId, Entry)> = Vec::new();
     // The beginning of the losses that are being gone back over.
     let mut lost: Option<(SimTime, (FactId, Entry))> = None;
@@ -37,7 +42,7 @@ pub(in crate::dashboard::views) fn entries(scene: &Scene<'_>) -> Vec<Entry> {
         if lost.as_ref().is_some_and(|(at, _)| at.since(fact.at) > STREAK) {
             found.extend(lost.take().map(|(_, entry)| entry));
         }
-        if found.len() >= ENTRIES {
+        if found.len() >= most {
             break;
         }
         let told = tell(fact, &scene.seen.directory);
@@ -56,7 +61,7 @@ pub(in crate::dashboard::views) fn entries(scene: &Scene<'_>) -> Vec<Entry> {
     }
     found.extend(lost.map(|(_, entry)| entry));
     found.sort_by_key(|(id, _)| *id);
-    let found = found.split_off(found.len().saturating_sub(ENTRIES));
+    let found = found.split_off(found.len().saturating_sub(most));
     found.into_iter().map(|(_, entry)| entry).collect()
 }
 

@@ -37,7 +37,7 @@ use crate::dashboard::scene::Scene;
 use crate::texts::dashboard::views::map as words;
 
 pub(super) use by_hand::why as why_by_hand;
-pub(super) use etcd::{leader, standing};
+pub(super) use etcd::{is_cut, leader, standing};
 
 use super::View;
 use super::machines;

@@ -7,6 +7,7 @@ use crate::api::Node as Told;
 use crate::api::ObjectKey;
 use crate::api::Resource as _;
 use crate::api::Str;
+use crate::api::Taint;
 use crate::api::reasons;
 use crate::cluster::{Machine, Role as Seat};
 use crate::dashboard::model::Target;
@@ -152,6 +153,7 @@ fn boots((place, name): (usize, &str), grace: Span) -> Node {
         grace,
         fault: None,
         cordoned: false,
+        pressure: None,
         pods: Vec::new(),
         cpu: 0,
         taken: 0,
@@ -192,11 +194,23 @@ fn node(
         grace: common.grace,
         fault,
         cordoned: told.spec.unschedulable,
+        pressure: pressure(told),
         pods,
         cpu,
         taken: if common.crowded { 0 } else { asked(scene, name) },
         answers,
     }
+}
+
+/// The first thing that runs short. The taint tells: most nodes have none, and need no second look.
+fn pressure(node: &Told) -> Option<Str> {
+    static ALL: [(Str, Str); 3] = [
+        (reasons::TAINT_MEMORY_PRESSURE, reasons::MEMORY_PRESSURE),
+        (reasons::TAINT_DISK_PRESSURE, reasons::DISK_PRESSURE),
+        (reasons::TAINT_PID_PRESSURE, reasons::PID_PRESSURE),
+    ];
+    let named = |taint: &Taint| ALL.iter().find(|(key, _)| *key == taint.key);
+    node.spec.taints.iter().find_map(named).map(|(_, condition)| condition.clone())
 }
 
 /// Processors that all pods of a node ask for.
@@ -232,7 +246,9 @@ fn fault(scene: &Scene<'_>, name: &str, common: &Common) -> Option<Fault> {
             // Among thousands only those that were ever struck are looked into.
             let spared = common.crowded && scene.seen.facts.fault_on(name).is_none();
             let works = spared || sim.world().runtime(name).is_none_or(Runtime::daemon_up);
-            (!works).then_some(Fault::RuntimeDead)
+            let proxy = find(|seat| matches!(seat, Seat::Proxy(_)));
+            let has_stopped = proxy.is_some_and(|slot| sim.state(slot) != ActorState::Running);
+            if works { has_stopped.then_some(Fault::ProxyDead) } else { Some(Fault::RuntimeDead) }
         }
     }
 }

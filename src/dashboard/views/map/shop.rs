@@ -14,6 +14,7 @@ use crate::observe::Answers;
 use crate::runtime::Life;
 use crate::tell::form;
 use crate::texts::Key as _;
+use crate::texts::dashboard::views::objects::ObjectWords;
 use crate::texts::dashboard::views::picture::{ByHand as W, Headline as Say};
 
 use super::{by_hand, customers, log, nodes, step};
@@ -95,6 +96,7 @@ fn machine(
         grace: Span::ZERO,
         fault,
         cordoned: false,
+        pressure: None,
         pods: own.map(|own| container(scene, own, fault, lives.get(&own.name))).collect(),
         cpu: 0,
         taken: 0,
@@ -139,7 +141,8 @@ fn knows(scene: &Scene<'_>, node: &Node, watch: &Watch, stale: usize) -> Knows {
     let text = W::Stale.fill(lang, &[("count", stale.to_string())]);
     let stale = if stale > 0 && node.fault.is_none() { text } else { String::new() };
     let Some((known, at)) = known.and_then(|known| Some((known, known.looked?))) else {
-        return Knows { saw: W::Never.text(lang).to_owned(), stale, ..Knows::default() };
+        let brief = ["?".to_owned(), String::new()];
+        return Knows { saw: W::Never.text(lang).to_owned(), brief, stale, ..Knows::default() };
     };
     let truth = aboard(scene.run, &node.name);
     let counts = [("up", known.up.to_string()), ("all", known.of.to_string())];
@@ -149,8 +152,10 @@ fn knows(scene: &Scene<'_>, node: &Node, watch: &Watch, stale: usize) -> Knows {
     };
     let is_wrong = known.silent != truth.is_off
         || !known.silent && known.up != truth.planned - truth.down.len();
-    let ago = ("span", form::rough(lang, scene.run.now().since(at)));
-    Knows { saw, is_wrong, ago: W::Ago.fill(lang, &[ago]), stale }
+    let span = form::rough(lang, scene.run.now().since(at));
+    let seen = if known.silent { "✖".to_owned() } else { format!("{}/{}", known.up, known.of) };
+    let brief = [seen, ObjectWords::Ago.fill(lang, &[("age", span.as_str())])];
+    Knows { saw, is_wrong, ago: W::Ago.fill(lang, &[("span", span)]), brief, stale }
 }
 
 /// What the person does now.

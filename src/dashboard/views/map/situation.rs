@@ -5,10 +5,13 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::scene::Scene;
 use crate::kernel::Span;
+use crate::observe::What;
 use crate::tell::form;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::picture::Headline as W;
+use crate::wire::Note;
+use crate::wire::api::StatusReason;
 
 /// A sentence and what follows from it.
 type Said = (String, String);
@@ -16,9 +19,9 @@ type Said = (String, String);
 /// The sentences above the picture.
 pub(super) fn headline(scene: &Scene<'_>, cluster: &Cluster) -> Headline {
     let lang = scene.lang;
-    let ways: [fn(&Cluster, Lang) -> Option<Said>; 14] = [
-        building, closed, machines, silent, waiting, offices, load, broken, short, held, ailing,
-        rollout, remains, boots,
+    let ways: [fn(&Cluster, Lang) -> Option<Said>; 16] = [
+        building, closed, machines, silent, parted, pressed, waiting, offices, load, broken, short,
+        held, ailing, rollout, remains, boots,
     ];
     let mut found = ways.iter().filter_map(|way| way(cluster, lang));
     let (says, mut more) = found.next().unwrap_or_else(|| calm(cluster, lang));
@@ -31,6 +34,14 @@ pub(super) fn headline(scene: &Scene<'_>, cluster: &Cluster) -> Headline {
     } else if let Some((drain, _)) = held(cluster, lang).filter(|(drain, _)| *drain != says) {
         // Somebody waits for this drain, whatever else is wrong.
         more = drain;
+    }
+    if offices(cluster, lang).is_some_and(|(idle, _)| idle == says) && has_refused_components(scene)
+    {
+        W::Expired.text(lang).clone_into(&mut more);
+    }
+    // Customers who are answered rest on this.
+    if cluster.shut.is_some() && scene.run.sim().world().assumes_dns() {
+        more = format!("{more} {}", W::DnsAssumed.text(lang));
     }
     Headline { says, more, step: String::new() }
 }
@@ -64,6 +75,7 @@ fn not_all_ready(cluster: &Cluster, lang: Lang) -> Said {
 fn closed(cluster: &Cluster, lang: Lang) -> Option<Said> {
     Some(match cluster.shut? {
         Shut::NoApi => plain(W::NoApi, W::NoApiMore, lang),
+        Shut::NoSpace => plain(W::NoSpace, W::NoMajorityMore, lang),
         Shut::NoLeader => plain(W::NoLeader, W::NoLeaderMore, lang),
         Shut::NoMajority if cluster.etcd.iter().all(|member| member.standing.is_down()) => {
             plain(W::NoMember, W::NoMajorityMore, lang)
@@ -176,9 +188,36 @@ fn programs(cluster: &Cluster, lang: Lang) -> Option<Said> {
         Fault::KubeletFrozen => (W::KubeletFrozen, W::KubeletMore),
         Fault::KubeletDead => (W::KubeletDead, W::KubeletMore),
         Fault::RuntimeDead => (W::RuntimeDead, W::RuntimeMore),
+        Fault::ProxyDead => (W::ProxyDead, W::ProxyMore),
         Fault::Dead | Fault::Frozen | Fault::Cut => return None,
     };
     Some((says.fill(lang, &[("node", node.name.as_str())]), more.text(lang).to_owned()))
+}
+
+/// Members of etcd that reach no majority.
+fn parted(cluster: &Cluster, lang: Lang) -> Option<Said> {
+    let cut = cluster.etcd.iter().filter(|member| member.is_cut);
+    let names = cut.map(|member| member.name.as_str()).collect::<Vec<_>>().join(", ");
+    let more = W::MemberCutMore.text(lang).to_owned();
+    (!names.is_empty()).then(|| (W::MemberCut.fill(lang, &[("names", names.as_str())]), more))
+}
+
+/// Whether an API server has refused the certificate of one of the cluster's own processes.
+fn has_refused_components(scene: &Scene<'_>) -> bool {
+    scene.seen.facts.iter().any(|(_, fact)| {
+        let What::Noted(Note::Denied(denial)) = &fact.what else { return false };
+        denial.reason == StatusReason::Unauthorized && denial.user.starts_with("system:kube-")
+    })
+}
+
+/// Machines on which memory, disk or process numbers run short.
+fn pressed(cluster: &Cluster, lang: Lang) -> Option<Said> {
+    let all: Vec<&Node> = cluster.nodes().filter(|node| node.pressure.is_some()).collect();
+    let word = all.first()?.pressure.as_deref()?;
+    let key = if all.len() == 1 { W::Pressed } else { W::ManyPressed };
+    let args =
+        [("names", names(&all)), ("word", word.to_owned()), ("count", count(lang, all.len()))];
+    Some((key.fill(lang, &args), W::PressedMore.text(lang).to_owned()))
 }
 
 /// Pods without a node.
@@ -242,7 +281,8 @@ fn broken(cluster: &Cluster, lang: Lang) -> Option<Said> {
         let ready = it.ready[0].to_string();
         W::RolloutStuck.fill(lang, &[("old", it.versions[0].as_str()), ("ready", &ready)])
     });
-    Some((W::Broken.fill(lang, &args), more))
+    let key = if pod.word == "Running" { W::Unready } else { W::Broken };
+    Some((key.fill(lang, &args), more))
 }
 
 /// Pods that nobody may create.

@@ -1,0 +1,63 @@
+//! A large screen is used: what a page leaves empty shows what the chosen line opens, and what happened.
+
+use prova::dashboard::app::Look;
+
+use crate::stage::{keys, open, screen_text};
+
+/// The cells of the largest rectangle in which nothing stands.
+fn largest_blank(screen: &str, wide: usize) -> usize {
+    let (mut heights, mut largest) = (vec![0; wide], 0);
+    for row in screen.lines() {
+        let mut letters = row.chars();
+        for height in &mut heights {
+            *height = if letters.next().is_none_or(|own| own == ' ') { *height + 1 } else { 0 };
+        }
+        for left in 0..wide {
+            let mut low = usize::MAX;
+            for (count, height) in heights[left..].iter().enumerate() {
+                low = low.min(*height);
+                largest = largest.max(low * (count + 1));
+            }
+        }
+    }
+    largest
+}
+
+#[test]
+fn no_view_leaves_a_quarter_of_the_screen_empty() {
+    // Not the log and the network: their lines fill every row, and only end before the right edge.
+    let views = [
+        "2",
+        "2 enter",
+        ": nodes enter",
+        "6",
+        "7 enter",
+        "8",
+        ": etcd enter",
+        ": controllers enter",
+    ];
+    let mut empty = Vec::new();
+    for size in [(120, 36), (160, 45)] {
+        let mut app = open("node-failure", Look { size, ..Look::default() });
+        keys(&mut app, "g 120s enter");
+        for view in views {
+            keys(&mut app, &format!("1 {} {view}", &view[..1].replace(':', "1")));
+            app.hush();
+            let (wide, high, text) =
+                (usize::from(size.0), usize::from(size.1), screen_text(&mut app));
+            if 4 * largest_blank(&text, wide) >= wide * high {
+                empty.push(format!("{view}\n{text}"));
+            }
+        }
+    }
+    assert!(empty.is_empty(), "{}", empty.join("\n"));
+}
+
+#[test]
+fn the_spare_room_follows_the_chosen_line() {
+    let mut app = open("node-failure", Look { size: (120, 36), ..Look::default() });
+    keys(&mut app, "g 120s enter 2 down");
+    assert!(screen_text(&mut app).contains("Seçili satırın içi  Node (4)"));
+    keys(&mut app, "down");
+    assert!(screen_text(&mut app).contains("Seçili satırın içi  Pod (21)"));
+}
