@@ -111,7 +111,7 @@ pub fn measure(plan: Plan, numbers: &[&Number]) -> Result<Vec<Option<u64>>, Stri
                 let before = counts.get(&(from, client.as_str()))?.1;
                 let mut later = counts.iter().filter(|((at, who), _)| *at > from && who == client);
                 let found = later.find(|((at, _), (_, lost))| *at <= until && *lost > before);
-                found.map(|((at, _), _)| at.since(from).as_secs() * WHOLE)
+                found.map(|((at, _), _)| at.since(from).as_millis())
             }
             Quantity::Lost(client) => Some(window(client).1 * WHOLE),
             Quantity::Asked(client) => Some((window(client).0 + window(client).1) * WHOLE),
@@ -141,8 +141,8 @@ fn looks(one: &Number, end: SimTime) -> Vec<SimTime> {
         Quantity::First(_) => Vec::new(),
         Quantity::Pods(_) | Quantity::Field(_) => vec![from],
         Quantity::FirstLost(_) => {
-            let seconds = (0..).map(|second| from + Span::secs(second));
-            seconds.take_while(|at| *at < until).chain([until]).collect()
+            let tenths = (0..).map(|tenth| from + Span::millis(100 * tenth));
+            tenths.take_while(|at| *at < until).chain([until]).collect()
         }
         Quantity::Lost(_)
         | Quantity::Asked(_)

@@ -70,7 +70,7 @@ pub struct Number {
 pub enum Quantity {
     /// Seconds until this holds for the first time.
     First(Predicate),
-    /// Seconds until a client loses a request; a whole number of them.
+    /// Seconds until a client loses a request, to a tenth.
     FirstLost(String),
     /// Requests of a client that were lost.
     Lost(String),
