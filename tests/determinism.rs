@@ -1,6 +1,6 @@
 //! Same seed, same run: twice in a process, in two threads, from a clone half-way, with observers
 //! and without, and against the digests pinned in `tests/digests.txt` (which the release build is
-//! held against in `.ci/run`).
+//! held against in `.ci/release`).
 //!
 //! `PROVA_REWRITE=1 cargo test --test determinism` writes the pinned digests anew; whoever does so
 //! says in the commit why runs have changed.
