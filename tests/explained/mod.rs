@@ -105,6 +105,24 @@ fn the_trail_has_what_a_policy_audits_and_whom_the_server_saw() {
     has(&trail.replace('\\', ""), &[failure]);
 }
 
+#[test]
+fn a_policy_sees_what_the_server_fills_in() {
+    let scenario = r##"(title: "t", until: "30s", apply: [inline(r#"
+{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicy, metadata: {name: p},
+ spec: {matchConstraints: {resourceRules: [{operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods]}]},
+  validations: [{expression: "object.spec.enableServiceLinks && object.spec.schedulerName == 'default-scheduler'"},
+   {expression: "object.spec.containers.all(c, c.terminationMessagePolicy == 'File')"}]}}
+---
+{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicyBinding, metadata: {name: b},
+ spec: {policyName: p, validationActions: [Deny]}}"#)],
+        steps: [
+            (at: "20s", do: apply(inline("{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {containers: [{name: c, image: nginx}]}}"))),
+            (at: "21s", do: apply(inline("{apiVersion: v1, kind: Pod, metadata: {name: b}, spec: {enableServiceLinks: false, containers: [{name: c, image: nginx}]}}"))),
+        ],
+        expect: [eventually(that: exists("pod/a")), never(that: exists("pod/b"))])"##;
+    said(&["run", "a.ron"], &with("explained-defaults", "a.ron", scenario));
+}
+
 /// A webhook that adds a container whenever it is asked makes a pod invalid the second time.
 #[test]
 fn a_webhook_is_asked_again_only_if_somebody_changed_the_object_after_it() {

@@ -71,3 +71,19 @@ fn the_managers_of_longhorn_label_themselves() {
     };
     all("judged-longhorn", &[(UP, managers("update")), (UNTOLD, managers("get"))]);
 }
+
+#[test]
+fn a_replica_that_a_stopped_operator_owes_is_missing_at_the_end() {
+    let story = include_str!("../../scenarios/operator.ron");
+    let steps = &story[..story.find("    expect: [").expect("expectations")];
+    let steps = steps
+        .replace(
+            r#""manifests/prometheus-definition.yaml""#,
+            &format!("inline(r#\"{DEFINITION}\"#)"),
+        )
+        .replace(r#""manifests/prometheus-operator.yaml""#, &format!("inline(r#\"{OPERATOR}\"#)"));
+    for (expected, replicas) in [(UP, 1), (DOWN, 0)] {
+        let text = steps.replace(r#"operator", 1)"#, &format!(r#"operator", {replicas})"#)) + ")";
+        assert_eq!(super::judged("judged-owed", "s.ron", &text, expected), None);
+    }
+}

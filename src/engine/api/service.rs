@@ -168,6 +168,10 @@ pub struct EndpointPort {
     pub app_protocol: Str,
 }
 
+/// Where the API servers listen, behind the Service `kubernetes`.
+/// Source: kubernetes/kubernetes:cmd/kubeadm/app/constants/constants.go `KubeAPIServerPort`.
+pub const API_SERVER_PORT: i32 = 6443;
+
 /// The label on a slice that names its Service.
 pub const SERVICE_NAME_LABEL: Str = arcstr::literal!("kubernetes.io/service-name");
 

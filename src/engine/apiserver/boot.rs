@@ -14,7 +14,7 @@ use std::sync::Arc;
 use crate::api::priority_class::SYSTEM_CLASSES;
 use crate::api::rbac;
 use crate::api::reasons::{NS_DEFAULT, NS_KUBE_NODE_LEASE, NS_KUBE_PUBLIC, NS_KUBE_SYSTEM};
-use crate::api::service::ServicePort;
+use crate::api::service::{API_SERVER_PORT, ServicePort};
 use crate::api::storage_class::{DEFAULT_STORAGE_CLASS, IS_DEFAULT_CLASS, LOCAL_PATH};
 use crate::api::{
     IntOrString, Namespace, Object, ObjectMeta, PriorityClass, Service, StorageClass, Str,
@@ -33,8 +33,6 @@ use super::{endpoint_leases, fairness};
 const USER: Str = arcstr::literal!("system:apiserver");
 /// The name of the Service through which pods reach the API servers.
 pub(super) const SERVICE: Str = arcstr::literal!("kubernetes");
-/// Where they listen. Source: kubernetes/kubernetes:cmd/kubeadm/app/constants/constants.go `KubeAPIServerPort`.
-pub(super) const SECURE_PORT: i32 = 6443;
 /// Between two attempts.
 const RETRY: Span = Span::secs(1);
 
@@ -158,7 +156,7 @@ fn kubernetes_service(config: &Config) -> Object {
         name: arcstr::literal!("https"),
         protocol: arcstr::literal!("TCP"),
         port: 443,
-        target_port: Some(IntOrString::Int(SECURE_PORT)),
+        target_port: Some(IntOrString::Int(API_SERVER_PORT)),
         node_port: 0,
     });
     service.into()

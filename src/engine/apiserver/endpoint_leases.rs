@@ -4,11 +4,14 @@
 //! lease that ends soon, reads the keys of all, and writes what it finds into the EndpointSlice.
 //!
 //! Simplified: a server without peers keeps no key, since nobody would notice its end. The slice of a new
-//! cluster has all servers from the start. No `Endpoints` object is written beside it.
+//! cluster has all servers from the start. One that starts again is back in it after ten seconds, not at
+//! once. No `Endpoints` object is written beside it.
 //! Source: kubernetes/kubernetes:pkg/controlplane/reconcilers/{lease,endpointsadapter}.go.
 
 use crate::api::reasons::NS_DEFAULT;
-use crate::api::service::{Endpoint, EndpointConditions, EndpointPort, SERVICE_NAME_LABEL};
+use crate::api::service::{
+    API_SERVER_PORT, Endpoint, EndpointConditions, EndpointPort, SERVICE_NAME_LABEL,
+};
 use crate::api::{EndpointSlice, Kind, Object, ObjectMeta, Resource as _, Str};
 use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
@@ -19,7 +22,7 @@ use crate::wire::etcd::{
     PutRequest, RangeRequest, RequestOp, ResponseOp, TxnRequest,
 };
 
-use super::boot::{SECURE_PORT, SERVICE};
+use super::boot::SERVICE;
 use super::etcd_client::Asker;
 use super::server::{ApiServer, timer};
 
@@ -43,7 +46,7 @@ pub(super) fn slice(addresses: impl IntoIterator<Item = Str>) -> EndpointSlice {
     addresses.sort();
     let port = EndpointPort {
         name: arcstr::literal!("https"),
-        port: SECURE_PORT,
+        port: API_SERVER_PORT,
         protocol: arcstr::literal!("TCP"),
         ..EndpointPort::default()
     };

@@ -101,9 +101,6 @@ fn knows_services(rules: &Rules) -> bool {
 const OWN_SERVICE: (&str, &str) = ("default", "kubernetes");
 /// The port of that Service.
 const HTTPS: i32 = 443;
-/// The port of the API server itself.
-/// Source: kubernetes/kubernetes:cmd/kubeadm/app/constants/constants.go `KubeAPIServerPort`.
-const SECURE_PORT: i32 = 6443;
 
 impl Runtime {
     /// How the program of a container behaves, and what its command says of it.
@@ -262,7 +259,7 @@ impl Runtime {
             return Some(false);
         }
         if service == ObjectKey::new(OWN_SERVICE.0, OWN_SERVICE.1) {
-            let (port, protocol) = (SECURE_PORT, "TCP".into());
+            let (port, protocol) = (crate::api::service::API_SERVER_PORT, "TCP".into());
             let server = Target { port, protocol, ..Target::default() };
             let opens = need.port.is_none_or(|port| port == HTTPS);
             // No selector means the API server, and whether a block has its address is open.

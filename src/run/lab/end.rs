@@ -292,12 +292,14 @@ fn whole(object: &Object, model: &Model, now: SimTime) -> Option<Why> {
     Some(unwell.map_or(Why::TooFew { ready, wanted }, |pod| Why::Pod(pod.metadata.key())))
 }
 
-/// A Prometheus or an Alertmanager whose operator is installed and has made no StatefulSet of it.
+/// A Prometheus or an Alertmanager whose operator is installed, and has not made a StatefulSet of that size.
 fn unmade(object: &Object, model: &Model) -> Option<Why> {
     let operator = model.all(Kind::Deployment).find_map(operator_in)?;
     let wanted = stateful_set(object, operator)?.spec.replicas;
-    let is_missing = model.get(Kind::StatefulSet, &set_of(object)).is_none();
-    (is_missing && wanted > 0).then_some(Why::TooFew { ready: 0, wanted })
+    let set = model.get(Kind::StatefulSet, &set_of(object));
+    let made = set.and_then(Object::replicas).unwrap_or(0);
+    let ready = set.and_then(Object::progress).map_or(0, |own| own.ready);
+    (made < wanted).then_some(Why::TooFew { ready, wanted })
 }
 
 /// Why an autoscaler does not scale. Metrics and requests may come later; where its target has no scale,

@@ -112,7 +112,7 @@ fn secs(span: Option<Span>) -> String {
 fn becomes(cluster: &Cluster, node: &Node) -> W {
     let takes = |other: &Node| {
         other.name != node.name
-            && other.fault.is_none()
+            && other.fault.is_none_or(|fault| fault == Fault::ProxyDead)
             && !other.cordoned
             && other.belief == Belief::Ready
     };

@@ -229,7 +229,10 @@ fn container(server: &Server, spec: &Value, data: &str) -> Value {
     let version = text("version").map(|own| format!(":v{}", own.trim_start_matches('v')));
     let usual = format!("prometheus/{}{}", server.name, version.unwrap_or_default());
     let port = text("portName").unwrap_or("web");
-    let folder = |volume: &Value| json!({"name": volume["name"], "mountPath": format!("/etc/{}/{}", server.name, volume["name"].as_str().unwrap_or_default())});
+    let folder = |volume: &Value| {
+        let name = volume["name"].as_str().unwrap_or_default();
+        json!({"name": name, "mountPath": format!("/etc/{}/{name}", server.name)})
+    };
     let named = more_volumes(spec);
     let mut mounts = vec![json!({"name": data, "mountPath": format!("/{}", server.name)})];
     mounts.extend(items(spec, "volumeMounts").iter().cloned());

@@ -120,13 +120,13 @@ pub(crate) fn cluster(cluster: &Cluster, check: &mut Check<'_>) {
     for (name, value) in &cluster.settings {
         setting((&name.value, name.span), (&value.value.0, value.span), check);
     }
-    patience(cluster, check);
+    election_timeout(cluster, check);
 }
 
 /// An election timeout with which a real etcd does not start.
 ///
 /// Source: etcd-io/etcd:server/embed/config.go `Validate`.
-fn patience(cluster: &Cluster, check: &mut Check<'_>) {
+fn election_timeout(cluster: &Cluster, check: &mut Check<'_>) {
     let given = |flag: &str| {
         let (_, value) = cluster.settings.iter().find(|(name, _)| name.value.ends_with(flag))?;
         Some((kernel::Span::read(&value.value.0)?, value.span))

@@ -30,8 +30,8 @@ pub(in crate::scenario) fn hindered(objects: &[&Object], traffic: &[Traffic]) ->
             doubts.push(Doubt { client, ..Doubt::new(object, field, Turn::Blocks) });
         };
         let way: Vec<_> = std::iter::once(&client.service).chain(&client.through).collect();
-        for (place, (object, service)) in way.iter().filter_map(|own| find(&own.value)).enumerate()
-        {
+        for (place, called) in way.iter().enumerate() {
+            let Some((object, service)) = find(&called.value) else { continue };
             let ports = &service.spec.ports;
             if !ports.is_empty()
                 && ports.iter().all(|own| ["UDP", "SCTP"].contains(&own.protocol.as_str()))

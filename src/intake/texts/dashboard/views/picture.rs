@@ -192,7 +192,7 @@ crate::texts! {
         },
         ProxyDead { tr: "{node} düğümünde kube-proxy durdu.", en: "The kube-proxy of {node} has stopped." },
         ProxyMore {
-            tr: "Yazdığı kurallar yerinde duruyor; podlar değişince eskiyecekler.",
+            tr: "Yazdığı kurallar yerinde duruyor, ama podlar değişince güncellenmeyecek.",
             en: "The rules that it wrote stay; they go stale when pods change.",
         },
         NoSpace { tr: "etcd kotasını doldurdu (NOSPACE).", en: "etcd has reached its quota (NOSPACE)." },
