@@ -140,7 +140,7 @@ fn a_silent_member_costs_one_time_out_and_is_left() {
 /// What a component reads: straight from the cache.
 fn cached(stage: &mut Stage, server: usize) -> usize {
     let call = ApiCall::List { kind: Kind::ConfigMap, scope: Scope::default() };
-    match stage.call((server, server), "system:kube-scheduler", call) {
+    match stage.call((server, server), "system:kube-controller-manager", call) {
         Some(Ok(ApiOk::List { items, .. })) => items.len(),
         other => panic!("no list: {other:?}"),
     }

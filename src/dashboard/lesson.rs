@@ -13,6 +13,9 @@ use crate::texts::{Lang, fold};
 use super::keymap::Words;
 use super::model::{Block, Page, Passage, Role, Target, Text};
 
+/// Moments of two runs that lie closer together are the same for a chapter, which rounds to seconds.
+const ALIKE: Span = Span::millis(100);
+
 /// A chapter that is read beside a run.
 #[derive(Clone, Copy, Debug)]
 pub struct Reading<'r> {
@@ -174,27 +177,46 @@ impl<'r> Reading<'r> {
             |block: &ProseBlock| matches!(block, ProseBlock::Heading(_, it) if it == title);
         let told = told.blocks.iter().filter(is_said).filter(|block| !is_title(block));
         let blocks: Vec<ProseBlock> = told.cloned().collect();
-        let mut lines = match (self.original, own) {
-            // The chapter's times are those of another run.
-            (Some(_), Some(_)) => paragraphs(&timeless(blocks), self.words),
-            _ => paragraphs(&blocks, self.words),
-        };
         let name = own.unwrap_or_default();
-        if self.original.is_some() {
-            let note =
-                self.bookmarks.iter().find(|own| own.name.value == name && !own.note.is_empty());
-            lines.splice(..0, note.map(|own| Text::plain(own.note.as_str())));
-        }
-        if let Some((then, at)) = self.original.and_then(|marks| moment_of(marks, name)).zip(at) {
-            let args = [("then", form::moment(lang, then)), ("at", form::moment(lang, at))];
-            lines.insert(0, Text::new(Role::Strong, Say::BranchMoment.fill(lang, &args)));
-        }
+        let mut lines = match self.original {
+            Some(original) if own.is_some() => self.on_branch(name, original, blocks),
+            Some(_) | None => paragraphs(&blocks, self.words),
+        };
         if self.bets.contains_key(name)
             && let Some(came) = self.came_of(name)
         {
             lines.insert(0, Text::new(Role::Strong, came));
         }
         Passage { target, at: label, now, lines }
+    }
+
+    /// A passage on a branch: the branch's own times beside those of the original run, and what the chapter
+    /// says without times. A moment that nobody planned and that came as before keeps its first paragraph.
+    fn on_branch(&self, name: &str, original: &[Mark], mut blocks: Vec<ProseBlock>) -> Vec<Text> {
+        let lang = self.words.lang;
+        let (at, then) = (self.at(name), moment_of(original, name));
+        let mut lines = Vec::new();
+        if let Some((then, at)) = then.zip(at) {
+            let args = [("then", form::moment(lang, then)), ("at", form::moment(lang, at))];
+            lines.push(Text::new(Role::Strong, Say::BranchMoment.fill(lang, &args)));
+            let before = Reading { marks: original, ..*self }.since(name, then);
+            if let Some(((since, came), (_, took))) = self.since(name, at).zip(before) {
+                let [came, took] = [came, took].map(|own| form::span(lang, own));
+                let args = [("since", since), ("came", &came), ("took", &took)];
+                lines.push(Text::plain(Say::BranchTook.fill(lang, &args)));
+            }
+        }
+        let bookmark = self.bookmarks.iter().find(|own| own.name.value == name);
+        let came_alike =
+            then.zip(at).is_some_and(|(then, at)| then.max(at).since(then.min(at)) < ALIKE);
+        let holds = came_alike && bookmark.is_some_and(|own| own.first.is_some());
+        if let Some(own) = bookmark.filter(|own| !holds && !own.note.is_empty()) {
+            lines.push(Text::plain(own.note.as_str()));
+        }
+        let later = blocks.split_off(usize::from(holds).min(blocks.len()));
+        blocks.extend(timeless(later));
+        lines.extend(paragraphs(&blocks, self.words));
+        lines
     }
 
     /// How long it took until the passage of the moment, where that was to be predicted.

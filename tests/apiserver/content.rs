@@ -349,7 +349,7 @@ proptest! {
     fn another_change_is_another_digest(one in change(), other in change()) {
         let same = one.0 == other.0;
         let [one, other] = [one, other].map(|(_, call)| {
-            let request = prova::wire::api::ApiRequest { id: 1, user: ADMIN.into(), login: None, call };
+            let request = prova::wire::api::ApiRequest { id: 1, user: ADMIN.into(), login: None, call, spelled: None };
             let mut digest = Digest::default();
             ApiServerIn::Request(Box::new(request)).digest(&mut digest);
             digest

@@ -229,7 +229,7 @@ impl Stage {
         let id = self.next_call;
         self.next_call += 1;
         let to = self.sim.world().server_slot(server);
-        let request = ApiRequest { id, user: user.into(), login: None, call };
+        let request = ApiRequest { id, user: user.into(), login: None, call, spelled: None };
         self.say(client, to, ApiServerIn::Request(Box::new(request)));
         id
     }

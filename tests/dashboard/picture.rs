@@ -193,7 +193,7 @@ fn of_text(text: &str, moment: &str, look: Look) -> App {
 #[test]
 fn a_step_says_what_it_did_and_not_what_was_sent_last() {
     for (name, before, said) in [
-        ("node-failure", "59999ms", "n2 adlı düğümün elektriği kesilir."),
+        ("node-failure", "59999ms", "n2 adlı düğüm çöktü."),
         ("rolling-update", "59999ms", "kubectl set image deployment frontend"),
     ] {
         let mut app = at(name, before, (120, 36));
@@ -237,9 +237,9 @@ fn heartbeats_pass_a_dead_containerd() {
 }
 
 #[test]
-fn two_faults_of_one_moment_have_their_own_notes() {
+fn two_faults_of_one_moment_have_their_own_lines() {
     let text = screen_text(&mut at("quorum-loss", "60500ms", (120, 36)));
-    for note in ["Birinci üye çöker", "İkinci üye çöker; çoğunluk gitti"] {
+    for note in ["etcd-1 adlı üye çöktü", "etcd-2 adlı üye çöktü"] {
         assert_eq!(text.matches(note).count(), 1, "{note}: {text}");
     }
 }

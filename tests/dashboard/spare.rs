@@ -25,14 +25,17 @@ fn largest_blank(screen: &str, wide: usize) -> usize {
 
 #[test]
 fn no_view_leaves_a_quarter_of_the_screen_empty() {
-    // Not the log and the network: their lines fill every row, and only end before the right edge.
     let views = [
         "2",
         "2 enter",
         ": nodes enter",
+        "3",
+        "4",
         "6",
+        "7",
         "7 enter",
         "8",
+        "9",
         ": etcd enter",
         ": controllers enter",
     ];
@@ -60,4 +63,71 @@ fn the_spare_room_follows_the_chosen_line() {
     assert!(screen_text(&mut app).contains("Seçili satırın içi  Node (4)"));
     keys(&mut app, "down");
     assert!(screen_text(&mut app).contains("Seçili satırın içi  Pod (21)"));
+}
+
+#[test]
+fn no_view_cuts_a_word_on_a_large_screen() {
+    let mut cut = Vec::new();
+    for size in [(120, 36), (160, 45)] {
+        let mut app = open("node-failure", Look { size, ..Look::default() });
+        keys(&mut app, "g 120s enter");
+        for view in '1'..='9' {
+            keys(&mut app, &view.to_string());
+            app.hush();
+            cut.extend(
+                screen_text(&mut app).lines().filter(|row| row.contains('…')).map(str::to_owned),
+            );
+        }
+    }
+    assert!(cut.is_empty(), "{}", cut.join("\n"));
+}
+
+#[test]
+fn what_repeats_itself_is_one_line_until_it_is_asked_for() {
+    let mut app = open("node-failure", Look { size: (120, 36), ..Look::default() });
+    let mut rows = |pressed: &str, word: &str| {
+        keys(&mut app, pressed);
+        screen_text(&mut app).lines().filter(|row| row.contains(word)).count()
+    };
+    assert_eq!(rows("g 120s enter 3", "10 kez,"), 1);
+    assert!(rows("/ kayboldu enter", "isteği kayboldu") > 10);
+    assert_eq!(rows("8", "update  Lease"), 1);
+    assert!(rows("/ Lease enter", "update  Lease") > 15);
+}
+
+#[test]
+fn the_map_is_not_calm_while_work_is_left_undone() {
+    let rows = [
+        ("operator", "220s", "hepsi henüz yok"),
+        ("high-availability", "65s", "▲ API sunucusu 2/3"),
+        ("slow-disks", "185s", "3 üyesinin diski yavaş"),
+        ("expired-certificates", "606s", "▲ sertifika geçersiz"),
+        ("api-flood", "250s", "API sunucusu dolu"),
+        ("fault-tour", "185s", "backend podları geç yanıt veriyor"),
+        ("closing-namespace", "75s", "1 pod kapanıyor"),
+        ("missing-config", "130s", "kasa podu hazır değil: FailedMount"),
+        ("node-shutdown", "75s", "n2 kapatıldı"),
+        ("component-accounts", "50s", "generic-garbage-collector işini yapamıyor"),
+    ];
+    for (scenario, at, said) in rows {
+        let mut app = open(scenario, Look { size: (120, 36), ..Look::default() });
+        keys(&mut app, &format!("g {at} enter 1"));
+        let text = screen_text(&mut app);
+        assert!(text.contains(said), "{text}");
+    }
+}
+
+#[test]
+fn why_is_asked_of_what_the_sentence_speaks_of() {
+    let rows = [
+        ("rolling-update", "70s", "Neden?  pod/frontend"),
+        ("cluster-dns", "75s", "isteği"),
+        ("refused-pods", "75s", "FailedCreate"),
+    ];
+    for (scenario, at, said) in rows {
+        let mut app = open(scenario, Look { size: (120, 36), ..Look::default() });
+        keys(&mut app, &format!("g {at} enter 1 w"));
+        let text = screen_text(&mut app);
+        assert!(text.contains(said) && !text.contains("Neden?  node/"), "{text}");
+    }
 }

@@ -25,7 +25,7 @@ fn what_would_stop_requests_elsewhere_leaves_the_answer_open() {
             UNTOLD,
             pod("", "") + &two,
             "",
-            r#"(at: "20s", do: delete("clusterrolebinding/system:coredns"))"#,
+            r#"(at: "20s", do: delete("serviceaccount/kube-system/coredns"))"#,
         ),
     ];
     let play = |(expected, manifests, client, steps): &(i32, String, &str, &str)| {
@@ -41,26 +41,14 @@ fn what_would_stop_requests_elsewhere_leaves_the_answer_open() {
 }
 
 #[test]
-fn a_controller_without_its_role_makes_nothing_and_nobody_says_that_it_deletes() {
-    let set = "{apiVersion: apps/v1, kind: ReplicaSet, metadata: {name: a}, spec: {replicas: 2, selector: \
-               {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: nginx}]}}}}";
-    for (expected, wanted, there) in [(UP, 3, 2), (UNTOLD, 1, 1)] {
-        let text = format!(
-            r##"(title: "t", until: "70s", apply: [inline(r#"{set}"#)], steps: [
-                (at: "30s", do: delete("clusterrolebinding/system:controller:replicaset-controller")),
-                (at: "35s", do: scale("replicaset/a", {wanted})),
-            ], expect: [always(that: pods(of: "replicaset/a", ready: true, exactly: {there}), from: "60s")])"##
-        );
-        assert_eq!(judged("judged-role", "s.ron", &text, expected), None);
-    }
-}
-
-#[test]
 fn an_ingress_that_lets_in_only_some_leaves_the_answer_open() {
     let door = "{apiVersion: v1, kind: Pod, metadata: {name: i, labels: {app: i}}, spec: {containers: \
                 [{name: c, image: ingress-nginx/controller:v1.13.0, ports: [{containerPort: 80}]}]}}\n---\n\
                 {apiVersion: v1, kind: Service, metadata: {name: i}, spec: {type: NodePort, selector: {app: i}, ports: [{port: 80}]}}\n---\n\
-                {apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: nginx}, spec: {controller: k8s.io/ingress-nginx}}\n---\n";
+                {apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: nginx}, spec: {controller: k8s.io/ingress-nginx}}\n---\n\
+                {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: i}, roleRef: \
+                {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-admin}, \
+                subjects: [{kind: ServiceAccount, name: default, namespace: default}]}\n---\n";
     for (expected, key) in [(UP, "ssl-redirect"), (UNTOLD, "denylist-source-range")] {
         let ingress = format!(
             "---\n{{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {{name: a, annotations: \

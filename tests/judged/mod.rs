@@ -3,6 +3,7 @@
 
 use super::{code, folder, out, prova, with};
 
+mod accounts;
 mod applies;
 mod hindered;
 mod operators;

@@ -49,7 +49,8 @@ fn a_prometheus_stands_as_its_pods_do() {
     let for_others =
         OPERATOR.replace("{name: operator,", "{name: operator, args: [--namespaces=a],");
     let without_secrets = OPERATOR.replace("secrets, ", "");
-    for operator in [without_rights, without_secrets, for_others] {
+    assert_eq!(prometheus(&without_rights, "", ""), DOWN, "its StatefulSet is refused");
+    for operator in [without_secrets, for_others] {
         assert_eq!(prometheus(&operator, "", ""), UNTOLD, "{operator}");
     }
 }
@@ -69,7 +70,7 @@ fn the_managers_of_longhorn_label_themselves() {
             service("longhorn.io/admission-webhook: longhorn-admission-webhook", "9502")
         )
     };
-    all("judged-longhorn", &[(UP, managers("update")), (UNTOLD, managers("get"))]);
+    all("judged-longhorn", &[(UP, managers("update")), (DOWN, managers("get"))]);
 }
 
 #[test]

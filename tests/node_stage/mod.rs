@@ -414,7 +414,8 @@ impl Play {
 
     pub(crate) fn call(&mut self, call: ApiCall) {
         self.calls += 1;
-        let request = ApiRequest { id: self.calls, user: "test".into(), login: None, call };
+        let request =
+            ApiRequest { id: self.calls, user: "test".into(), login: None, call, spelled: None };
         self.sim.inject(API, ApiServerIn::Request(Box::new(request)));
     }
 

@@ -13,13 +13,13 @@ use super::App;
 use super::stage::{Focus, Stage};
 
 impl App {
-    /// Gives each panel the pages for the room that it may leave. A small screen has none to spare, and
-    /// in a large cluster a key has no time for a second page.
+    /// Gives each panel the pages for the room that it may leave. In a large cluster a key has no time for
+    /// a second page.
     pub(super) fn fill(&self, panels: &mut [Panel]) {
         let Some(stage) = self.stage.as_deref() else { return };
         let is_plain = self.look.projector.is_some() || stage.other.is_some();
         let has_picture = panels.iter().any(|panel| panel.page.picture().is_some());
-        if tier(self.look.size) < Tier::Wide || is_plain || has_picture || stage.is_large() {
+        if tier(self.look.size) < Tier::Normal || is_plain || has_picture || stage.is_large() {
             return;
         }
         let unfiltered = Filter::default();
@@ -39,7 +39,11 @@ impl App {
         };
         for panel in panels {
             let pages = match panel.focus {
-                Focus::Main => [vec![opened(stage, panel, &scene)], below.clone()].concat(),
+                Focus::Main => {
+                    let (first, list) = (opened(stage, panel, &scene), machines(panel, &scene));
+                    let (first, last) = if first.is_some() { (first, list) } else { (list, None) };
+                    [vec![first], below.clone(), vec![last]].concat()
+                }
                 Focus::Why => vec![beside.clone()],
                 Focus::Lesson | Focus::Task => Vec::new(),
             };
@@ -48,7 +52,7 @@ impl App {
     }
 }
 
-/// What the chosen line opens; where it opens nothing new, the machines as a list.
+/// What the chosen line opens, if that is anything new.
 fn opened(stage: &Stage, panel: &Panel, scene: &Scene<'_>) -> Option<Page> {
     let pane = stage.pane_of(Focus::Main);
     let is_new = |target: &&Target| {
@@ -68,6 +72,11 @@ fn opened(stage: &Stage, panel: &Panel, scene: &Scene<'_>) -> Option<Page> {
             return Some(Page { title: Text([lead.0, page.title.0].concat()), ..page });
         }
     }
+    None
+}
+
+/// The machines as a list, unless the panel shows that.
+fn machines(panel: &Panel, scene: &Scene<'_>) -> Option<Page> {
     let list = Target::Named(VIEWS[0].list?.to_owned());
     let page = VIEWS[0].page(&Scene { inside: Some(&list), ..*scene });
     let title = Text::new(Role::Faint, WhyWords::Machines.text(scene.lang));

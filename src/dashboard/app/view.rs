@@ -131,7 +131,10 @@ impl App {
         let main = self.page(Focus::Main);
         let chosen = self.stage.as_deref().and_then(|stage| stage.pane_of(Focus::Main).stop(&main));
         let object = chosen.as_ref().and_then(Stop::target).and_then(Stage::object_of).is_some();
-        let causes = object && main.picture().is_none() && self.has_causes();
+        let is_fact = matches!(chosen.as_ref().and_then(Stop::target), Some(Target::Fact(_)));
+        let causes = (object || is_fact && !self.stage.as_deref().is_some_and(Stage::is_large))
+            && main.picture().is_none()
+            && self.has_causes();
         let Some(stage) = self.stage.as_deref() else { return vec![focus] };
         let picture = main.picture();
         // Who stands still sees at once why something is in trouble, and whoever goes through a list

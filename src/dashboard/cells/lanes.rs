@@ -11,6 +11,9 @@ const TIME: usize = 11;
 /// The least columns of a lane.
 const LANE_LEAST: usize = 5;
 
+/// The most rows of names.
+const HEADS_MAX: usize = 4;
+
 /// Where the lanes stand, and where the words begin.
 struct Grid {
     centres: Vec<usize>,
@@ -37,24 +40,27 @@ fn grid(lanes: &Lanes, room: Room) -> Grid {
     Grid { centres, end: TIME + count * lane }
 }
 
-/// Names over their lanes, in two rows so that each has twice the room.
+/// Names over their lanes, in as many rows as it takes to write each whole.
 fn heads(lanes: &Lanes, grid: &Grid) -> Vec<Line> {
     let lane = match grid.centres.as_slice() {
         [first, second, ..] => second - first,
         _ => 12,
     };
+    let longest = lanes.lanes.iter().map(|name| width(name)).max().unwrap_or(0);
+    let rows = (longest + 1).div_ceil(lane).clamp(2, HEADS_MAX);
     let row = |which: usize| {
         let mut line = Line { head: true, ..Line::default() };
-        for (place, name) in lanes.lanes.iter().enumerate().filter(|(place, _)| place % 2 == which)
+        for (place, name) in
+            lanes.lanes.iter().enumerate().filter(|(place, _)| place % rows == which)
         {
-            let name = cut(name, (lane * 2).saturating_sub(1));
+            let name = cut(name, (lane * rows).saturating_sub(1));
             let start = grid.centres[place].saturating_sub(width(&name) / 2);
             line.pad(start.max(line.width() + usize::from(line.width() > 0)));
             line.put(Role::Title, name);
         }
         line
     };
-    vec![row(0), row(1)]
+    (0..rows).map(row).collect()
 }
 
 /// What one place of the diagram shows.
@@ -104,7 +110,12 @@ fn arrow_line(arrow: &Arrow, grid: &Grid, room: Room) -> Line {
     row.put(Role::Faint, text(behind));
     let took = if arrow.took.is_empty() { String::new() } else { format!(" ({})", arrow.took) };
     let left_over = room.width.saturating_sub(row.width() + 1);
-    row.put(role, format!(" {}", cut(&format!("{}{took}", arrow.label), left_over)));
+    // Whole parts go before letters do: the system's namespaces, the time on the way, the object's name.
+    let near = arrow.label.replace("/kube-system/", "/").replace("/kube-node-lease/", "/");
+    let kind = near.split('/').next().unwrap_or_default().to_owned();
+    let forms = [format!("{}{took}", arrow.label), format!("{near}{took}"), near];
+    let words = forms.into_iter().find(|own| width(own) <= left_over).unwrap_or(kind);
+    row.put(role, format!(" {}", cut(&words, left_over)));
     row
 }
 

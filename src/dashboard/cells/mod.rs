@@ -300,7 +300,7 @@ impl Brush<'_> {
         let room = self.room(usize::from(inner.width.saturating_sub(1)), tier);
         let (own, left) = match panel.spare.is_empty() {
             true => (inner, None),
-            false => spare::divide(&page::lines(&panel.page, room), inner),
+            false => spare::share(&panel.page, room, inner),
         };
         self.page(&panel.page, panel.chosen.as_ref(), panel.active, (own, tier, panel.focus));
         if let Some(left) = left {

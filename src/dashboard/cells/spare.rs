@@ -4,15 +4,20 @@ use std::sync::Arc;
 
 use ratatui::layout::Rect;
 
-use crate::dashboard::model::{Page, Role, Text};
+use crate::dashboard::model::{Block, Page, Role, Text};
 use crate::dashboard::screen::of_width;
 
 use super::line::{Line, cut_text, width};
+use super::page::Room;
 use super::{Brush, page};
 
 /// Less than so many rows, or columns, are a margin.
 const ROWS_MIN: u16 = 5;
 const COLUMNS_MIN: u16 = 48;
+
+fn is_cut(line: &Line) -> bool {
+    line.bits.iter().any(|bit| bit.text.contains('…'))
+}
 
 /// How far the letters of a line reach.
 fn reach(line: &Line) -> u16 {
@@ -20,8 +25,30 @@ fn reach(line: &Line) -> u16 {
     u16::try_from(width(letters.trim_end())).unwrap_or(u16::MAX)
 }
 
+/// The part of an area that a page keeps, and the room that it leaves. One that fills all rows moves up to
+/// the left, if only its prose has to break its lines for that.
+pub(super) fn share(page: &Page, room: Room, area: Rect) -> (Rect, Option<Rect>) {
+    let lines = page::lines(page, room);
+    let divided = divide(&lines, area);
+    if divided.1.is_some() || area.width < 3 * COLUMNS_MIN {
+        return divided;
+    }
+    let wide = area.width - COLUMNS_MIN;
+    let narrow = page::lines(page, Room { width: usize::from(wide - 1), ..room });
+    let measure = |all: &[Line]| {
+        let is_fixed = |line: &&Line| !matches!(page.blocks.get(line.block), Some(Block::Prose(_)));
+        (all.iter().filter(is_fixed).count(), all.iter().filter(|line| is_cut(line)).count())
+    };
+    let beside = Rect { x: area.x + wide, width: COLUMNS_MIN, ..area };
+    if measure(&narrow) == measure(&lines) {
+        (Rect { width: wide, ..area }, Some(beside))
+    } else {
+        divided
+    }
+}
+
 /// The part of an area that these lines keep, and the larger of the two that they leave.
-pub(super) fn divide(lines: &[Line], area: Rect) -> (Rect, Option<Rect>) {
+fn divide(lines: &[Line], area: Rect) -> (Rect, Option<Rect>) {
     let high = u16::try_from(lines.len() + 1).unwrap_or(u16::MAX).min(area.height);
     // In steps, so that the line between them does not move with every figure that grows.
     let wide = lines
@@ -49,6 +76,10 @@ impl Brush<'_> {
             let room = self.room(usize::from(area.width.saturating_sub(1)), of_width(area.width));
             [vec![Line::default()], page::lines(first, room)].concat()
         };
+        // A page that would be cut gives way to the next.
+        if !others.is_empty() && lines_in(area).iter().any(is_cut) {
+            return self.spare(others, area);
+        }
         let (own, left) =
             if others.is_empty() { (area, None) } else { divide(&lines_in(area), area) };
         let mut lines = lines_in(own);
@@ -57,7 +88,9 @@ impl Brush<'_> {
             self.line(row, line, None);
         }
         if let Some(left) = left {
-            self.spare(others, left);
+            let room = self.room(usize::from(left.width.saturating_sub(1)), of_width(left.width));
+            let whole = others.iter().filter(|own| !page::lines(own, room).iter().any(is_cut));
+            self.spare(&whole.cloned().collect::<Vec<_>>(), left);
         }
     }
 }

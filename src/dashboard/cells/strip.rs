@@ -81,15 +81,13 @@ struct Label<'a> {
 
 /// Columns between two names.
 const GAP: usize = 2;
-/// A name that is cut to less says nothing.
-const LEAST: usize = 6;
 /// A name stands not farther beside its mark than this.
 const ASIDE: usize = 8;
 /// More of a long name is shown where no other name needs the room.
 const MOST: usize = 28;
 
 /// Names below their marks, whole, as many as find room: the nearest to the cursor first. A name that
-/// finds none is cut where a piece of it does.
+/// finds none is left out: a piece of it would say nothing.
 pub(super) fn names(strip: &Strip, track: Track) -> Line {
     let known = strip.marks.iter().filter(|mark| mark.at <= strip.known);
     let mut order: Vec<&StripMark> = known.collect();
@@ -102,7 +100,6 @@ pub(super) fn names(strip: &Strip, track: Track) -> Line {
     }
     let room = track.from + track.width;
     let mut shown: Vec<Label<'_>> = Vec::new();
-    let mut left: Vec<Label<'_>> = Vec::new();
     for mark in order {
         let column = track.from + place(mark.at, strip, track);
         let label = Label { column, long: width(&mark.name).min(MOST), mark };
@@ -111,7 +108,9 @@ pub(super) fn names(strip: &Strip, track: Track) -> Line {
             continue;
         }
         let both = with(&shown, label);
-        if laid(&both, room).is_some() { shown = both } else { left.push(label) }
+        if laid(&both, room).is_some() {
+            shown = both;
+        }
     }
     for place in 0..shown.len() {
         let whole = width(&shown[place].mark.name);
@@ -121,12 +120,6 @@ pub(super) fn names(strip: &Strip, track: Track) -> Line {
             all
         });
         if let Some(all) = longer.find(|all| laid(all, room).is_some()) {
-            shown = all;
-        }
-    }
-    for label in left {
-        let mut cut = (LEAST..label.long).rev().map(|long| with(&shown, Label { long, ..label }));
-        if let Some(all) = cut.find(|all| laid(all, room).is_some()) {
             shown = all;
         }
     }

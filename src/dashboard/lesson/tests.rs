@@ -79,6 +79,8 @@ fn on_a_branch_the_times_are_its_own() {
         let text = letters(&page);
         assert!(text.contains("408,000 s") && text.contains("138,000 s"), "{text}");
         assert!(!text.contains("Lekeden 300 saniye"), "{text}");
+        assert!(text.contains("30,000 s geçti; asıl koşuda 300,000 s"), "{text}");
+        assert!(text.contains("yaklaşık 49 saniye"), "this came as before: {text}");
     });
 }
 

@@ -15,6 +15,7 @@
 mod ballot;
 mod futures;
 mod person;
+mod plane;
 mod pods;
 pub mod said;
 mod zone;
@@ -29,6 +30,7 @@ use super::model::Target;
 pub use ballot::{Ballot, Seat, Ticket, Word};
 pub use futures::{Futures, Gain, Gap, Row, Side};
 pub use person::{Knows, Person};
+pub use plane::{Member, Office, Shut, Standing, Strain};
 pub use pods::{Ailing, Held, Lack, Pod, PodLook, Rollout, Scaler, Short, Waiting};
 pub use zone::Zone;
 
@@ -67,6 +69,10 @@ pub struct Cluster {
     pub shut: Option<Shut>,
     /// Nobody does the scheduler's or the controllers' work.
     pub idle: Vec<Office>,
+    /// What else is wrong with the control plane, the worst first.
+    pub strains: Vec<Strain>,
+    /// The last request that was lost, while requests are being lost.
+    pub loss: Option<Target>,
     /// The machines by zone, in the order of their names; a node never moves.
     pub zones: Vec<Zone>,
     /// Pods without a node, those that were turned away and the oldest first; of very many only the first.
@@ -93,64 +99,6 @@ pub struct Cluster {
     pub log: Vec<Entry>,
     /// Those that are news, the newest first: each with what it happened to, if that is seen here.
     pub news: Vec<(Option<Target>, Target)>,
-}
-
-/// How a member of etcd stands.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
-    /// It decides the order.
-    Leader,
-    /// It listens.
-    Follower,
-    /// It wants to lead.
-    Candidate,
-    /// It is dead.
-    Dead,
-    /// It is frozen.
-    Frozen,
-}
-
-impl Standing {
-    /// It neither votes nor writes.
-    #[must_use]
-    pub const fn is_down(self) -> bool {
-        matches!(self, Standing::Dead | Standing::Frozen)
-    }
-}
-
-/// A member of etcd.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Member {
-    /// Its process.
-    pub target: Target,
-    /// Its name.
-    pub name: Str,
-    /// How it stands.
-    pub standing: Standing,
-    /// It runs, and reaches no majority.
-    pub is_cut: bool,
-}
-
-/// Why no write passes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Shut {
-    /// A majority lives, and no leader is elected yet.
-    NoLeader,
-    /// A majority is dead.
-    NoMajority,
-    /// No API server answers.
-    NoApi,
-    /// etcd has reached its quota.
-    NoSpace,
-}
-
-/// Work that one process of several does.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Office {
-    /// The scheduler's.
-    Scheduler,
-    /// The controller manager's.
-    Controllers,
 }
 
 /// What Kubernetes believes of a node.
@@ -219,6 +167,8 @@ pub struct Node {
     pub grace: Span,
     /// What is wrong, if anything is.
     pub fault: Option<Fault>,
+    /// It has no power because somebody shut it down.
+    pub was_shut_down: bool,
     /// No new pods are wanted here.
     pub cordoned: bool,
     /// What its kubelet says runs short, as the condition is called: `MemoryPressure`.
@@ -237,6 +187,12 @@ pub struct Node {
 pub const LATE: Span = Span::secs(11);
 
 impl Node {
+    /// What is wrong with it, in a word.
+    #[must_use]
+    pub fn label(&self) -> Option<Label> {
+        self.fault.map(|fault| if self.was_shut_down { Label::ShutDown } else { fault.label() })
+    }
+
     /// Whether a heartbeat is overdue, or the node is given up.
     #[must_use]
     pub fn is_late(&self) -> bool {
@@ -339,7 +295,8 @@ impl Cluster {
             };
             let zone = self.zones.iter().find(troubled);
             let ailing = self.ailing.as_ref().map(|pod| &pod.target);
-            return zone.and_then(|zone| zone.target.as_ref()).or(member).or(ailing);
+            let zone = zone.and_then(|zone| zone.target.as_ref());
+            return zone.or(member).or(ailing).or_else(|| self.unrest());
         }
         let faulty = self.nodes().filter(|node| node.fault.is_some());
         let node = faulty.min_by_key(|node| node.fault).map(|node| &node.target);
@@ -353,7 +310,18 @@ impl Cluster {
         });
         let ailing = self.ailing.as_ref().map(|pod| &pod.target);
         let pressed = self.nodes().find(|node| node.pressure.is_some()).map(|node| &node.target);
-        own.or(pressed).or(short).or(held).or(member).or(ailing)
+        own.or(pressed).or(short).or(held).or(member).or(ailing).or_else(|| self.unrest())
+    }
+
+    /// What the sentences speak of where nothing is broken: losses, a strain, work that nobody does, a pod
+    /// that comes or goes.
+    fn unrest(&self) -> Option<&Target> {
+        let strain = self.strains.first().map(|own| &own.target);
+        let last = self.log.last().filter(|_| !self.idle.is_empty()).map(|own| &own.target);
+        let pods = || self.nodes().flat_map(|node| &node.pods);
+        let moves = |pod: &&Pod| matches!(pod.look, PodLook::Starts(_) | PodLook::Ends);
+        let pod = || pods().find(moves).or_else(|| pods().filter(|pod| pod.new).last());
+        self.loss.as_ref().or(last).or(strain).or_else(|| pod().map(|pod| &pod.target))
     }
 
     /// Everything that can be chosen, in the order of reading.
@@ -373,6 +341,11 @@ impl Cluster {
         all.extend(self.ailing.iter().map(|pod| &pod.target));
         all.extend(self.etcd.iter().map(|member| &member.target));
         all.extend(self.log.iter().map(|entry| &entry.target));
+        for unseen in self.strains.iter().map(|own| &own.target).chain(&self.loss) {
+            if !all.contains(&unseen) {
+                all.push(unseen);
+            }
+        }
         all
     }
 }

@@ -38,6 +38,8 @@ pub struct Pod {
     pub word: String,
     /// Processors that it asks for \[thousandths\].
     pub cpu: i64,
+    /// It answers late, and not because of its load.
+    pub lags: bool,
     /// Another one is made elsewhere when it is lost.
     pub replaced: bool,
 }
@@ -71,7 +73,7 @@ pub struct Waiting {
 /// A workload whose pods the API server refuses.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Short {
-    /// Its object.
+    /// The refusal; its object where that is not told.
     pub target: Target,
     /// Its name.
     pub name: String,

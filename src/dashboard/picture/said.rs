@@ -62,6 +62,7 @@ fn of_cluster<'a>(cluster: &'a Cluster, lang: Lang, said: &mut Vec<Said<'a>>) {
         Office::Controllers => Label::NoControllers,
     });
     said.extend(shut.into_iter().chain(idle).map(|key| (None, key.text(lang).to_owned())));
+    said.extend(cluster.strains.iter().map(|own| (None, own.word.clone())));
     let believed = if cluster.person.is_some() { Label::Known } else { Label::Believed };
     said.push((None, format!("{}; {}:", believed.text(lang), Label::True.text(lang))));
     if let Some(person) = &cluster.person {
@@ -122,7 +123,7 @@ fn belief(belief: Belief, lang: Lang) -> &'static str {
 /// A machine without Kubernetes.
 fn machine<'a>(node: &'a Node, knows: &Knows, lang: Lang, said: &mut Vec<Said<'a>>) {
     let mut parts = vec![format!("{} {}", node.name, knows.saw), knows.ago.clone()];
-    parts.extend(node.fault.map(|it| it.label().text(lang).to_owned()));
+    parts.extend(node.label().map(|it| it.text(lang).to_owned()));
     parts.push(knows.stale.clone());
     parts.retain(|part| !part.is_empty());
     said.push((Some(&node.target), parts.join("; ")));
@@ -138,7 +139,7 @@ fn node<'a>(node: &'a Node, lang: Lang, said: &mut Vec<Said<'a>>) {
             parts.push(W::GivesUp.fill(lang, &[("secs", left.to_string())]));
         }
     }
-    parts.extend(node.fault.map(|it| it.label().text(lang).to_owned()));
+    parts.extend(node.label().map(|it| it.text(lang).to_owned()));
     parts.extend(node.pressure.iter().map(|it| it.to_string()));
     if node.cordoned {
         parts.push(Label::Cordoned.text(lang).to_owned());

@@ -2,13 +2,15 @@
 
 use crate::dashboard::model::{Block, Link, Page, Role, Row, Table, Target, Text, Tier};
 use crate::dashboard::scene::Scene;
-use crate::kernel::Slot;
-use crate::observe::{Fact, FactId};
+use crate::kernel::{SimTime, Slot};
+use crate::observe::{Fact, FactId, What};
 use crate::tell::form;
 use crate::tell::sentence;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::events as words;
 use crate::texts::dashboard::views::events::LogWords;
+use crate::wire::Note;
+use crate::wire::note::RequestNote;
 
 use super::View;
 use super::fields::fields;
@@ -17,6 +19,8 @@ use super::why;
 
 /// The most rows; who wants older ones goes back in time.
 const ROWS_MAX: usize = 500;
+/// The most ways of losing a request that are counted side by side.
+const WAYS_MAX: usize = 12;
 
 pub(super) const VIEW: View = View::new("events", Some('3'), (words::NAME, words::HINT), page);
 
@@ -24,17 +28,26 @@ fn page(scene: &Scene<'_>) -> Page {
     let facts = &scene.seen.facts;
     let word = |key: LogWords| key.text(scene.lang);
     let mut rows: Vec<Row> = Vec::new();
+    let mut streak: Vec<Losses<'_>> = Vec::new();
     let mut next = u32::try_from(facts.len()).unwrap_or(u32::MAX);
     while let Some(number) = next.checked_sub(1) {
         next = number;
         let id = FactId(number);
         if let Some(fact) = facts.get(id).filter(|fact| !scene.hides(fact)) {
-            rows.extend(rows_of(scene, id, fact).into_iter().rev());
+            if scene.filter.is_empty() && count_loss(&mut streak, (id, fact)) {
+                continue;
+            }
+            let own = rows_of(scene, id, fact);
+            if !own.is_empty() {
+                rows.extend(folded(scene, &mut streak));
+            }
+            rows.extend(own.into_iter().rev());
         }
         if rows.len() >= ROWS_MAX {
             break;
         }
     }
+    rows.extend(folded(scene, &mut streak));
     rows.reverse();
     if let Some(newest) = rows.last_mut() {
         newest.now = true;
@@ -56,6 +69,48 @@ fn page(scene: &Scene<'_>) -> Page {
         title: Text::new(Role::Faint, LogWords::Shown.fill(scene.lang, &args)),
         blocks: vec![Block::Table(Table { columns, rows, empty })],
     }
+}
+
+/// Requests of one client that were lost in the same way, while nothing else happened.
+struct Losses<'f> {
+    first: (FactId, &'f Fact),
+    like: &'f RequestNote,
+    count: u64,
+    last: SimTime,
+}
+
+/// Counts a fact, older than those before, if it is a lost request.
+fn count_loss<'f>(streak: &mut Vec<Losses<'f>>, first: (FactId, &'f Fact)) -> bool {
+    let What::Noted(Note::Request(like)) = &first.1.what else { return false };
+    let way = |own: &'f RequestNote| (own.lost, &own.client, &own.beyond, &own.pod);
+    let is_new = !streak.iter().any(|own| way(own.like) == way(like));
+    if like.lost.is_none() || is_new && streak.len() == WAYS_MAX {
+        return false;
+    }
+    match streak.iter_mut().find(|own| way(own.like) == way(like)) {
+        Some(known) => (known.first, known.count) = (first, known.count + 1),
+        None => streak.push(Losses { first, like, count: 1, last: first.1.at }),
+    }
+    true
+}
+
+/// One line for each way in which requests were lost, the newest first; it leads to the first of them.
+fn folded(scene: &Scene<'_>, streak: &mut Vec<Losses<'_>>) -> Vec<Row> {
+    streak.sort_by_key(|own| std::cmp::Reverse(own.first.0));
+    let line = |Losses { first: (id, fact), count, last, .. }| {
+        let mut row = rows_of(scene, id, fact).into_iter().next()?;
+        if let Some(text) = row.cells.pop_if(|_| count > 1) {
+            let args = [
+                ("count", form::count(scene.lang, count)),
+                ("last", form::moment(scene.lang, last)),
+            ];
+            row.cells.push(
+                text.and(Role::Strong, format!("  {}", LogWords::Times.fill(scene.lang, &args))),
+            );
+        }
+        Some(row)
+    };
+    streak.drain(..).filter_map(line).collect()
 }
 
 /// The lines of a fact that the filter lets through.

@@ -46,6 +46,7 @@ pub(super) fn diagram(scene: &Scene<'_>, note: &CallNote) -> Diagram {
 /// A user without what all components begin with.
 pub(super) fn short_user(user: &str) -> &str {
     let own = user.strip_prefix("system:").unwrap_or(user);
+    let own = own.strip_prefix("serviceaccount:kube-system:").unwrap_or(own);
     own.strip_prefix("kube-").filter(|rest| *rest != "proxy").unwrap_or(own)
 }
 

@@ -83,7 +83,9 @@ pub(super) fn series(scene: &Scene<'_>) -> Vec<Series> {
         autoscalers: autoscalers.take(WORKLOADS_MAX).map(|it| it.metadata.key()).collect(),
     };
     let mut history = History { lost: vec![0; BUCKETS], ..History::default() };
-    history.ready.now = ready_at_first(scene);
+    if !scene.run.is_large() {
+        history.ready.now = ready_at_first(scene);
+    }
     for (_, fact) in scene.seen.facts.iter() {
         let bucket = usize::try_from(fact.at.as_nanos() / step.as_nanos()).unwrap_or(usize::MAX);
         let bucket = bucket.min(BUCKETS - 1);

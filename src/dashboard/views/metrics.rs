@@ -1,25 +1,27 @@
 //! Metrik: desired against actual, availability, latencies, leaderless time, refused calls; and
 //! what became of them over time, derived from the facts.
 
-use crate::api::Deployment;
-use crate::api::Kind;
 use crate::api::reasons::NS_KUBE_SYSTEM;
+use crate::api::{Kind, Object, Progress};
 use crate::cluster::Group;
 use crate::cluster::Role as Seat;
 use crate::dashboard::model::{Block, Page, Role, Row, Table, Target, Text, Tier};
 use crate::dashboard::scene::Scene;
 use crate::kernel::Span;
 use crate::observe::{Latency, RequestCounts};
-use crate::tell::form;
+use crate::tell::{form, sentence};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::metrics as words;
 use crate::texts::dashboard::views::metrics::FigureWords as W;
+use crate::wire::api::StatusReason;
 
 use super::View;
 use super::history;
 use super::parts::{column, is_alive, number, numbers, row, share, shown};
 
+/// The kinds that keep a number of pods.
+const WORKLOADS: [Kind; 3] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
 /// The most rows of workloads.
 const ROWS_MAX: usize = 200;
 
@@ -48,28 +50,44 @@ fn workloads(scene: &Scene<'_>) -> Block {
         numbers(word(W::Available), Tier::Small, 14),
     ];
     let model = &scene.seen.model;
-    let short = |it: &&Deployment| it.status.ready_replicas < it.spec.replicas;
-    let own = |it: &&Deployment| it.metadata.namespace != NS_KUBE_SYSTEM;
-    let mut deployments: Vec<&Deployment> = model.of::<Deployment>().filter(own).collect();
-    if deployments.len() > ROWS_MAX {
+    let all = WORKLOADS.into_iter().flat_map(|kind| model.all(kind));
+    let own = all.filter(|it| it.meta().namespace != NS_KUBE_SYSTEM);
+    let mut all: Vec<_> = own.filter_map(|it| Some((it, progress(it)?))).collect();
+    if all.len() > ROWS_MAX {
         // Of very many, those that lack something are worth a row.
-        deployments.sort_by_key(|it| !short(it));
-        deployments.truncate(ROWS_MAX);
+        all.sort_by_key(|(_, pods)| pods.ready >= pods.wanted);
+        all.truncate(ROWS_MAX);
     }
-    let rows = deployments.into_iter().map(|it| {
-        let key = it.metadata.key();
-        let short = short(&it);
-        let role = if short { Role::Warning } else { Role::Good };
+    let rows = all.into_iter().map(|(it, pods)| {
+        let (kind, key) = (it.kind(), it.key());
+        let role = if pods.ready < pods.wanted { Role::Warning } else { Role::Good };
+        let name =
+            if kind == Kind::Deployment { shown(&key) } else { sentence::object(kind, &key) };
         let cells = vec![
-            Text::state(role, shown(&key), scene.ascii),
-            number(it.spec.replicas),
-            number(it.status.replicas),
-            Text::new(role, it.status.ready_replicas.to_string()),
-            number(it.status.available_replicas),
+            Text::state(role, name, scene.ascii),
+            number(pods.wanted),
+            number(pods.have),
+            Text::new(role, pods.ready.to_string()),
+            number(pods.available),
         ];
-        row(Target::Object(Kind::Deployment, key), cells)
+        row(Target::Object(kind, key), cells)
     });
     Block::Table(Table { columns, rows: rows.collect(), empty: word(W::NoWorkloads).to_owned() })
+}
+
+/// How many pods a workload wants and has.
+fn progress(object: &Object) -> Option<Progress> {
+    let Object::Deployment(it) = object else { return object.progress() };
+    let (wanted, own) = (it.spec.replicas, &it.status);
+    let (have, ready, available) = (own.replicas, own.ready_replicas, own.available_replicas);
+    Some(Progress {
+        wanted,
+        have,
+        ready,
+        available,
+        updated: own.updated_replicas,
+        rolled_out: ready == wanted,
+    })
 }
 
 fn requests(scene: &Scene<'_>) -> Block {
@@ -120,7 +138,10 @@ fn figures(scene: &Scene<'_>) -> Vec<(String, Text)> {
     let refused: Vec<String> = metrics
         .refused
         .iter()
-        .map(|(code, count)| format!("{code}: {}", form::count(lang, *count)))
+        .map(|(code, count)| {
+            W::RefusedTimes
+                .fill(lang, &[("code", named(*code)), ("count", form::count(lang, *count))])
+        })
         .collect();
     let refused = if refused.is_empty() { none() } else { refused.join(", ") };
     let writes = &metrics.write_latency;
@@ -146,6 +167,28 @@ fn figures(scene: &Scene<'_>) -> Vec<(String, Text)> {
         (W::Queue, Text::plain(form::count(lang, sim.pending() as u64))),
     ];
     rows.into_iter().map(|(key, text)| (key.text(lang).to_owned(), text)).collect()
+}
+
+/// An HTTP code with its usual reason.
+fn named(code: u16) -> String {
+    use StatusReason as R;
+    let usual = [
+        R::BadRequest,
+        R::Unauthorized,
+        R::Forbidden,
+        R::NotFound,
+        R::Conflict,
+        R::Expired,
+        R::Invalid,
+    ];
+    let mut all = usual.into_iter().chain([
+        R::TooManyRequests,
+        R::InternalError,
+        R::ServiceUnavailable,
+        R::Timeout,
+    ]);
+    all.find(|own| own.code() == code)
+        .map_or_else(|| code.to_string(), |own| format!("{code} {own:?}"))
 }
 
 /// How many pods have no node, and how many are not ready though they have not ended.
@@ -197,13 +240,20 @@ fn scheduler_queue(scene: &Scene<'_>) -> Text {
     Text::plain(W::SchedulerQueueText.fill(scene.lang, &args))
 }
 
-/// The controllers that have something to do: `replicaset 3+1` (waiting and being worked on).
+/// The controllers that have something to do.
 fn controller_queues(scene: &Scene<'_>) -> Text {
     let none = || Text::new(Role::Faint, W::None.text(scene.lang));
     let Some(Seat::Controllers(number)) = leader(scene, Group::Controllers) else { return none() };
     let loads = scene.run.sim().world().controller_loads(number);
     let busy = loads.iter().filter(|(_, waiting, working)| waiting + working > 0);
-    let words: Vec<String> =
-        busy.map(|(name, waiting, working)| format!("{name} {waiting}+{working}")).collect();
-    if words.is_empty() { Text::plain("0") } else { Text::plain(words.join(", ")) }
+    let told = |(name, waiting, working): &(&str, usize, usize)| {
+        let args = [
+            ("name", (*name).to_owned()),
+            ("waiting", waiting.to_string()),
+            ("working", working.to_string()),
+        ];
+        W::ControllerQueueText.fill(scene.lang, &args)
+    };
+    let words: Vec<String> = busy.map(told).collect();
+    if words.is_empty() { Text::plain("0") } else { Text::plain(words.join("; ")) }
 }

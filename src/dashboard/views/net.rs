@@ -351,7 +351,10 @@ fn judged(scene: &Scene<'_>, rules: &ServiceRules, ready: &OrderedSet<ObjectKey>
         Some(_) | None => false,
     };
     let stale: Vec<ObjectKey> = used.iter().filter(|pod| !is_ready(pod)).cloned().collect();
-    let good = used.len() - stale.len();
+    // Addresses that belong to no pod, as those of the API servers, are as good as their slice says.
+    let ends = rules.slices.iter().flat_map(|slice| &slice.endpoints);
+    let others = ends.filter(|end| end.conditions.ready && pod_of(end).is_none()).count();
+    let good = used.len() - stale.len() + others;
     let missing = ready.iter().filter(|pod| !used.contains(pod)).count();
     match (stale.is_empty(), missing) {
         (false, _) => Rules::Stale(stale, good),

@@ -1,5 +1,6 @@
 //! İstek: the last calls to the API servers, and the stages of one of them.
 
+use crate::api::Kind;
 use crate::api::reasons::NS_KUBE_SYSTEM;
 use crate::dashboard::diagram::Diagram;
 use crate::dashboard::model::{Block, Link, Page, Role, Row, Table, Target, Text, Tier};
@@ -36,13 +37,21 @@ fn page(scene: &Scene<'_>) -> Page {
         column(word(W::Kind), Tier::Normal, 8, 0),
         column(word(W::Object), Tier::Small, 14, 2),
         column(word(W::Outcome), Tier::Small, 8, 0),
-        numbers(word(W::Took), Tier::Small, 7),
+        numbers(word(W::Took), Tier::Wide, 7),
     ];
-    let calls = scene.seen.tape.calls().rev();
+    // Of the renewals of Leases, which are most of all calls, the newest stands for the others.
+    let mut renewals = 0;
+    let calls = scene.seen.tape.calls().rev().filter(|call| {
+        let is_chosen = scene.chosen == Some(&Target::Call(call.note.request));
+        let folds = scene.filter.is_empty() && is_renewal(&call.note) && !is_chosen;
+        renewals += u64::from(folds);
+        !folds || renewals == 1
+    });
     let rows = calls.map(|call| (call, call_row(scene, call)));
     let fits = |(call, row): &(&Call, Row)| {
         let letters: Vec<String> = row.cells.iter().map(Text::letters).collect();
-        let whole = format!("{} {} {}", letters.join(" "), call.note.user, shown(&call.note.key));
+        let (user, why) = (&call.note.user, outcome(scene, &call.note).letters());
+        let whole = format!("{} {user} {} {why}", letters.join(" "), shown(&call.note.key));
         scene.filter.lets_through(&whole)
     };
     let mut rows: Vec<(&Call, Row)> = rows.filter(fits).take(ROWS_MAX).collect();
@@ -61,10 +70,18 @@ fn page(scene: &Scene<'_>) -> Page {
     let args = [("shown", form::count(scene.lang, rows.len() as u64))];
     let prose = Text::new(Role::Faint, word(W::HowToRead));
     let list = [Block::Prose(vec![prose]), Block::Table(Table { columns, rows, empty })];
-    Page {
-        title: Text::new(Role::Faint, W::Shown.fill(scene.lang, &args)),
-        blocks: way.map(Block::Diagram).into_iter().chain(list).collect(),
+    let mut title = Text::new(Role::Faint, W::Shown.fill(scene.lang, &args));
+    if renewals > 1 {
+        let args = [("count", form::count(scene.lang, renewals - 1))];
+        title = title.and(Role::Faint, format!(" · {}", W::Folded.fill(scene.lang, &args)));
     }
+    Page { title, blocks: way.map(Block::Diagram).into_iter().chain(list).collect() }
+}
+
+/// Whether a component keeps its Lease, or looks whether it is free.
+fn is_renewal(note: &CallNote) -> bool {
+    let is_routine = note.kind == Kind::Lease && ["get", "update"].contains(&note.verb);
+    is_routine && note.refused.is_none() && note.user.starts_with("system:")
 }
 
 /// Whether a call was made a moment ago by a person, or by somebody who was not let in.
@@ -77,7 +94,11 @@ fn call_row(scene: &Scene<'_>, call: &Call) -> Row {
     let note = &call.note;
     // In a narrow column the namespace of the system would be all that is seen.
     let name = match &note.key {
-        key if key.namespace == NS_KUBE_SYSTEM && !key.name.is_empty() => key.name.to_string(),
+        key if (key.namespace == NS_KUBE_SYSTEM || note.kind == Kind::Lease)
+            && !key.name.is_empty() =>
+        {
+            key.name.to_string()
+        }
         _ => object(scene, note),
     };
     let cells = vec![
@@ -86,7 +107,7 @@ fn call_row(scene: &Scene<'_>, call: &Call) -> Row {
         Text::plain(note.verb),
         Text::plain(kind(note)),
         Text::plain(name),
-        outcome(scene, note),
+        outcome_in_list(scene, note),
         Text::plain(form::span(scene.lang, note.took)),
     ];
     row(Target::Call(note.request), cells)
@@ -110,6 +131,14 @@ fn object(scene: &Scene<'_>, note: &CallNote) -> String {
 /// A passed test: ✔.
 fn passed(scene: &Scene<'_>, word: &str) -> Text {
     Text::new(Role::Good, format!("{} {word}", if scene.ascii { "+" } else { "✔" }))
+}
+
+/// In a narrow list the code alone tells a refusal: its word would take the room of the names.
+fn outcome_in_list(scene: &Scene<'_>, note: &CallNote) -> Text {
+    match note.refused.as_ref().filter(|_| scene.tier < Tier::Wide) {
+        Some((reason, _)) => Text::state(Role::Bad, reason.code().to_string(), scene.ascii),
+        None => outcome(scene, note),
+    }
 }
 
 fn outcome(scene: &Scene<'_>, note: &CallNote) -> Text {

@@ -30,7 +30,7 @@ use super::parts::{
 pub(super) fn columns(scene: &Scene<'_>, kind: Kind) -> Vec<Column> {
     let words = |key: W, from: Tier, least: u16| column(key.text(scene.lang), from, least, 0);
     let count = |key: W, from: Tier| numbers(key.text(scene.lang), from, 5);
-    let mut columns = vec![column(W::Name.text(scene.lang), Tier::Small, 12, 2)];
+    let mut columns = vec![column(W::Name.text(scene.lang), Tier::Small, 20, 2)];
     columns.extend(match kind {
         Kind::Pod => vec![
             words(W::Ready, Tier::Small, 5),
@@ -52,7 +52,7 @@ pub(super) fn columns(scene: &Scene<'_>, kind: Kind) -> Vec<Column> {
         Kind::Service => vec![
             words(W::Type, Tier::Normal, 9),
             words(W::ClusterIp, Tier::Small, 12),
-            words(W::Ports, Tier::Normal, 8),
+            column(W::Ports.text(scene.lang), Tier::Normal, 20, 1),
         ],
         Kind::EndpointSlice => vec![
             words(W::Ports, Tier::Normal, 5),

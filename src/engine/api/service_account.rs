@@ -29,3 +29,18 @@ impl Describe for ServiceAccount {
         Simulated
     );
 }
+
+/// As whom a service account calls: `system:serviceaccount:NAMESPACE:NAME`.
+///
+/// Source: kubernetes/apiserver:pkg/authentication/serviceaccount/util.go `MakeUsername`.
+#[must_use]
+pub fn user_name(namespace: &str, name: &str) -> Str {
+    arcstr::format!("system:serviceaccount:{namespace}:{name}")
+}
+
+/// As whom the programs of a pod in `namespace` call.
+#[must_use]
+pub fn user_of_pods(namespace: &str, spec: &super::PodSpec) -> Str {
+    let own = &spec.service_account_name;
+    user_name(namespace, &if own.is_empty() { DEFAULT_SERVICE_ACCOUNT } else { own.clone() })
+}

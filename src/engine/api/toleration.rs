@@ -34,6 +34,40 @@ impl Toleration {
     }
 }
 
+impl Toleration {
+    /// Whether it puts up with all that `other` does, and as long.
+    ///
+    /// Source: kubernetes/kubernetes:pkg/util/tolerations/tolerations.go `isSuperset`.
+    fn includes(&self, other: &Toleration) -> bool {
+        let takes_any = self.operator == "Exists";
+        let is_equal = |own: &Toleration| matches!(own.operator.as_str(), "" | "Equal");
+        let lasts = self.effect != Some(TaintEffect::NoExecute)
+            || self
+                .toleration_seconds
+                .is_none_or(|own| other.toleration_seconds.is_some_and(|it| it <= own));
+        self == other
+            || (self.key == other.key || self.key.is_empty() && takes_any)
+                && self.effect.is_none_or(|own| other.effect == Some(own))
+                && (takes_any || is_equal(self) && is_equal(other) && self.value == other.value)
+                && lasts
+    }
+}
+
+/// Both lists as one, without those that another one includes.
+///
+/// Source: kubernetes/kubernetes:pkg/util/tolerations/tolerations.go `MergeTolerations`.
+#[must_use]
+pub fn merged(first: &[Toleration], second: &[Toleration]) -> Vec<Toleration> {
+    let mut kept: Vec<Toleration> = Vec::new();
+    for next in first.iter().chain(second) {
+        if !kept.iter().any(|own| own.includes(next)) {
+            kept.retain(|own| !next.includes(own));
+            kept.push(next.clone());
+        }
+    }
+    kept
+}
+
 /// Whether one of `tolerations` covers `taint`.
 #[must_use]
 pub fn tolerated(taint: &Taint, tolerations: &[Toleration], comparison: bool) -> bool {

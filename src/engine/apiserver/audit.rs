@@ -188,7 +188,7 @@ impl ApiServer {
             Some(who) if acts_as.is_none() => who.clone(),
             _ => self.caller_of(cx.now(), call),
         };
-        let (verb, kind, part) = (request.verb(), request.kind(), request.subresource());
+        let ((verb, part), kind) = (call.request.spelling(), request.kind());
         let deed = Deed { who: &who, verb, kind, part, key: &call.key };
         let level = self.config.audit.level(&deed, stage);
         if level == AuditLevel::None {
@@ -246,7 +246,10 @@ impl ApiServer {
 
     /// Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/rbac.go.
     fn allowed_by(&mut self, who: &Identity, deed: &Deed<'_>) -> Str {
-        let Some(policy) = self.policy_for(who) else { return Str::new() };
+        if who.is_kubelet {
+            return Str::new();
+        }
+        let policy = self.present_policy();
         let target = Target::Resource {
             group: deed.kind.group(),
             resource: deed.kind.plural(),

@@ -7,8 +7,10 @@
 
 mod authenticators;
 
-use crate::api::Str;
-use crate::api::rbac::Caller;
+use crate::api::rbac::{Caller, is_controller};
+use crate::api::reasons::NS_KUBE_SYSTEM;
+use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
+use crate::api::{Kind, ObjectKey, Str};
 use crate::wire::api::{Status, StatusReason};
 use crate::wire::login::{Credential, Login};
 
@@ -25,7 +27,7 @@ pub(super) struct Identity {
     pub(super) class: Class,
     /// Whether it is a node's own kubelet, and not somebody who has its certificate.
     pub(super) is_kubelet: bool,
-    /// The groups of a person, as bindings name them; components have none here.
+    /// The groups, as bindings name them; components with a certificate have none here.
     groups: Vec<Str>,
 }
 
@@ -34,7 +36,7 @@ pub(super) struct Identity {
 pub(super) enum Class {
     /// A kubelet: `system:node:<name>`.
     Node,
-    /// A component of the control plane or of a node (`system:…`).
+    /// A component of the control plane or of a node, with its certificate or its account.
     Component,
     /// A person, or a program from outside.
     Person,
@@ -117,6 +119,14 @@ impl Identity {
         self.user.strip_prefix(ACCOUNT_PREFIX)?.split_once(':')
     }
 
+    /// Whether the roles that every cluster has are for all that it does.
+    pub(super) fn has_usual_roles(&self) -> bool {
+        let is_own = self.account().map_or(self.user != COMPONENTS[0], |(namespace, name)| {
+            namespace == NS_KUBE_SYSTEM && is_controller(name)
+        });
+        self.class == Class::Component && is_own
+    }
+
     /// The node a kubelet speaks for.
     pub(super) fn node(&self) -> Option<&str> {
         if self.class == Class::Node { self.user.strip_prefix(NODE_PREFIX) } else { None }
@@ -141,15 +151,21 @@ fn account_groups(account: &str) -> [Str; 2] {
     ["system:serviceaccounts".into(), arcstr::format!("system:serviceaccounts:{namespace}")]
 }
 
-/// The components that call an API server. Whoever else has a name like theirs is a person.
-const COMPONENTS: [&str; 6] = [
-    "system:apiserver",
-    "system:cloud-controller-manager",
-    "system:cluster-autoscaler",
-    "system:kube-controller-manager",
-    "system:kube-proxy",
-    "system:kube-scheduler",
-];
+/// The components that call an API server with a certificate. Whoever else has a name like theirs is a person.
+const COMPONENTS: [&str; 3] =
+    ["system:apiserver", "system:kube-controller-manager", "system:kube-scheduler"];
+
+/// Accounts of `kube-system` that are components beside the controllers.
+///
+/// Simplified: the proxy also does the work of the network agent and reads routes for ingress controllers;
+/// clouds and drivers of volumes bring programs of their own. The roles for all that are not written down.
+const ADD_ONS: [&str; 4] =
+    ["cluster-autoscaler", "external-attacher", "external-provisioner", "kube-proxy"];
+
+/// An account that may do what it did before the run, as a component may.
+pub(super) fn trusted(user: &Str) -> Identity {
+    Identity { class: Class::Component, ..Identity::known(user.clone(), Vec::new()) }
+}
 
 /// Why somebody is not let in: what he is told, and what the server writes into its log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -168,6 +184,7 @@ pub(super) fn recognise(
 ) -> Result<Identity, Unknown> {
     let found = match login.map(|login| &login.credential) {
         None | Some(Credential::Own) => desk.own(subject),
+        Some(Credential::Issued) => desk.issued(subject),
         Some(shown) => desk.look_at(shown).map(|who| Identity {
             is_kubelet: who.class == Class::Node && subject.starts_with(NODE_PREFIX),
             ..who
@@ -177,6 +194,32 @@ pub(super) fn recognise(
 }
 
 impl Desk<'_> {
+    /// The account whose token the cluster has issued. That of a pod counts as long as the account is there.
+    ///
+    /// Source: kubernetes/kubernetes:pkg/serviceaccount/claims.go `Validate`.
+    fn issued(&self, user: &Str) -> Result<Identity, Str> {
+        const GROUPS: [Str; 3] = [
+            arcstr::literal!("system:serviceaccounts"),
+            arcstr::literal!("system:serviceaccounts:kube-system"),
+            arcstr::literal!(AUTHENTICATED),
+        ];
+        let account = user.strip_prefix(ACCOUNT_PREFIX).and_then(|own| own.split_once(':'));
+        let Some((namespace, name)) = account else { return self.nobody() };
+        if namespace == NS_KUBE_SYSTEM && (ADD_ONS.contains(&name) || is_controller(name)) {
+            let (user, groups) = (user.clone(), GROUPS.into());
+            return Ok(Identity { user, class: Class::Component, is_kubelet: false, groups });
+        }
+        let accounts = &self.caches[Kind::ServiceAccount.index()];
+        let is_gone =
+            accounts.is_ready() && accounts.get(&ObjectKey::new(namespace, name)).is_none();
+        if is_gone && name != DEFAULT_SERVICE_ACCOUNT {
+            return Err(arcstr::format!(
+                "[invalid bearer token, serviceaccounts \"{name}\" not found]"
+            ));
+        }
+        Ok(Identity::known(user.clone(), Vec::new()))
+    }
+
     /// Who has this subject in a certificate that was made with the cluster.
     ///
     /// Simplified: kubelets show theirs only where `cluster-signing-duration` is shorter than a run may be;

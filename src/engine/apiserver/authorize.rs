@@ -181,8 +181,8 @@ pub(super) fn attributes<'a>(
     // The name of a new object stands in the body, which no authorizer reads.
     let is_new = matches!(request.call, ApiCall::Create { .. });
     let name = if is_new { "" } else { scope.map_or(name, name_in) };
-    let (verb, resource) = (request.call.verb(), request.call.kind().into());
-    Attributes { verb, resource, subresource: request.call.subresource(), namespace, name, scope }
+    let ((verb, subresource), resource) = (request.spelling(), request.call.kind().into());
+    Attributes { verb, resource, subresource, namespace, name, scope }
 }
 
 /// The one object that a list or a watch is about; empty for many.
@@ -245,38 +245,25 @@ pub(super) fn asked<'a>(what: &Attributes<'a>) -> (&'a str, Target<'a>) {
 
 /// Whoever has a role that allows it.
 ///
-/// Simplified: in a cluster that was there before, components may also do what no role allowed them then:
-/// its own ones asked for other things.
+/// Simplified: components may also do what no role allowed them in the beginning: the roles of add-ons are
+/// not all written down, and those of a cluster that was there before were made for other versions.
 /// Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/rbac.go.
 fn rbac(who: &Identity, what: &Attributes<'_>, rights: &Rights<'_>) -> Decision {
-    let (caller, namespace, asked) = (who.caller(), what.namespace, asked(what));
-    let allowed = match rights.policy {
-        // Nobody has touched the roles of components, which give them all that they ask for.
-        None => who.class == Class::Component,
-        Some(own) if who.class == Class::Component => {
-            let had_role = match rights.before {
-                Some(before) => before.serves(caller, namespace, asked),
-                None => has_usual_role(who, what),
-            };
-            !had_role || own.serves(caller, namespace, asked)
-        }
-        Some(own) => own.allows(caller, namespace, asked).is_some(),
+    let allows = |own: &Policy| own.allows(who.caller(), what.namespace, asked(what)).is_some();
+    let allowed = if who.class == Class::Component {
+        debug_assert!(
+            !who.has_usual_roles() || allows(Policy::usual()),
+            "no real role lets {} do this: {what:?}",
+            who.user
+        );
+        // Without a policy nobody has touched the roles of components.
+        rights
+            .policy
+            .is_none_or(|own| allows(own) || !allows(rights.before.unwrap_or(Policy::usual())))
+    } else {
+        rights.policy.is_some_and(allows)
     };
     if allowed { Decision::Allow } else { Decision::NoOpinion }
-}
-
-/// Whether one of the roles that every cluster has is for what a component wants to do.
-///
-/// Simplified: the proxy also does the work of the network agent and of controllers for Ingresses and
-/// Gateways, and clouds bring components of their own. The roles of all these are not written down.
-fn has_usual_role(who: &Identity, what: &Attributes<'_>) -> bool {
-    match who.user.as_str() {
-        "system:kube-controller-manager" | "system:kube-scheduler" => true,
-        "system:kube-proxy" => {
-            matches!(what.resource.kind, Some(Kind::Service | Kind::EndpointSlice | Kind::Node))
-        }
-        _ => false,
-    }
 }
 
 #[cfg(test)]

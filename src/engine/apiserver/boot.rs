@@ -75,7 +75,8 @@ impl ApiServer {
 
     /// A call that passes the same guards as those of clients.
     pub(super) fn call_itself(&mut self, cx: &mut Cx<'_>, id: u64, call: ApiCall) {
-        self.arrive(cx, None, Box::new(ApiRequest { id, user: USER, login: None, call }));
+        let request = ApiRequest { id, user: USER, login: None, call, spelled: None };
+        self.arrive(cx, None, Box::new(request));
     }
 
     /// One was made, or not.

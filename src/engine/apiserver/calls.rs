@@ -239,11 +239,12 @@ impl Call {
     ) -> CallNote {
         let denied = self.denial.as_ref().map(|denial| &denial.user);
         let user = self.who.as_ref().map(|who| &who.user).or(denied);
+        let (verb, part) = self.request.spelling();
         CallNote {
             user: user.unwrap_or(&self.request.user).clone(),
-            verb: self.request.call.verb(),
+            verb,
             kind: self.request.call.kind(),
-            part: self.request.call.subresource(),
+            part,
             key: self.key.clone(),
             request: self.cause,
             version: self.version,

@@ -86,6 +86,9 @@ pub struct Config {
     pub stores_roles: bool,
     /// Whether the cluster was there before, with components and roles of its own making. Default: no.
     pub was_there: bool,
+    /// The user names of its pods, if it has not shown all its roles and bindings: they may have more than is
+    /// known here. Default: none.
+    pub trusted: Arc<[Str]>,
     /// The addresses of all API servers, its own among them. Default: none, as without a cluster around it.
     pub servers: Arc<[Str]>,
     /// What webhooks answer, by name. Default: all of them let everything pass.
@@ -125,6 +128,7 @@ impl Default for Config {
             flow_control: false,
             stores_roles: false,
             was_there: false,
+            trusted: Arc::default(),
             servers: Arc::default(),
             webhooks: Arc::default(),
         }

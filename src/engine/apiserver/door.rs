@@ -11,7 +11,7 @@ use crate::wire::login::{ActsAs, Claims, Credential, Login, TokenRequest};
 use crate::wire::note::Denial;
 use crate::wire::{Cx, Note};
 
-use super::authenticate::{Desk, Identity, Unknown, common_name, recognise};
+use super::authenticate::{Desk, Identity, Unknown, common_name, recognise, trusted};
 use super::authorize::{Attributes, Resource, Rights, attributes, authorize, evidence};
 use super::calls::{Call, Stage};
 use super::server::ApiServer;
@@ -66,14 +66,7 @@ impl ApiServer {
         let key = (call.key.namespace.as_str(), call.key.name.as_str());
         let what = attributes(&call.request, key);
         let caller = (&call.request.user, call.request.login.as_deref());
-        let mut found = self.let_in(cx.now(), caller, &what);
-        if let Ok(who) = &found
-            && let Some(behind) = self.controller_behind(who, (&what, &call.request))
-            && let Err(stopped) = self.may(cx.now(), &behind, &what)
-        {
-            found = Err(stopped);
-        }
-        match found {
+        match self.let_in(cx.now(), caller, &what) {
             Ok(who) => {
                 call.who = Some(who);
                 Ok(None)
@@ -91,7 +84,7 @@ impl ApiServer {
                     call.stage = Stage::Authorize;
                 }
                 let denial = Arc::new(*denial);
-                if self.is_news(&denial, &call.request.user) {
+                if self.is_news(&denial, (&call.request.user, shown)) {
                     cx.note(|| Note::Denied(denial.clone()));
                 }
                 call.denial = Some(denial);
@@ -108,7 +101,13 @@ impl ApiServer {
         what: &Attributes<'_>,
     ) -> Result<Identity, Stopped> {
         let desk = Desk { access: &self.config.access, caches: &self.caches, now };
-        let mut who = recognise(&desk, subject, login).map_err(|Unknown { status, log }| {
+        let is_issued = login.is_some_and(|own| own.credential == Credential::Issued);
+        let found = if is_issued && self.config.trusted.binary_search(subject).is_ok() {
+            Ok(trusted(subject))
+        } else {
+            recognise(&desk, subject, login)
+        };
+        let mut who = found.map_err(|Unknown { status, log }| {
             let denial = Box::new(denial(&common_name(subject), &status, log));
             Stopped::Denied(status, denial)
         })?;
@@ -171,10 +170,11 @@ impl ApiServer {
 
     /// Whether the observers should hear of it: of a component, which asks again and again, once, until it
     /// is refused for another reason or the roles change. `caller` is who has sent the call.
-    fn is_news(&mut self, denial: &Denial, caller: &Str) -> bool {
-        let of_pod = caller.starts_with("system:serviceaccount:");
-        let asks_again = caller.starts_with("system:") && !of_pod;
-        if !asks_again || denial.user == "system:anonymous" {
+    fn is_news(&mut self, denial: &Denial, (caller, shown): (&Str, Option<&Credential>)) -> bool {
+        let is_typed =
+            caller.starts_with("system:serviceaccount:") && shown != Some(&Credential::Issued);
+        let asks_again = caller.starts_with("system:") && !is_typed;
+        if !asks_again || denial.user == "system:anonymous" && shown != Some(&Credential::Issued) {
             return true;
         }
         // Kubelets ask for much that only their own authorizer refuses.

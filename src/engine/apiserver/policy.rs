@@ -5,10 +5,9 @@ use std::sync::Arc;
 
 use crate::api::rbac::{Policy, PolicyRule, Target, uncovered};
 use crate::api::{Kind, Object, ObjectKey, Str};
-use crate::wire::api::{ApiCall, ApiRequest, Part, Status, StatusReason};
+use crate::wire::api::{ApiCall, Status, StatusReason};
 
 use super::authenticate::{Class, Identity};
-use super::authorize::{Attributes, asked};
 use super::calls::Call;
 use super::server::ApiServer;
 use super::status::forbidden;
@@ -16,21 +15,6 @@ use super::status::forbidden;
 /// The kinds that policies are made of.
 const KINDS: [Kind; 4] =
     [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding];
-
-/// As whom a controller manager calls.
-const MANAGER: &str = "system:kube-controller-manager";
-
-/// The controllers that make objects which belong to others, by the kind of the owner.
-///
-/// Source: kubernetes/kubernetes:cmd/kube-controller-manager/app/{apps,batch}.go.
-const MAKERS: [(Kind, &str); 6] = [
-    (Kind::Deployment, "deployment-controller"),
-    (Kind::ReplicaSet, "replicaset-controller"),
-    (Kind::StatefulSet, "statefulset-controller"),
-    (Kind::DaemonSet, "daemon-set-controller"),
-    (Kind::Job, "job-controller"),
-    (Kind::CronJob, "cronjob-controller"),
-];
 
 impl ApiServer {
     /// The policy that holds now; none for those whom it does not concern.
@@ -110,22 +94,11 @@ impl ApiServer {
         }
     }
 
-    /// The account of the controller for which a controller manager writes, where it must be asked, too:
-    /// the manager may do what any of its controllers may.
-    ///
-    /// Source: kubernetes/kubernetes:cmd/kube-controller-manager/app/controllermanager.go
-    /// (`--use-service-account-credentials`, which kubeadm sets).
-    pub(super) fn controller_behind(
-        &mut self,
-        who: &Identity,
-        (what, request): (&Attributes<'_>, &ApiRequest),
-    ) -> Option<Identity> {
-        let is_manager = who.class == Class::Component && who.user == MANAGER;
-        let account = maker(&request.call).filter(|_| is_manager && !self.has_kept_roles())?;
-        let account = arcstr::format!("system:serviceaccount:kube-system:{account}");
-        let account = Identity::known(account, Vec::new());
-        let before = self.first_policy().allows(account.caller(), what.namespace, asked(what));
-        before.is_some().then_some(account)
+    /// Whether a component may be refused what it asks for: it has lost a role, or roles do not count.
+    #[must_use]
+    pub fn misses_roles(&self) -> bool {
+        let mut modes = self.config.access.authorization_mode.0.iter();
+        self.roles_kept == Some(false) || !modes.any(|own| own == "RBAC" || own == "AlwaysAllow")
     }
 
     /// Refuses roles and bindings by which their writer gives away more than he has, whether he writes
@@ -151,19 +124,6 @@ impl ApiServer {
         let policy = self.policy_for(who);
         policy.map_or(Ok(()), |policy| confirm_no_escalation(who, &policy, (object, stored)))
     }
-}
-
-/// The controller that writes an object, told by whom the object belongs to.
-///
-/// Simplified: of deletions and of most changes nobody can tell whose they are.
-fn maker(call: &ApiCall) -> Option<&'static str> {
-    let (ApiCall::Create { object } | ApiCall::Update { object, part: Part::Main }) = call else {
-        return None;
-    };
-    let is_new = matches!(call, ApiCall::Create { .. });
-    let owner =
-        object.meta().controller().filter(|_| is_new || object.kind() == Kind::ReplicaSet)?;
-    MAKERS.iter().find(|(kind, _)| *kind == owner.kind).map(|(_, account)| *account)
 }
 
 /// Refuses to give somebody what the giver has not got: nobody becomes more than he is by writing a

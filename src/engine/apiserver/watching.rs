@@ -138,9 +138,10 @@ impl ApiServer {
 
     /// Once a second: a part of the watches gets bookmarks or comes to its end.
     pub(super) fn look_after_watches(&mut self, cx: &mut Cx<'_>) {
+        let turn = (self.round, self.misses_roles());
         for kind in self.fed_kinds() {
             let cache = &mut self.caches[kind.index()];
-            for ended in cache.look_after(cx, &mut self.connections, self.round) {
+            for ended in cache.look_after(cx, &mut self.connections, turn) {
                 self.watching.places.remove(&ended);
             }
         }

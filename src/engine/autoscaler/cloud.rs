@@ -25,9 +25,9 @@ use crate::wire::{Cx, Note};
 
 use super::TO_BE_DELETED;
 
-/// As whom it calls.
-/// Simplified: upstream it is a service account of `kube-system`.
-const USER: Str = arcstr::literal!("system:cloud-controller-manager");
+/// Its account in `kube-system`.
+/// Source: kubernetes/cloud-provider:app/controllermanager.go `DefaultInitFuncConstructors`.
+const ACCOUNT: &str = "node-controller";
 const NODES: InformerId = InformerId(0);
 /// Between two looks for nodes without a machine.
 /// Source: kubernetes/cloud-provider:config/v1alpha1/defaults.go `NodeMonitorPeriod`.
@@ -95,7 +95,7 @@ impl Cloud {
             states: groups.iter().map(state).collect(),
             groups,
             clients,
-            client: ApiClient::new(ClientConfig::new(USER), balancer, |timer| {
+            client: ApiClient::new(ClientConfig::of_account(ACCOUNT), balancer, |timer| {
                 CloudIn::Client(timer).into()
             }),
             recorder: EventRecorder::new(events),

@@ -54,9 +54,9 @@ use clusterstate::BackOff;
 pub use cloud::{Cloud, NodeGroup};
 pub use config::{Config, SETTINGS};
 
-/// As whom it calls.
-/// Simplified: upstream it is a service account of `kube-system`.
-const USER: Str = arcstr::literal!("system:cluster-autoscaler");
+/// Its account in `kube-system`.
+/// Source: kubernetes/autoscaler:cluster-autoscaler/cloudprovider/aws/examples.
+const ACCOUNT: &str = "cluster-autoscaler";
 /// The taint on a node that is being removed.
 const TO_BE_DELETED: Str = arcstr::literal!("ToBeDeletedByClusterAutoscaler");
 /// What its Events about itself are about.
@@ -119,7 +119,7 @@ impl Autoscaler {
         Autoscaler {
             cloud,
             profile: Arc::new(Profile::default()),
-            client: ApiClient::new(ClientConfig::new(USER), balancer, wrap),
+            client: ApiClient::new(ClientConfig::of_account(ACCOUNT), balancer, wrap),
             recorder: EventRecorder::new(EventsConfig::new("cluster-autoscaler", Str::new())),
             snapshot: ClusterSnapshot::new(),
             scan: Timer::default(),

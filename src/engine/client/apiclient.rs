@@ -8,13 +8,14 @@ use crate::kernel::{SimTime, Slot};
 use crate::wire::Cx;
 use crate::wire::Msg;
 use crate::wire::api::{
-    ApiCall, ApiOk, ApiReply, ApiRequest, CallId, ClientTimer, Pace, Scope, Status, StatusReason,
+    ApiCall, ApiOk, ApiReply, ApiRequest, CallId, ClientTimer, Pace, Scope, Spelling, Status,
+    StatusReason,
 };
 use crate::wire::apiserver::ApiServerIn;
 use crate::wire::login::Login;
 
 use super::alarm::Alarm;
-use super::config::{CallOptions, ClientConfig};
+use super::config::{CallOptions, ClientConfig, Signer};
 use super::connection::{Connection, Turn};
 use super::events::EventsInput;
 use super::informer::{Feed, Informer, InformerId};
@@ -24,6 +25,7 @@ use super::reflector::{Numbers, Reflector};
 use super::under_way::UnderWay;
 
 mod again;
+mod guests;
 mod watching;
 
 /// What came of messages and timers; a component takes them one by one from [`ApiClient::next`].
@@ -73,7 +75,8 @@ struct Waiting<T> {
     call: ApiCall,
     options: CallOptions,
     /// As whom, where it is not the client's own user.
-    user: Option<Str>,
+    signer: Option<Signer>,
+    spelled: Option<Spelling>,
 }
 
 /// The API client of one component.
@@ -197,14 +200,6 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         self.call_as(cx, Origin::Caller(tag), call, options);
     }
 
-    /// Makes a call as somebody else, without the client's limit: a program that runs beside it.
-    pub fn call_for(&mut self, cx: &mut Cx<'_>, tag: T, call: ApiCall, user: Str) {
-        let options = CallOptions { timeout: None, unlimited: true };
-        let (origin, user) = (Origin::Caller(tag), Some(user));
-        self.unlimited.push_back(Waiting { origin, call, options, user });
-        self.pump(cx);
-    }
-
     /// Makes a call for `origin`.
     pub(super) fn call_as(
         &mut self,
@@ -213,7 +208,12 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         call: ApiCall,
         options: CallOptions,
     ) {
-        let waiting = Waiting { origin, call, options, user: None };
+        self.begin(cx, Waiting { origin, call, options, signer: None, spelled: None });
+    }
+
+    /// Sends a call, or lets it wait for its turn.
+    fn begin(&mut self, cx: &mut Cx<'_>, waiting: Waiting<T>) {
+        let options = waiting.options;
         let is_next = self.unlimited.is_empty() && self.limited.is_empty();
         if is_next
             && self.connection.server().is_some()
@@ -388,17 +388,14 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
     }
 
     fn transmit(&mut self, cx: &mut Cx<'_>, waiting: Waiting<T>) {
-        let Waiting { origin, call, options, user } = waiting;
+        let Waiting { origin, call, options, signer, spelled } = waiting;
         let id = self.numbers.next_call();
         if !self.is_listening() {
             self.connection.begin_to_listen(cx.now());
         }
-        let request = ApiRequest {
-            id,
-            login: if user.is_some() { None } else { self.config.login.clone() },
-            user: user.unwrap_or_else(|| self.config.user.clone()),
-            call,
-        };
+        let own = || Signer { user: self.config.user.clone(), login: self.config.login.clone() };
+        let Signer { user, login } = signer.unwrap_or_else(own);
+        let request = ApiRequest { id, user, login, call, spelled };
         self.connection.send(cx, ApiServerIn::Request(Box::new(request)));
         let deadline = cx.now() + options.timeout.unwrap_or(self.config.timeout);
         self.pending.begin(id, Pending { origin, deadline, retries: 0 });

@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use crate::api::Str;
+use crate::api::reasons::NS_KUBE_SYSTEM;
+use crate::api::service_account::user_name;
 use crate::kernel::Span;
 use crate::wire::login::Login;
 
@@ -52,6 +54,13 @@ impl ClientConfig {
         ClientConfig { user: user.into(), ..ClientConfig::default() }
     }
 
+    /// The defaults for a component that calls with an account of `kube-system`.
+    #[must_use]
+    pub fn of_account(name: &str) -> Self {
+        let Signer { user, login } = Signer::of_system(name);
+        ClientConfig { user, login, ..ClientConfig::default() }
+    }
+
     /// With another limit: `qps` calls per second, `burst` at once; 0 means no limit.
     #[must_use]
     pub const fn limited_to(mut self, qps: u32, burst: u32) -> Self {
@@ -87,6 +96,29 @@ impl Default for ClientConfig {
                 reset: Some(Span::mins(2)),
             },
         }
+    }
+}
+
+/// As whom single calls are made, where several programs share one client.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Signer {
+    /// The user name.
+    pub user: Str,
+    /// What shows it; none: the name is believed.
+    pub login: Option<Arc<Login>>,
+}
+
+impl Signer {
+    /// A service account, by its user name, with the token that the cluster has issued for it.
+    #[must_use]
+    pub fn issued(user: Str) -> Self {
+        Signer { user, login: Some(Arc::new(Login::issued())) }
+    }
+
+    /// The same for an account of `kube-system`, by its own name.
+    #[must_use]
+    pub fn of_system(name: &str) -> Self {
+        Signer::issued(user_name(&NS_KUBE_SYSTEM, name))
     }
 }
 

@@ -19,7 +19,7 @@ use crate::wire::api::{ApiCall, ApiOk, ClientTimer, Patch, Status, StatusReason}
 
 use super::alarm::Alarm;
 use super::apiclient::{ApiClient, Origin};
-use super::config::CallOptions;
+use super::config::Signer;
 use super::correlate::{CorrelateConfig, Correlated, Correlator};
 use super::ratelimit::TokenBucket;
 use super::under_way::UnderWay;
@@ -75,6 +75,8 @@ impl Told {
 pub struct EventsConfig {
     /// Who tells them.
     pub source: EventSource,
+    /// As whom they are written. Default: as the client itself.
+    pub signer: Option<Signer>,
     /// Writes per second; 0 means no limit. Default: 5 (client-go's; the kubelet's
     /// `event-qps` is 50).
     pub qps: u32,
@@ -100,6 +102,7 @@ impl EventsConfig {
     pub fn new(component: impl Into<Str>, host: impl Into<Str>) -> Self {
         EventsConfig {
             source: EventSource { component: component.into(), host: host.into() },
+            signer: None,
             qps: 5,
             burst: 10,
             in_flight_max: 1,
@@ -326,9 +329,9 @@ impl EventRecorder {
         } else {
             ApiCall::Create { object: Arc::clone(event).into_object() }
         };
-        let options = CallOptions { timeout: None, unlimited: true };
         self.in_flight.begin(self.written, write);
-        client.call_as(cx, Origin::Event(self.written), call, options);
+        let signer = self.config.signer.clone();
+        client.call_beside(cx, (Origin::Event(self.written), signer), (call, None));
     }
 
     /// A write succeeded, is pointless, or is tried again: an Event that has expired is made

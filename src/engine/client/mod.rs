@@ -98,7 +98,7 @@ mod workqueue;
 pub use alarm::Alarm;
 pub use apiclient::{ApiClient, Incoming};
 pub use backoff::{BackOff, BackOffEntry, Steps, StepsConfig, jitter};
-pub use config::{CallOptions, ClientConfig};
+pub use config::{CallOptions, ClientConfig, Signer};
 pub use correlate::CorrelateConfig;
 pub use events::{EventRecorder, EventsConfig, EventsInput, Told};
 pub use informer::{Delta, Deltas, Feed, Informer, InformerId};

@@ -13,6 +13,7 @@ use crate::api::Taint;
 use crate::api::TaintEffect;
 use crate::api::rbac;
 use crate::api::reasons;
+use crate::api::service_account::user_of_pods;
 use crate::apiserver::ApiServer;
 use crate::apiserver::Balancer;
 use crate::apiserver::first_objects;
@@ -20,6 +21,7 @@ use crate::apiserver::{Network, WebhookService};
 use crate::controllers::ControllerManager;
 use crate::etcd::{Member, Members};
 use crate::hosts::{Hosts, Seat};
+use crate::kernel::OrderedSet;
 use crate::kernel::Shared;
 use crate::kernel::Sim;
 use crate::kernel::SiteId;
@@ -73,6 +75,7 @@ pub fn build(spec: &ClusterSpec, seed: u64) -> Result<Sim<Cluster>, BuildError> 
     configs.apiserver.flow_control = spec.flow_control;
     configs.apiserver.stores_roles = true;
     configs.apiserver.was_there = spec.snapshot.is_some();
+    configs.apiserver.trusted = trusted(spec).into_iter().collect();
     configs.apiserver.webhooks = Arc::new(spec.webhooks.clone());
     let counts = Counts {
         control_planes: spec.control_planes,
@@ -94,7 +97,8 @@ pub fn build(spec: &ClusterSpec, seed: u64) -> Result<Sim<Cluster>, BuildError> 
     let actors = Actors { spec, configs: &configs, counts, nodes: &nodes, directory: &directory };
     let mut cluster = actors.cluster()?;
     let first = || -> Vec<Object> {
-        let shows_bindings = shows_bindings(spec);
+        // It has no other bindings then, and of what kubeadm makes only its administrator's.
+        let shows_bindings = shows(spec, Kind::ClusterRoleBinding);
         let is_needed =
             |own: &&Object| !shows_bindings || own.meta().name == "kubeadm:cluster-admins";
         let kubeadm = rbac::of_kubeadm().iter().filter(is_needed).cloned();
@@ -112,11 +116,17 @@ pub fn build(spec: &ClusterSpec, seed: u64) -> Result<Sim<Cluster>, BuildError> 
     Ok(sim)
 }
 
-/// Whether a cluster was there before and has shown its bindings: it has no others then, and of what
-/// kubeadm makes it needs only what its administrator lives by.
-fn shows_bindings(spec: &ClusterSpec) -> bool {
-    let mut known = spec.snapshot.iter().flat_map(|own| &own.objects);
-    known.any(|own| own.kind() == Kind::ClusterRoleBinding)
+/// As whom the pods of a cluster call that was there before, unless it has shown all its roles.
+fn trusted(spec: &ClusterSpec) -> OrderedSet<Str> {
+    let roles = [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding];
+    let hides = !roles.iter().all(|own| shows(spec, *own));
+    let known = spec.snapshot.iter().filter(|_| hides).flat_map(|own| &own.objects);
+    known.filter_map(|own| Some(user_of_pods(&own.meta().namespace, own.pod_spec()?))).collect()
+}
+
+/// Whether a cluster was there before and has shown objects of a kind.
+fn shows(spec: &ClusterSpec, kind: Kind) -> bool {
+    spec.snapshot.iter().flat_map(|own| &own.objects).any(|own| own.kind() == kind)
 }
 
 fn number(count: usize) -> u32 {

@@ -31,6 +31,7 @@ use crate::wire::etcd::{EtcdIn, EtcdReply};
 use crate::wire::kubectl::KubectlIn;
 use crate::wire::kubelet::KubeletIn;
 use crate::wire::metrics::MetricsIn;
+use crate::wire::pod_calls::COREDNS_USER;
 use crate::wire::proxy::ProxyIn;
 use crate::wire::runtime::RuntimeIn;
 use crate::wire::scheduler::SchedulerIn;
@@ -206,7 +207,14 @@ impl World for Cluster {
                 }
             }
             (Msg::Kubectl(msg), Role::Kubectl) => self.kubectl.handle(cx, from, msg),
-            (Msg::Proxy(msg), Role::Proxy(n)) => {
+            (Msg::Proxy(mut msg), Role::Proxy(n)) => {
+                // While the cluster's own DNS has its role the answers are known, and the messages are spared.
+                if let ProxyIn::Carry(own) = &mut msg
+                    && own.user == COREDNS_USER
+                    && !self.misses_roles()
+                {
+                    own.calls.clear();
+                }
                 self.nodes[n as usize].proxy.handle(cx, (from, msg), &mut self.learned);
             }
             (Msg::Runtime(RuntimeIn::Dial(dial)), Role::Runtime(n)) => {

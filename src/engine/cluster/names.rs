@@ -50,6 +50,12 @@ impl Cluster {
         self.directory.machine_of(slot).is_some_and(|machine| machine.slots.iter().any(is_server))
     }
 
+    /// Whether an API server may refuse one of the cluster's own programs what it asks for.
+    #[must_use]
+    pub fn misses_roles(&self) -> bool {
+        self.api_servers.iter().any(|server| server.misses_roles())
+    }
+
     /// Whether a name was ever found although a pod of DNS on the control plane was out of reach.
     #[must_use]
     pub const fn assumes_dns(&self) -> bool {

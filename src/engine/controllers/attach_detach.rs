@@ -16,6 +16,7 @@
 use std::sync::Arc;
 
 use crate::api::reasons::{READY, TAINT_OUT_OF_SERVICE};
+use crate::api::service_account::user_name;
 use crate::api::volume_attachment::{
     VolumeAttachmentSource, VolumeAttachmentSpec, VolumeAttachmentStatus, name_of,
 };
@@ -209,6 +210,7 @@ impl Controller for AttachDetachController {
     type Progress = ();
 
     const NAME: &'static str = "persistentvolume-attach-detach-controller";
+    const ACCOUNT: &'static str = "attachdetach-controller";
     const EVENT_SOURCE: &'static str = "attachdetach-controller";
     const KINDS: &'static [Kind] =
         &[Kind::Pod, Kind::Node, Kind::PersistentVolumeClaim, Kind::VolumeAttachment];
@@ -219,6 +221,11 @@ impl Controller for AttachDetachController {
 
     fn workers(_config: &Config) -> u32 {
         10
+    }
+
+    /// What becomes of an attachment is written by its driver.
+    fn caller(&self, call: &ApiCall) -> Option<Str> {
+        matches!(call, ApiCall::Patch { .. }).then(|| user_name("kube-system", "external-attacher"))
     }
 
     fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, Str>) {

@@ -14,6 +14,7 @@ use serde_json::{Value, json};
 use crate::api::certificates::{BACKDATE, end, has_condition, is_of_kubelet, signed};
 use crate::api::{Kind, Object, ObjectKey, Stored, Time};
 use crate::kernel::Span;
+use crate::wire::api::{ApiCall, Spelling};
 
 use super::caches::Change;
 use super::config::Config;
@@ -54,6 +55,7 @@ impl Controller for CertificateApprover {
     type Progress = ();
 
     const NAME: &'static str = "certificatesigningrequest-approving-controller";
+    const ACCOUNT: &'static str = "certificate-controller";
     const KINDS: &'static [Kind] = KINDS;
 
     fn new(_config: &Config) -> Self {
@@ -62,6 +64,10 @@ impl Controller for CertificateApprover {
 
     fn workers(_config: &Config) -> u32 {
         WORKERS
+    }
+
+    fn spelled(_call: &ApiCall) -> Option<Spelling> {
+        Some(("update", "approval"))
     }
 
     fn observe(&mut self, _: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
@@ -85,6 +91,7 @@ impl Controller for CertificateSigner {
     type Progress = ();
 
     const NAME: &'static str = "certificatesigningrequest-signing-controller";
+    const ACCOUNT: &'static str = "certificate-controller";
     const KINDS: &'static [Kind] = KINDS;
 
     fn new(_config: &Config) -> Self {

@@ -94,6 +94,7 @@ impl Controller for GarbageCollector {
     type Progress = Doing;
 
     const NAME: &'static str = "garbage-collector-controller";
+    const ACCOUNT: &'static str = "generic-garbage-collector";
     const KINDS: &'static [Kind] = &Kind::ALL;
 
     fn new(_config: &Config) -> Self {

@@ -6,8 +6,8 @@
 //!
 //! Like the real one it goes through everything whenever anything changes.
 //!
-//! Simplified: the controller's own pods do this; here it is done by the controller manager. What was said
-//! stays when the pods are gone.
+//! Simplified: the controller's own pods do this; here the controller manager does, with their account.
+//! What was said stays when the pods are gone.
 //!
 //! Source: traefik/traefik:pkg/provider/kubernetes/gateway/kubernetes.go `loadConfigurationFromGateways`;
 //! kubernetes-sigs/gateway-api:apis/v1/{gatewayclass,gateway,shared}_types.go for conditions and reasons.
@@ -20,7 +20,8 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use crate::api::gateway::{GATEWAY, GATEWAY_CLASS, HTTP_ROUTE, REFERENCE_GRANT};
-use crate::api::{EndpointSlice, Kind, Namespace, Object, ObjectKey, Pod, Service, Stored};
+use crate::api::service_account::user_of_pods;
+use crate::api::{EndpointSlice, Kind, Namespace, Object, ObjectKey, Pod, Service, Stored, Str};
 use crate::wire::api::ApiCall;
 use crate::wire::gateway::{GatewayProgram, GatewayTable};
 
@@ -34,6 +35,8 @@ use super::reconcile::{Controller, Plan, Queue, View, write_status};
 #[derive(Clone, Debug, Default)]
 pub struct GatewayController {
     table: GatewayTable,
+    /// As whom the pods call for which it works just now.
+    user: Option<Str>,
 }
 
 /// The one thing it looks at: everything.
@@ -51,6 +54,7 @@ impl Controller for GatewayController {
     type Progress = ();
 
     const NAME: &'static str = "gateway-controller";
+    const ACCOUNT: &'static str = "";
     const KINDS: &'static [Kind] = &[
         Kind::Namespace,
         Kind::Service,
@@ -63,6 +67,10 @@ impl Controller for GatewayController {
 
     fn new(_config: &Config) -> Self {
         GatewayController::default()
+    }
+
+    fn caller(&self, _call: &ApiCall) -> Option<Str> {
+        self.user.clone()
     }
 
     fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, Everything>) {
@@ -97,7 +105,8 @@ impl Controller for GatewayController {
     }
 
     fn reconcile(&mut self, view: &View<'_>, _key: &Everything) -> Plan<()> {
-        let Some(program) = program_at_work(view.caches) else { return Plan::done() };
+        let Some((pod, program)) = program_at_work(view.caches) else { return Plan::done() };
+        self.user = Some(user_of_pods(&pod.metadata.namespace, &pod.spec));
         for namespace in view.caches.all::<Namespace>().iter() {
             self.table.set_namespace(&namespace.metadata.name, Some(namespace));
         }
@@ -150,11 +159,9 @@ fn has_program(slice: &EndpointSlice, caches: &Caches) -> bool {
 }
 
 /// The program that acts on Gateways: a ready pod behind a Service has it.
-fn program_at_work(caches: &Caches) -> Option<GatewayProgram> {
+fn program_at_work(caches: &Caches) -> Option<(&Arc<Pod>, GatewayProgram)> {
     let mut services = caches.all::<Service>().iter();
-    services.find_map(|service| {
-        programs(service, caches).find_map(|(pod, own)| pod.is_ready().then_some(own))
-    })
+    services.find_map(|service| programs(service, caches).find(|(pod, _)| pod.is_ready()))
 }
 
 fn leads_to_program(service: &Service, caches: &Caches) -> bool {

@@ -4,7 +4,7 @@
 //! The other half, the way that each request takes, is in the pods themselves (`runtime`).
 //!
 //! Simplified: the leader among the controller's own pods does this, once a minute; here it is done by
-//! the controller manager, at once. An address stays when the pods are gone.
+//! the controller manager, at once, with their account. An address stays when the pods are gone.
 //!
 //! Source: kubernetes/ingress-nginx:internal/ingress/status/status.go.
 
@@ -12,8 +12,10 @@ use serde_json::{Value, json};
 
 use crate::api::ingress::IngressRules;
 use crate::api::service::ServiceType;
-use crate::api::{EndpointSlice, Kind, Object, ObjectKey, Pod, Service};
+use crate::api::service_account::user_of_pods;
+use crate::api::{EndpointSlice, Kind, Object, ObjectKey, Pod, Service, Str};
 use crate::kernel::OrderedSet;
+use crate::wire::api::ApiCall;
 use crate::wire::ingress::{IngressTable, controller_of};
 
 use super::caches::{Caches, Change};
@@ -25,6 +27,8 @@ use super::reconcile::{Controller, Plan, Queue, View, Voice, write_status};
 pub struct IngressController {
     /// All Ingresses: where there is none, nothing else matters.
     known: OrderedSet<ObjectKey>,
+    /// As whom the pods call for which it works just now.
+    user: Option<Str>,
 }
 
 impl Controller for IngressController {
@@ -32,12 +36,17 @@ impl Controller for IngressController {
     type Progress = ();
 
     const NAME: &'static str = "ingress-controller";
+    const ACCOUNT: &'static str = "";
     const EVENT_SOURCE: &'static str = "nginx-ingress-controller";
     const KINDS: &'static [Kind] =
         &[Kind::Ingress, Kind::IngressClass, Kind::Service, Kind::EndpointSlice];
 
     fn new(_config: &Config) -> Self {
         IngressController::default()
+    }
+
+    fn caller(&self, _call: &ApiCall) -> Option<Str> {
+        self.user.clone()
     }
 
     fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
@@ -67,9 +76,10 @@ impl Controller for IngressController {
         };
         let addresses = IngressRules::of(&ingress).and_then(|own| addresses(&own, view.caches));
         let known = ingress.at("/status/loadBalancer/ingress");
-        let Some(addresses) = addresses.filter(|own| Some(own) != known) else {
+        let Some((addresses, user)) = addresses.filter(|(own, _)| Some(own) != known) else {
             return Plan::done();
         };
+        self.user = Some(user);
         let reachable = write_status(&ingress, json!({"loadBalancer": {"ingress": addresses}}));
         let mut voice = Voice::about(Kind::Ingress, &ingress.metadata);
         voice.say("Sync", "Scheduled for sync");
@@ -88,33 +98,35 @@ fn program_of(pod: &Pod) -> Option<&'static str> {
     pod.spec.containers.iter().find_map(|own| controller_of(&own.image))
 }
 
-/// The ingress controller with a ready pod behind a Service.
-fn program_behind(service: &Service, caches: &Caches) -> Option<&'static str> {
+/// The ingress controller with a ready pod behind a Service, and as whom that calls.
+fn program_behind(service: &Service, caches: &Caches) -> Option<(&'static str, Str)> {
     let selector = &service.spec.selector;
     if selector.is_empty() {
         return None;
     }
     let mut pods = caches.pods_with(&service.metadata.namespace, selector);
-    pods.find_map(|pod| program_of(pod).filter(|_| pod.is_ready()))
+    let (pod, program) =
+        pods.find_map(|pod| Some((pod, program_of(pod).filter(|_| pod.is_ready())?)))?;
+    Some((program, user_of_pods(&pod.metadata.namespace, &pod.spec)))
 }
 
-/// Where the controller of an Ingress can be reached; none when nobody can say yet.
-fn addresses(ingress: &IngressRules, caches: &Caches) -> Option<Value> {
+/// Where the controller of an Ingress can be reached, and as whom it calls; none when nobody can say yet.
+fn addresses(ingress: &IngressRules, caches: &Caches) -> Option<(Value, Str)> {
     let mut table = IngressTable::default();
     for class in caches.objects_in(Kind::IngressClass, "") {
         if let Object::Stored(own) = &class {
             table.set_class(&own.metadata.name, Some(own));
         }
     }
-    let services = caches.all::<Service>().iter().filter(|own| own.is_on_nodes());
-    let mut open = services.filter(|own| {
-        program_behind(own, caches).is_some_and(|program| table.belongs(ingress, program))
-    });
-    let service = open.next()?;
+    let mut services = caches.all::<Service>().iter().filter(|own| own.is_on_nodes());
+    let (service, user) = services.find_map(|own| {
+        let (program, user) = program_behind(own, caches)?;
+        table.belongs(ingress, program).then_some((own, user))
+    })?;
     let given: Vec<Value> = if service.spec.kind == ServiceType::LoadBalancer {
         service.ingress().map(|ip| json!({"ip": ip})).collect()
     } else {
         vec![json!({"ip": service.spec.cluster_ip})]
     };
-    (!given.is_empty()).then(|| given.into())
+    (!given.is_empty()).then(|| (given.into(), user))
 }

@@ -3,13 +3,14 @@
 //!
 //! Soft state: none.
 //!
-//! Simplified: each manager does this itself; here the controller manager does, for those that are ready.
-//! Nothing else that they do is simulated.
+//! Simplified: each manager does this itself; here the controller manager does, with their account, for
+//! those that are ready. Nothing else that they do is simulated.
 //!
 //! Source: longhorn/longhorn-manager:app/daemon.go `startManager`, types/types.go.
 
-use crate::api::{DaemonSet, Kind, Labels, Object, ObjectKey, Pod};
-use crate::wire::api::{ApiCall, Patch};
+use crate::api::service_account::user_of_pods;
+use crate::api::{DaemonSet, Kind, Labels, Object, ObjectKey, Pod, Str};
+use crate::wire::api::{ApiCall, Patch, Spelling};
 use crate::wire::image_name::repository;
 
 use super::caches::Change;
@@ -30,8 +31,11 @@ pub fn own_labels(object: &Object) -> Option<Labels> {
 }
 
 /// The managers of Longhorn.
-#[derive(Clone, Debug)]
-pub struct LonghornManager;
+#[derive(Clone, Debug, Default)]
+pub struct LonghornManager {
+    /// As whom the pods call for which it works just now.
+    user: Option<Str>,
+}
 
 impl Controller for LonghornManager {
     /// Their DaemonSet, whose status tells when one more is ready.
@@ -39,10 +43,19 @@ impl Controller for LonghornManager {
     type Progress = ();
 
     const NAME: &'static str = "longhorn-manager";
+    const ACCOUNT: &'static str = "";
     const KINDS: &'static [Kind] = &[Kind::DaemonSet];
 
     fn new(_config: &Config) -> Self {
-        LonghornManager
+        LonghornManager::default()
+    }
+
+    fn spelled(call: &ApiCall) -> Option<Spelling> {
+        super::as_update(call)
+    }
+
+    fn caller(&self, _call: &ApiCall) -> Option<Str> {
+        self.user.clone()
     }
 
     fn observe(&mut self, _view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
@@ -54,6 +67,7 @@ impl Controller for LonghornManager {
     fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
         let Some(set) = view.caches.object(Kind::DaemonSet, key) else { return Plan::done() };
         let Some(labels) = own_labels(&set) else { return Plan::done() };
+        self.user = set.pod_spec().map(|own| user_of_pods(&key.namespace, own));
         let set_all = || labels.iter().map(|(key, value)| (key.clone(), Some(value.clone())));
         let pods = view.caches.controlled_by::<Pod>(set.meta().uid);
         let bare = pods.filter(|pod| pod.is_ready() && !pod.metadata.labels.contains_all(&labels));

@@ -14,7 +14,7 @@ use crate::api::misc::FINALIZER_KUBERNETES;
 use crate::api::{Condition, Kind, Namespace, Object, ObjectKey, Str, Time};
 use crate::client::RetryLimit;
 use crate::kernel::{OrderedMap, Span};
-use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Part, Patch, Scope};
+use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Part, Patch, Scope, Spelling};
 
 use super::caches::Change;
 use super::config::Config;
@@ -62,6 +62,10 @@ impl Controller for NamespaceController {
 
     fn retry_limit() -> RetryLimit {
         RetryLimit { max: RETRY_MAX, qps: 0, ..RetryLimit::default() }
+    }
+
+    fn spelled(call: &ApiCall) -> Option<Spelling> {
+        super::as_update(call)
     }
 
     fn observe(&mut self, _view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {

@@ -63,6 +63,7 @@ impl Controller for PodGarbageCollector {
     type Progress = Doing;
 
     const NAME: &'static str = "pod-garbage-collector-controller";
+    const ACCOUNT: &'static str = "pod-garbage-collector";
     const KINDS: &'static [Kind] = &[];
 
     fn new(_config: &Config) -> Self {

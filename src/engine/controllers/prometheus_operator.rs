@@ -5,8 +5,8 @@
 //!
 //! Soft state: the Deployments of operators that are at work.
 //!
-//! Simplified: the operator's own pod does this; here it is done by the controller manager. Neither the
-//! configuration that it writes for the servers nor their governing Service nor a status is made.
+//! Simplified: the operator's own pod does this; here the controller manager does, with its account.
+//! Neither the configuration that it writes for the servers nor their governing Service nor a status is made.
 //!
 //! Source: prometheus-operator/prometheus-operator:pkg/prometheus/server/operator.go,
 //! pkg/alertmanager/operator.go.
@@ -14,7 +14,8 @@
 mod stateful_set;
 
 use crate::api::monitoring::{self, ALERTMANAGER, PROMETHEUS};
-use crate::api::{Container, Deployment, Kind, Object, ObjectKey, StatefulSet};
+use crate::api::service_account::user_of_pods;
+use crate::api::{Container, Deployment, Kind, Object, ObjectKey, StatefulSet, Str};
 use crate::kernel::OrderedSet;
 use crate::wire::api::{ApiCall, DeleteOptions, Part, StatusReason};
 use crate::wire::image_name::repository;
@@ -37,6 +38,8 @@ pub fn operator_in(object: &Object) -> Option<&Container> {
 #[derive(Clone, Debug, Default)]
 pub struct PrometheusOperator {
     at_work: OrderedSet<ObjectKey>,
+    /// As whom the pods call for which it works just now.
+    user: Option<Str>,
 }
 
 impl Controller for PrometheusOperator {
@@ -45,10 +48,15 @@ impl Controller for PrometheusOperator {
     type Progress = ();
 
     const NAME: &'static str = "prometheus-operator";
+    const ACCOUNT: &'static str = "";
     const KINDS: &'static [Kind] = &[Kind::Deployment, Kind::StatefulSet, PROMETHEUS, ALERTMANAGER];
 
     fn new(_config: &Config) -> Self {
         PrometheusOperator::default()
+    }
+
+    fn caller(&self, _call: &ApiCall) -> Option<Str> {
+        self.user.clone()
     }
 
     fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
@@ -70,6 +78,8 @@ impl Controller for PrometheusOperator {
     fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
         let operator =
             self.at_work.first().and_then(|own| view.caches.object(Kind::Deployment, own));
+        let user = |own: &Object| Some(user_of_pods(&own.meta().namespace, own.pod_spec()?));
+        self.user = operator.as_ref().and_then(user).or(self.user.take());
         let Some(operator) = operator.as_ref().and_then(operator_in) else { return Plan::done() };
         let Some(owner) = owner(view, key) else { return Plan::done() };
         let Some(mut wanted) = stateful_set(&owner, operator) else { return Plan::done() };

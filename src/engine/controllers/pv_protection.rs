@@ -9,7 +9,7 @@
 use crate::api::persistent_volume::BOUND;
 use crate::api::reasons::FINALIZER_PV_PROTECTION;
 use crate::api::{Kind, ObjectKey, PersistentVolume};
-use crate::wire::api::{ApiCall, Patch};
+use crate::wire::api::{ApiCall, Patch, Spelling};
 
 use super::caches::Change;
 use super::config::Config;
@@ -25,10 +25,15 @@ impl Controller for PvProtectionController {
     type Progress = ();
 
     const NAME: &'static str = "persistentvolume-protection-controller";
+    const ACCOUNT: &'static str = "pv-protection-controller";
     const KINDS: &'static [Kind] = &[Kind::PersistentVolume];
 
     fn new(_config: &Config) -> Self {
         PvProtectionController
+    }
+
+    fn spelled(call: &ApiCall) -> Option<Spelling> {
+        super::as_update(call)
     }
 
     fn observe(&mut self, _view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {

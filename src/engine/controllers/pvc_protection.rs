@@ -10,7 +10,7 @@
 
 use crate::api::reasons::FINALIZER_PVC_PROTECTION;
 use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Pod};
-use crate::wire::api::{ApiCall, Patch};
+use crate::wire::api::{ApiCall, Patch, Spelling};
 
 use super::caches::Change;
 use super::claim_users::claims;
@@ -27,10 +27,15 @@ impl Controller for PvcProtectionController {
     type Progress = ();
 
     const NAME: &'static str = "persistentvolumeclaim-protection-controller";
+    const ACCOUNT: &'static str = "pvc-protection-controller";
     const KINDS: &'static [Kind] = &[Kind::PersistentVolumeClaim, Kind::Pod];
 
     fn new(_config: &Config) -> Self {
         PvcProtectionController
+    }
+
+    fn spelled(call: &ApiCall) -> Option<Spelling> {
+        super::as_update(call)
     }
 
     fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {

@@ -154,6 +154,7 @@ impl Controller for ResourceClaimController {
     type Progress = Key;
 
     const NAME: &'static str = "resourceclaim-controller";
+    const ACCOUNT: &'static str = "resource-claim-controller";
     const EVENT_SOURCE: &'static str = "resource_claim";
     const KINDS: &'static [Kind] = &[Kind::Pod, Kind::ResourceClaim];
 

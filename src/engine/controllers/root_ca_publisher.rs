@@ -35,6 +35,7 @@ impl Controller for RootCaPublisher {
     type Progress = ();
 
     const NAME: &'static str = "root-ca-certificate-publisher-controller";
+    const ACCOUNT: &'static str = "root-ca-cert-publisher";
     const KINDS: &'static [Kind] = &[Kind::Namespace, Kind::ConfigMap];
 
     fn new(_config: &Config) -> Self {

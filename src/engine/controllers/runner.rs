@@ -8,10 +8,10 @@ use std::collections::VecDeque;
 use std::fmt::Debug;
 use std::sync::Arc;
 
-use crate::api::Kind;
+use crate::api::{Kind, Str};
 use crate::client::{TokenBucket, WorkQueue};
 use crate::kernel::{EventId, SimTime, Span};
-use crate::wire::api::ApiCall;
+use crate::wire::api::{ApiCall, Spelling};
 use crate::wire::metrics::Usage;
 
 use super::caches::Change;
@@ -35,6 +35,8 @@ fn sync_time<C: Controller>(controller: &C, view: &View<'_>, key: &C::Key) -> Sp
 pub struct Entry {
     /// The controller's name.
     pub name: &'static str,
+    /// Its service account in `kube-system`; empty: it calls as the manager.
+    pub account: &'static str,
     /// Makes it.
     pub make: fn(&Config) -> Box<dyn Run>,
 }
@@ -69,6 +71,8 @@ pub trait Run: Send + Sync {
     fn told(&mut self, view: &View<'_>, id: u64, usage: Option<&Arc<Usage>>);
     /// The next call that the limit lets pass.
     fn send(&mut self, now: SimTime) -> Option<(Place, ApiCall)>;
+    /// Who else makes this call in a real cluster, and by which verb.
+    fn in_life(&self, call: &ApiCall) -> (Option<Str>, Option<Spelling>);
     /// When a delayed key is due or a waiting call may go.
     fn next_due(&self, now: SimTime) -> Option<SimTime>;
     /// Keys that wait, and workers that work.
@@ -139,8 +143,11 @@ struct Job<C: Controller> {
 
 impl<C: Controller> Runner<C> {
     /// Its line in the list.
-    pub const ENTRY: Entry =
-        Entry { name: C::NAME, make: |config| Box::new(Runner::<C>::new(config)) };
+    pub const ENTRY: Entry = Entry {
+        name: C::NAME,
+        account: C::ACCOUNT,
+        make: |config| Box::new(Runner::<C>::new(config)),
+    };
 
     /// The controller as its process starts.
     #[must_use]
@@ -342,6 +349,10 @@ impl<C: Controller> Run for Runner<C> {
             return None;
         }
         self.outbox.pop_front()
+    }
+
+    fn in_life(&self, call: &ApiCall) -> (Option<Str>, Option<Spelling>) {
+        (self.controller.caller(call), C::spelled(call))
     }
 
     fn next_due(&self, now: SimTime) -> Option<SimTime> {

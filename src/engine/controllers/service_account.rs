@@ -70,6 +70,7 @@ impl Controller for ServiceAccountController {
     type Progress = ();
 
     const NAME: &'static str = "serviceaccount-controller";
+    const ACCOUNT: &'static str = "service-account-controller";
     const KINDS: &'static [Kind] = &[Kind::Namespace, Kind::ServiceAccount];
 
     fn new(_config: &Config) -> Self {

@@ -92,6 +92,7 @@ impl Controller for ServiceAccountTokenController {
     type Progress = Progress;
 
     const NAME: &'static str = "serviceaccount-token-controller";
+    const ACCOUNT: &'static str = "";
     const KINDS: &'static [Kind] = &[Kind::Secret, Kind::ServiceAccount];
 
     fn new(_config: &Config) -> Self {

@@ -16,7 +16,7 @@ use std::sync::Arc;
 use crate::api::service::ServiceType;
 use crate::api::{Kind, ObjectKey, Service, Str, Time};
 use crate::kernel::{OrderedMap, Span};
-use crate::wire::api::{ApiCall, Part, Patch};
+use crate::wire::api::{ApiCall, Part, Patch, Spelling};
 
 use super::caches::Change;
 use super::config::Config;
@@ -53,11 +53,17 @@ impl Controller for ServiceLbController {
     type Progress = Option<Span>;
 
     const NAME: &'static str = "service-lb-controller";
+    const ACCOUNT: &'static str = "service-controller";
     const EVENT_SOURCE: &'static str = "service-controller";
     const KINDS: &'static [Kind] = &[Kind::Service];
 
     fn new(_config: &Config) -> Self {
         ServiceLbController::default()
+    }
+
+    /// Source: kubernetes/cloud-provider:service/helpers/helper.go `PatchService`, for its finalizer, too.
+    fn spelled(_call: &ApiCall) -> Option<Spelling> {
+        Some(("patch", "status"))
     }
 
     fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {

@@ -162,6 +162,7 @@ impl Controller for TaintEvictionController {
     type Progress = Step;
 
     const NAME: &'static str = "taint-eviction-controller";
+    const ACCOUNT: &'static str = "node-controller";
     const KINDS: &'static [Kind] = &[Kind::Node, Kind::Pod];
 
     fn new(_config: &Config) -> Self {

@@ -23,7 +23,7 @@ use crate::api::{
     Str,
 };
 use crate::kernel::Span;
-use crate::wire::api::{ApiCall, Part, Patch};
+use crate::wire::api::{ApiCall, Part, Patch, Spelling};
 
 use super::caches::Change;
 use super::config::Config;
@@ -63,11 +63,16 @@ impl Controller for VolumeBinderController {
     type Progress = Doing;
 
     const NAME: &'static str = "persistentvolume-binder-controller";
+    const ACCOUNT: &'static str = "persistent-volume-binder";
     const EVENT_SOURCE: &'static str = "persistentvolume-controller";
     const KINDS: &'static [Kind] = &[Kind::PersistentVolumeClaim, Kind::PersistentVolume];
 
     fn new(_config: &Config) -> Self {
         VolumeBinderController
+    }
+
+    fn spelled(call: &ApiCall) -> Option<Spelling> {
+        super::as_update(call)
     }
 
     fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, Key>) {

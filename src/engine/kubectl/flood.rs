@@ -47,6 +47,7 @@ impl Kubectl {
             return;
         };
         let call = ApiCall::List { kind: *kind, scope: Scope::default() };
-        self.client.call_for(cx, id, call, user.clone());
+        let signer = crate::client::Signer { user: user.clone(), login: None };
+        self.client.call_for(cx, (id, Some(signer)), (call, None));
     }
 }

@@ -1,7 +1,7 @@
 //! What controllers of the Gateway API know, for those of them whose pods run on this node.
 //!
-//! Simplified: each pod of a controller watches these objects itself, with an account of its own. Here it
-//! reads what the node's kube-proxy has written.
+//! Simplified: each pod of a controller watches these objects itself. Here it reads what the node's
+//! kube-proxy has written, as long as its own account may list them (`runtime::informers`).
 
 use std::sync::Arc;
 

@@ -12,6 +12,7 @@
 //! | `known` | what a proxy knows, and the rules that follow from it |
 //! | `learned` | what proxies learned lately, lent to those who hear the same |
 //! | `agent` `kept` | the network agent beside the proxy: network policies |
+//! | `guests` | calls of programs in the node's pods |
 //! | `ingresses` `gateways` | what ingress controllers on the node know · those of the Gateway API |
 //!
 //! Floor: 3
@@ -20,6 +21,7 @@
 mod agent;
 mod config;
 mod gateways;
+mod guests;
 mod ingresses;
 mod kept;
 mod known;
@@ -43,8 +45,9 @@ use agent::POLICIES;
 use ingresses::{CLASSES, INGRESSES};
 use known::{Changed, Known};
 
-/// As whom it calls the API server.
-const USER: Str = arcstr::literal!("system:kube-proxy");
+/// Its account in `kube-system`.
+/// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/proxy/manifests.go.
+const ACCOUNT: &str = "kube-proxy";
 
 /// Moments that are spread at random.
 const SPREAD: Purpose = Purpose::named("spread");
@@ -59,7 +62,8 @@ pub struct Proxy {
     config: Arc<Config>,
     node: Str,
     machine: Slot,
-    client: ApiClient<()>,
+    /// Its own calls are lists and watches; those with a tag it carries for pods.
+    client: ApiClient<guests::Carried>,
     known: Arc<Known>,
     /// What changed and is not written yet.
     changed: Vec<Arc<Changed>>,
@@ -86,7 +90,7 @@ impl Proxy {
     /// The proxy of `node`, whose rules go to `machine`; it reaches the API through `balancer`.
     #[must_use]
     pub fn new(config: Arc<Config>, node: Str, (machine, balancer): (Slot, Slot)) -> Self {
-        let client = ClientConfig::new(USER).limited_to(config.api_qps, config.api_burst);
+        let client = ClientConfig::of_account(ACCOUNT).limited_to(config.api_qps, config.api_burst);
         Proxy {
             config,
             node,
@@ -138,6 +142,7 @@ impl Proxy {
     pub fn handle(&mut self, cx: &mut Cx<'_>, (from, msg): (Slot, ProxyIn), learned: &mut Learned) {
         match msg {
             ProxyIn::Process { runs } => self.process(cx, runs),
+            ProxyIn::Carry(calls) => self.carry(cx, calls),
             // Nobody is there to hear it.
             ProxyIn::Api(_) | ProxyIn::Client(_) | ProxyIn::Sync(_) if self.gone => return,
             ProxyIn::Api(reply) => self.client.handle(cx, from, reply),
@@ -169,7 +174,8 @@ impl Proxy {
                         self.changed.push(changed);
                     }
                 }
-                Incoming::Answer { .. } | Incoming::Leader(_) | Incoming::Events(_) => {}
+                Incoming::Answer { tag, result } => self.carried(cx, tag, &result),
+                Incoming::Leader(_) | Incoming::Events(_) => {}
             }
         }
         self.plan(cx);

@@ -19,6 +19,8 @@ pub enum Life {
     Starts(u64),
     /// They work; a new request would wait so long for those before it.
     Works(Span),
+    /// They work, and every answer is late.
+    Lags,
     /// They run and answer nobody, or not as they should.
     Hangs,
     /// They were told to end.
@@ -59,6 +61,9 @@ impl Runtime {
         }
         if sandbox.not_ready || running.iter().any(|process| process.hangs) {
             return Life::Hangs;
+        }
+        if !sandbox.slow.is_zero() {
+            return Life::Lags;
         }
         let backlog = running.iter().map(|process| process.backlog(now)).max();
         Life::Works(backlog.unwrap_or_default())

@@ -148,6 +148,7 @@ impl Runtime {
         }
         self.weigh(cx);
         self.tell_proxy(cx, id, true);
+        self.begin_informers(cx, id, false);
         let error = self.start_error(id);
         let reply = RuntimeReply::Started { pod, container: id, error };
         self.reply(cx, self.config.start_container, reply);

@@ -8,6 +8,7 @@ use crate::wire::gateway::{Course, GatewayProgram};
 use crate::wire::hop::{Choice, Chooser};
 use crate::wire::ingress::{Led, Url, controller_of};
 use crate::wire::note::RequestLost;
+use crate::wire::pod_calls::Duty;
 use crate::wire::runtime::Rules;
 
 use super::Runtime;
@@ -41,17 +42,35 @@ impl Runtime {
     ) -> Lead {
         let found = self.sandboxes.values().find(|own| own.pod.metadata.key() == *pod);
         let Some(spec) = found.map(|own| &own.pod.spec) else { return Lead::Answers };
+        let processes = found.into_iter().flat_map(|own| &own.containers);
+        let running =
+            processes.filter_map(|id| self.containers.get(id)).filter(|own| own.is_running());
+        let informers = |duty: Duty| {
+            let own = running
+                .clone()
+                .flat_map(|own| &own.informers)
+                .find(|own| own.reading.duty == duty)?;
+            Some((own, own.rules(rules)?))
+        };
         let images = spec.containers.iter().map(|own| own.image.as_str());
-        let program = images.into_iter().find_map(controller_of);
-        let led = program.and_then(|program| rules.ingress_rules()?.lead(program, url));
-        if let Some((led, backend)) = led {
-            return send(cx, rules, led, |service| backend.port_of(service));
+        let Some(program) = images.into_iter().find_map(controller_of) else {
+            return Lead::Answers;
+        };
+        if let Some((own, rules)) = informers(Duty::Ingresses) {
+            let table = rules.ingress_rules();
+            if let Some((led, backend)) =
+                table.and_then(|all| all.lead((program, &|it| own.sees(it)), url))
+            {
+                return send(cx, rules, led, |service| backend.port_of(service));
+            }
         }
-        match lead_by_route(cx, rules, (spec, url)) {
-            None if program.is_none() => Lead::Answers,
-            None => Lead::Lost(None, RequestLost::NoRule),
-            Some(lead) => lead,
-        }
+        let routed = informers(Duty::Gateways).and_then(|(own, rules)| {
+            lead_by_route(cx, rules, (spec, url)).filter(|lead| match lead {
+                Lead::To(led, _) | Lead::Lost(Some(led), _) => own.sees(&led.by.namespace),
+                Lead::Answers | Lead::Lost(None, _) => true,
+            })
+        });
+        routed.unwrap_or(Lead::Lost(None, RequestLost::NoRule))
     }
 }
 

@@ -26,6 +26,7 @@
 //! | `resize` | other limits for containers that run |
 //! | `resolver` | names: the resolver's cache, questions to the cluster's DNS |
 //! | `ways` `ends` | where a connection goes: doors, policies, proxy modes |
+//! | `informers` `duties` | programs that list and watch with the account of their pod; what each must read |
 //! | `ingress` | where an ingress controller sends a request |
 //! | `webhook` | calls of an API server to a pod |
 //! | `kube_proxy` | its container, and the process that writes the rules |
@@ -39,9 +40,11 @@ mod aboard;
 mod asks;
 mod calls;
 mod config;
+mod duties;
 mod ends;
 mod faults;
 mod images;
+mod informers;
 mod ingress;
 mod kube_proxy;
 mod network_policy;
@@ -182,6 +185,9 @@ impl Runtime {
             RuntimeIn::Review(review) => self.review(cx, review),
             RuntimeIn::Serve(serve) => self.serve(cx, &serve),
             RuntimeIn::CheckHealth(service) => self.check_health(cx, from, &service),
+            RuntimeIn::Listed(container, duty, listing) => {
+                self.listed(cx, (container, duty), listing)
+            }
             RuntimeIn::Fault(fault) => self.fault(cx, *fault),
             RuntimeIn::Timer(RuntimeTimer::Exit(container, ticket)) => {
                 self.process_ends(cx, container, ticket);
@@ -190,6 +196,9 @@ impl Runtime {
                 self.requests_done(cx, container, ticket);
             }
             RuntimeIn::Timer(RuntimeTimer::Pulled(pull)) => self.pulled(cx, pull),
+            RuntimeIn::Timer(RuntimeTimer::Relist(container, duty, ticket)) => {
+                self.relist(cx, (container, duty), ticket)
+            }
         }
     }
 

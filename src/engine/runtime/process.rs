@@ -13,6 +13,8 @@ use crate::kernel::{SimTime, Slot, Span, Timer};
 use crate::wire::cri::{ContainerIndex, ProbeKind, ProbeOutcome, RunState, SandboxId};
 use crate::wire::runtime::{AppModel, Rules};
 
+use super::duties::Unsynced;
+use super::informers::{Informers, Knows};
 use super::program;
 use super::shell::Course;
 
@@ -29,6 +31,8 @@ pub(super) struct Process {
     /// The Services that there were when the container was made: they decided its environment. Kept only
     /// while its command waits for a Service.
     pub(super) links: Option<Arc<Rules>>,
+    /// What it has heard from the API server, if it is a program that listens there.
+    pub(super) informers: Vec<Informers>,
     pub(super) state: RunState,
     /// Rings when the process ends.
     pub(super) exit: Timer,
@@ -110,6 +114,7 @@ impl Process {
             model,
             played: None,
             links: None,
+            informers: Vec::new(),
             state: RunState::Created,
             exit: Timer::default(),
             end: None,
@@ -186,7 +191,14 @@ impl Process {
     /// Whether it takes connections at `now`.
     pub(super) fn listens(&self, now: SimTime) -> bool {
         let after = self.model.listens_after;
-        !self.terminating && self.since().is_some_and(|since| now >= since + after)
+        let is_closed = self.terminating || self.is_unsynced(Unsynced::Closed);
+        !is_closed && self.since().is_some_and(|since| now >= since + after)
+    }
+
+    fn is_unsynced(&self, way: Unsynced) -> bool {
+        self.informers
+            .iter()
+            .any(|own| matches!(own.knows, Knows::Nothing) && own.reading.unsynced == way)
     }
 
     /// Whether its program listens on `port`, by what is said of its image or by its manifest. Where that is
@@ -255,8 +267,8 @@ impl Process {
         let good = match probe {
             ProbeKind::Liveness => true,
             ProbeKind::Startup => is_ready,
-            ProbeKind::Readiness => is_ready && !not_ready,
-        };
+            ProbeKind::Readiness => is_ready && !not_ready && !self.is_unsynced(Unsynced::Unready),
+        } && !self.is_unsynced(Unsynced::Closed);
         (waits, if good { ProbeOutcome::Success } else { ProbeOutcome::Unhealthy })
     }
 

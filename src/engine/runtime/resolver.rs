@@ -71,13 +71,21 @@ impl Runtime {
     /// Whether a pod of DNS on this machine would answer without delay.
     #[must_use]
     pub fn answers_at_once(&self, now: SimTime, server: &Target) -> bool {
-        self.name_server(now, server).is_some_and(|(slow, hangs)| slow.is_zero() && !hangs)
+        self.name_server(now, server).is_some_and(|(slow, hangs, rules)| {
+            slow.is_zero() && !hangs && std::ptr::eq(rules, &*self.rules)
+        })
     }
 
-    /// Of the program at the address of a pod of DNS: how slow it is, and whether it hangs.
-    fn name_server(&self, now: SimTime, server: &Target) -> Option<(Span, bool)> {
+    /// Of the program at the address of a pod of DNS: how slow it is, whether it hangs, and what it knows.
+    fn name_server(&self, now: SimTime, server: &Target) -> Option<(Span, bool, &Rules)> {
         let (sandbox, _, process) = self.program_at(server)?;
-        (process.listens(now) || process.terminating).then_some((sandbox.slow, process.hangs))
+        let rules =
+            process.informers.first().map_or(Some(&*self.rules), |own| own.rules(&self.rules))?;
+        (process.listens(now) || process.terminating).then_some((
+            sandbox.slow,
+            process.hangs,
+            rules,
+        ))
     }
 
     /// What the resolver still knows of a name.
@@ -126,12 +134,12 @@ impl Runtime {
     pub(super) fn query(&self, cx: &mut Cx<'_>, mut query: Box<Query>) {
         query.answer = match self.name_server(cx.now(), &query.server) {
             None => Answer::NoServer,
-            Some((_, true)) => return,
-            Some((slow, false)) if !slow.is_zero() && !query.has_waited => {
+            Some((_, true, _)) => return,
+            Some((slow, false, _)) if !slow.is_zero() && !query.has_waited => {
                 query.has_waited = true;
                 return cx.after(slow, RuntimeIn::Query(query));
             }
-            Some((_, false)) => answer(&self.rules, &query.dial.service),
+            Some((_, false, rules)) => answer(rules, &query.dial.service),
         };
         cx.send(query.asker, RuntimeIn::Resolved(query));
     }

@@ -86,6 +86,7 @@ impl Runtime {
         let running: Vec<_> = running.collect();
         for (id, since) in running {
             self.plan_end(cx, id, since);
+            self.begin_informers(cx, id, true);
         }
     }
 }

@@ -38,7 +38,13 @@ pub struct ApiRequest {
     pub login: Option<Arc<Login>>,
     /// What is called.
     pub call: ApiCall,
+    /// The verb and the subresource by which the real program makes the same change, where they are not
+    /// those of `call`: it reads an object and writes it whole, say. Roles and the audit trail go by them.
+    pub spelled: Option<Spelling>,
 }
+
+/// A verb and a subresource, as roles spell them: `("update", "scale")`.
+pub type Spelling = (&'static str, &'static str);
 
 /// What can be called.
 #[derive(Clone, Debug)]

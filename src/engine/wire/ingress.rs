@@ -127,11 +127,15 @@ impl IngressTable {
         }
     }
 
-    /// Where a controller sends a request; none: 404.
+    /// Where a controller that `sees` some namespaces sends a request; none: 404.
     #[must_use]
-    pub fn lead(&self, controller: &str, url: &Url) -> Option<(Led, &Backend)> {
+    pub fn lead(
+        &self,
+        (controller, sees): (&str, &dyn Fn(&Str) -> bool),
+        url: &Url,
+    ) -> Option<(Led, &Backend)> {
         let own = self.ingresses.values().map(AsRef::as_ref);
-        let own = own.filter(|it| self.belongs(it, controller));
+        let own = own.filter(|it| self.belongs(it, controller) && sees(&it.key.namespace));
         let (ingress, rule, backend) = rule_for(own, (&url.host, &url.path))?;
         let rule = rule.map(|own| format!("{}{}", own.host, own.path).into()).unwrap_or_default();
         let (by, service) = (ingress.key.clone(), backend.service.clone());
@@ -175,10 +179,13 @@ mod tests {
         );
         table.set_ingress(&ObjectKey::new("shop", "i"), Some(&ingress));
         let url = Url::read("shop.example").expect("an address");
-        assert!(table.lead("k8s.io/ingress-nginx", &url).is_none(), "there is no such class");
+        assert!(
+            table.lead(("k8s.io/ingress-nginx", &|_| true), &url).is_none(),
+            "there is no such class"
+        );
         table.set_class(&"c".into(), Some(&class("k8s.io/ingress-nginx")));
-        let (led, _) = table.lead("k8s.io/ingress-nginx", &url).expect("a way");
+        let (led, _) = table.lead(("k8s.io/ingress-nginx", &|_| true), &url).expect("a way");
         assert_eq!(led.service, ObjectKey::new("shop", "web"));
-        assert!(table.lead("traefik.io/ingress-controller", &url).is_none());
+        assert!(table.lead(("traefik.io/ingress-controller", &|_| true), &url).is_none());
     }
 }

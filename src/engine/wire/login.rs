@@ -1,8 +1,9 @@
 //! What a caller shows to say who he is, and as whom he wants to act.
 //!
 //! A component shows nothing special: its calls carry the subject of a certificate that the cluster's
-//! own authority signed, which is believed. People and programs from outside can show whatever they
-//! have, and the API server looks at it (`apiserver/authenticate`).
+//! own authority signed, or the name of its service account, and that is believed.
+//! People and programs from outside can show whatever they have,
+//! and the API server looks at it (`apiserver/authenticate`).
 
 use std::fmt;
 
@@ -26,6 +27,10 @@ pub struct Login {
 pub enum Credential {
     /// The certificate that the cluster has made for him, as for its components.
     Own,
+    /// The token of a service account that the cluster itself hands to a controller, or to a pod.
+    ///
+    /// Simplified: it is renewed in time, and does not die with its pod.
+    Issued,
     /// A client certificate in the TLS handshake.
     Certificate(Certificate),
     /// `Authorization: Bearer …` with a text that means nothing by itself.
@@ -98,12 +103,12 @@ pub struct TokenRequest {
 impl Credential {
     /// The line of kubectl that puts it under `user` into the list of known users.
     fn set(&self, f: &mut fmt::Formatter<'_>, user: &str) -> fmt::Result {
-        if *self == Credential::Own {
+        if matches!(self, Credential::Own | Credential::Issued) {
             return Ok(());
         }
         write!(f, "kubectl config set-credentials {user}")?;
         match self {
-            Credential::Own => {}
+            Credential::Own | Credential::Issued => {}
             Credential::Certificate(_) => {
                 write!(f, " --client-certificate={user}.crt --client-key={user}.key")?;
             }
@@ -117,6 +122,12 @@ impl Credential {
 }
 
 impl Login {
+    /// What comes with the calls of a controller or of a program in a pod.
+    #[must_use]
+    pub const fn issued() -> Login {
+        Login { credential: Credential::Issued, acts_as: None }
+    }
+
     /// The lines of kubectl by which somebody begins to call with it.
     pub(super) fn typed(&self, f: &mut fmt::Formatter<'_>, user: &str) -> fmt::Result {
         self.credential.set(f, user)?;

@@ -62,6 +62,7 @@ pub mod metrics;
 pub mod network_policies;
 pub mod node_use;
 pub mod note;
+pub mod pod_calls;
 pub mod proxy;
 pub mod restored;
 pub mod routes;

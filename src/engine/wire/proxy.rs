@@ -3,6 +3,7 @@
 use crate::kernel::{Digest, Ticket};
 
 use super::api::{ApiReply, ClientTimer};
+use super::pod_calls::PodCalls;
 use super::setting::SettingValue;
 
 /// The inbox of a node's kube-proxy.
@@ -20,6 +21,8 @@ pub enum ProxyIn {
     Lead,
     /// From outside: somebody uses the Gateway API from now on.
     Route,
+    /// A program in a pod of its node calls the API server; the answer is `RuntimeIn::Listed`.
+    Carry(Box<PodCalls>),
     /// Its container has started, or ended.
     Process {
         /// Whether it runs now.
@@ -35,6 +38,7 @@ impl ProxyIn {
             ProxyIn::Api(reply) => reply.label(),
             ProxyIn::Client(_) => "ClientTimer",
             ProxyIn::Sync(_) => "SyncRules",
+            ProxyIn::Carry(_) => "PodCalls",
             ProxyIn::Guard => "Guard",
             ProxyIn::Lead => "Lead",
             ProxyIn::Route => "Route",
@@ -49,6 +53,7 @@ impl ProxyIn {
             ProxyIn::Api(reply) => reply.digest(digest),
             ProxyIn::Client(timer) => timer.digest(digest),
             ProxyIn::Sync(_) => digest.fold(0xd1),
+            ProxyIn::Carry(own) => digest.fold(u64::from(own.container.0) << 8 | 0xd7),
             ProxyIn::Guard => digest.fold(0xd2),
             ProxyIn::Lead => digest.fold(0xd3),
             ProxyIn::Route => digest.fold(0xd4),

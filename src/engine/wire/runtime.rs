@@ -9,6 +9,8 @@
 //!
 //! The CRI calls themselves stand in [`super::cri`].
 
+mod app;
+
 use std::sync::Arc;
 
 use crate::api::{EndpointSlice, ObjectKey, Service, Str};
@@ -19,7 +21,10 @@ use super::dns::Query;
 use super::gateway::GatewayTable;
 use super::ingress::{IngressTable, Url};
 use super::network_policies::{Caller, Policies};
+use super::pod_calls::{Duty, Listing};
 use super::webhook::Review;
+
+pub use app::{AppModel, AppSaid};
 
 /// The inbox of a node's machine.
 #[derive(Clone, Debug)]
@@ -42,6 +47,8 @@ pub enum RuntimeIn {
     /// A balancer outside asks whether this node takes connections to a Service; the answer is
     /// `TrafficIn::Healthy`, or none.
     CheckHealth(ObjectKey),
+    /// What came of the calls of a container's program.
+    Listed(ContainerId, Duty, Listing),
     /// Something goes wrong, or well again.
     Fault(Box<RuntimeFault>),
     /// A timer of the machine's own.
@@ -313,108 +320,6 @@ pub enum Behaviour {
     MoreProcesses(u64),
 }
 
-/// How the process in a container behaves.
-///
-/// Prova does not run programs, so what an application does is a handful of numbers.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct AppModel {
-    /// From the start of the process until it listens on its port.
-    pub listens_after: Span,
-    /// From the start of the process until it calls itself ready.
-    pub ready_after: Span,
-    /// From SIGTERM until the process ends by itself.
-    pub stops_after: Span,
-    /// Exit code after SIGTERM.
-    pub stop_code: i32,
-    /// CPU time for one request.
-    pub cpu_per_request: Span,
-    /// Waiting (disks, other services) within one request.
-    pub wait_per_request: Span,
-    /// What the process burns when it has nothing to do [thousandths of a CPU].
-    pub idle_cpu_milli: u64,
-    /// What it holds \[bytes\]; none means a part of what the container asks for.
-    pub memory: Option<u64>,
-    /// The ports it listens on; none means those that the container's manifest names.
-    pub ports: Option<Arc<[i32]>>,
-    /// How long it runs before it ends by itself; none means for ever.
-    pub runs_for: Option<Span>,
-    /// Exit code when it ends by itself.
-    pub exit_code: i32,
-    /// The signal handler is missing: SIGTERM does nothing (`sh -c` as process 1).
-    pub ignores_sigterm: bool,
-}
-
-impl Default for AppModel {
-    /// A small server in a compiled language that behaves well.
-    fn default() -> Self {
-        AppModel {
-            listens_after: Span::millis(500),
-            ready_after: Span::secs(1),
-            stops_after: Span::millis(500),
-            stop_code: 0,
-            cpu_per_request: Span::millis(5),
-            wait_per_request: Span::millis(5),
-            idle_cpu_milli: 1,
-            memory: None,
-            ports: None,
-            runs_for: None,
-            exit_code: 0,
-            ignores_sigterm: false,
-        }
-    }
-}
-
-/// What is said of the programs of one image; the rest is as usual at their place in a pod.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct AppSaid {
-    /// [`AppModel::listens_after`].
-    pub listens_after: Option<Span>,
-    /// [`AppModel::ready_after`].
-    pub ready_after: Option<Span>,
-    /// [`AppModel::stops_after`].
-    pub stops_after: Option<Span>,
-    /// [`AppModel::cpu_per_request`].
-    pub cpu_per_request: Option<Span>,
-    /// [`AppModel::wait_per_request`].
-    pub wait_per_request: Option<Span>,
-    /// [`AppModel::memory`].
-    pub memory: Option<u64>,
-    /// [`AppModel::ports`].
-    pub ports: Option<Arc<[i32]>>,
-    /// [`AppModel::runs_for`].
-    pub runs_for: Option<Span>,
-    /// [`AppModel::exit_code`].
-    pub exit_code: Option<i32>,
-    /// [`AppModel::ignores_sigterm`].
-    pub ignores_sigterm: Option<bool>,
-    /// [`AppModel::idle_cpu_milli`].
-    pub idle_cpu_milli: Option<u64>,
-}
-
-/// How long a program runs of which only the exit code is said.
-const AT_ONCE: Span = Span::secs(1);
-
-impl AppSaid {
-    /// The behaviour `usual`, but for what is said.
-    #[must_use]
-    pub fn over(&self, usual: &AppModel) -> AppModel {
-        AppModel {
-            listens_after: self.listens_after.unwrap_or(usual.listens_after),
-            ready_after: self.ready_after.or(self.listens_after).unwrap_or(usual.ready_after),
-            stops_after: self.stops_after.unwrap_or(usual.stops_after),
-            cpu_per_request: self.cpu_per_request.unwrap_or(usual.cpu_per_request),
-            wait_per_request: self.wait_per_request.unwrap_or(usual.wait_per_request),
-            memory: self.memory.or(usual.memory),
-            ports: self.ports.clone().or_else(|| usual.ports.clone()),
-            runs_for: self.runs_for.or(usual.runs_for).or(self.exit_code.map(|_| AT_ONCE)),
-            exit_code: self.exit_code.unwrap_or(usual.exit_code),
-            ignores_sigterm: self.ignores_sigterm.unwrap_or(usual.ignores_sigterm),
-            stop_code: usual.stop_code,
-            idle_cpu_milli: self.idle_cpu_milli.unwrap_or(usual.idle_cpu_milli),
-        }
-    }
-}
-
 /// What the machine reminds itself of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RuntimeTimer {
@@ -424,6 +329,8 @@ pub enum RuntimeTimer {
     Done(ContainerId, Ticket),
     /// An image has been fetched.
     Pulled(u32),
+    /// The watches of a container's program have ended, or it tries its lists again.
+    Relist(ContainerId, Duty, Ticket),
 }
 
 impl RuntimeIn {
@@ -439,6 +346,7 @@ impl RuntimeIn {
             RuntimeIn::Review(_) => "AdmissionReview",
             RuntimeIn::Serve(_) => "Serve",
             RuntimeIn::CheckHealth(_) => "CheckHealth",
+            RuntimeIn::Listed(..) => "Listed",
             RuntimeIn::Fault(_) => "Fault",
             RuntimeIn::Timer(_) => "Timer",
         }
@@ -460,6 +368,7 @@ impl RuntimeIn {
             RuntimeIn::Resolved(query) => digest.fold(query.dial.request << 8 | 0xa6),
             RuntimeIn::Review(review) => review.digest(digest),
             RuntimeIn::CheckHealth(_) => digest.fold(0xa4),
+            RuntimeIn::Listed(_, _, listing) => digest.fold((*listing as u64) << 8 | 0xa7),
             RuntimeIn::Fault(fault) => digest.fold(match fault.as_ref() {
                 RuntimeFault::CrashContainer { .. } => 0xb1,
                 RuntimeFault::PullFails { fails, .. } => 0xb2 | u64::from(*fails) << 8,
@@ -473,6 +382,7 @@ impl RuntimeIn {
                 RuntimeTimer::Exit(container, _) => u64::from(container.0) << 8 | 0xc1,
                 RuntimeTimer::Done(container, _) => u64::from(container.0) << 8 | 0xc2,
                 RuntimeTimer::Pulled(pull) => u64::from(*pull) << 8 | 0xc3,
+                RuntimeTimer::Relist(container, ..) => u64::from(container.0) << 8 | 0xc4,
             }),
         }
     }

@@ -1,5 +1,7 @@
 //! Which part of an object a call is about, as paths and RBAC rules spell it.
 
+use crate::api::Kind;
+
 use super::api::{ApiCall, Part, Patch};
 
 impl Patch {
@@ -46,8 +48,22 @@ impl ApiCall {
             Part::Main => "",
             Part::Status => "status",
             Part::Scale => "scale",
-            Part::Finalize => "finalize",
+            Part::Finalize
+                if self.kind() == Kind::Namespace && matches!(self, ApiCall::Update { .. }) =>
+            {
+                "finalize"
+            }
+            // The finalizers in the metadata are fields like any other.
+            Part::Finalize => "",
             Part::Resize => "resize",
         }
+    }
+}
+
+impl super::api::ApiRequest {
+    /// Its verb and its subresource, as the authorizers see them.
+    #[must_use]
+    pub fn spelling(&self) -> super::api::Spelling {
+        self.spelled.unwrap_or_else(|| (self.call.verb(), self.call.subresource()))
     }
 }

@@ -129,6 +129,7 @@ pub(super) fn find(manifests: &[&Manifest]) -> Vec<Doubt> {
     doubts.extend(judges::vetoes(&all));
     doubts.extend(rights::missing(&all));
     doubts.extend(rights::astray(&all));
+    doubts.extend(accounts::without_token(&all));
     doubts.extend(outside::held_back(manifests));
     doubts.extend(brought(manifests, &all));
     doubts.extend(operators::hindrances(&all));
@@ -307,7 +308,7 @@ impl Doubt {
         if self.turn == Turn::Brings && !broken {
             return false;
         }
-        if self.turn == Turn::Forbidden && accounts::are_rights(self.of.kind) {
+        if self.turn == Turn::Forbidden && self.of.kind == Kind::ServiceAccount {
             return !broken;
         }
         if let Some(client) = &self.client {

@@ -293,7 +293,7 @@ impl<'s> Loading<'s> {
         doubts.extend(doubt::network::strangers(&objects, &scenario.traffic));
         doubts.extend(doubt::requests::hindered(&objects, &scenario.traffic));
         let steps: Vec<_> = scenario.steps.iter().map(|step| &step.action.value).collect();
-        doubts.extend(doubt::accounts::deleted(&steps, &objects));
+        doubts.extend(doubt::accounts::deleted(&steps));
         doubts.retain(|it| if is_bare { it.holds_pods_back() } else { it.is_asked() });
         doubts.retain(|it| it.is_called(&scenario.traffic) && it.turn != Turn::Answers);
         Some(self.plan(Plan { is_bare, doubts, ..Plan::new(scenario, &manifests, &later) }))

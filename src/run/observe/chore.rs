@@ -48,6 +48,7 @@ pub(super) fn chore(msg: &Msg) -> &'static str {
             RuntimeTimer::Exit(..) => "exit",
             RuntimeTimer::Done(..) => "served",
             RuntimeTimer::Pulled(_) => "pulled",
+            RuntimeTimer::Relist(..) => "list again",
         },
         Msg::Scheduler(SchedulerIn::Cycle(_)) => "cycle",
         Msg::Scheduler(SchedulerIn::Flush(_)) => "flush",

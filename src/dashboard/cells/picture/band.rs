@@ -14,12 +14,18 @@ pub(super) fn band(canvas: &mut Canvas<'_>, y: usize, cluster: &Cluster, members
     canvas.fill((2, y), (wide.saturating_sub(4), 3), Tint::Band);
     let left = canvas.put(4, y, Label::Believed.text(canvas.lang), Tint::Quiet);
     let mut right = wide.saturating_sub(4);
-    for office in &cluster.idle {
-        let key = match office {
-            Office::Scheduler => Label::NoScheduler,
-            Office::Controllers => Label::NoControllers,
-        };
-        let word = format!(" ✖ {} ", key.text(canvas.lang));
+    let idle = cluster.idle.iter().map(|office| match office {
+        Office::Scheduler => Label::NoScheduler,
+        Office::Controllers => Label::NoControllers,
+    });
+    let idle = idle.map(|key| format!(" ✖ {} ", key.text(canvas.lang)));
+    let words: Vec<String> =
+        idle.chain(cluster.strains.iter().map(|own| format!(" ▲ {} ", own.word))).collect();
+    let signs = if members { 7 + 2 * cluster.etcd.len() } else { 2 };
+    for (number, word) in words.into_iter().enumerate() {
+        if number >= cluster.idle.len() && left + signs + width(&word) > right {
+            break;
+        }
         right = right.saturating_sub(width(&word));
         canvas.on(right, y, &word, (Tint::OnHeld, Tint::Held));
         right = right.saturating_sub(2);

@@ -100,7 +100,16 @@ pub(super) fn few(canvas: &mut Canvas<'_>, frame: Frame, cluster: &Cluster) {
     }
     // No wire goes through the word.
     if rows.etcd.is_some() && cluster.waiting.is_empty() && !places.is_empty() {
-        canvas.put(4, rows.node - 1, Label::True.text(canvas.lang), Tint::Quiet);
+        // A stopped program sits on its machine, in the same row.
+        let first = cluster.nodes().next().and_then(|node| node.fault);
+        let is_taken =
+            first.is_some_and(|own| !matches!(own, Fault::Dead | Fault::Frozen | Fault::Cut));
+        canvas.put(
+            4,
+            rows.node - 1 - usize::from(is_taken),
+            Label::True.text(canvas.lang),
+            Tint::Quiet,
+        );
     }
     // Where a pod finds no room, the machines show their room.
     let room = cluster.waiting.iter().any(|pod| pod.lack == Lack::Cpu);
@@ -169,7 +178,10 @@ fn members(canvas: &mut Canvas<'_>, (y, way): (usize, usize), members: &[Member]
         canvas.stands_for((x + 3, y), (member.name.chars().count(), 1), &member.target);
         if member.is_cut {
             canvas.barrier((x, y + 2), wide, "✂", Label::Cut.text(canvas.lang));
-        } else if member.standing == Standing::Leader {
+        } else if member.is_slow && !broken {
+            canvas.barrier((x, y + 2), wide, "▲", Label::SlowDisk.text(canvas.lang));
+        }
+        if member.standing == Standing::Leader && !member.is_cut {
             canvas.put(x + wide / 2, way, "┃", Tint::Live);
         }
         x += wide + 4;

@@ -57,12 +57,17 @@ fn rows(word: &str) -> Option<[String; 3]> {
 
 /// How a machine is, in one large word, and a sign for each of its pods.
 pub(super) fn state(canvas: &mut Canvas<'_>, at: Place, node: &Node) {
+    let has = |look: PodLook| node.pods.iter().any(|pod| pod.look == look);
     let (key, tint) = match (node.fault, node.belief) {
+        (Some(Fault::Dead), _) if node.was_shut_down => (Large::Off, Tint::Lost),
         (Some(Fault::Dead), _) => (Large::Dead, Tint::Lost),
         (Some(Fault::Frozen), _) => (Large::Frozen, Tint::Wait),
         (Some(Fault::Cut), _) => (Large::Cut, Tint::Wait),
         (Some(Fault::KubeletFrozen | Fault::KubeletDead), _) => (Large::Silent, Tint::Wait),
         (Some(Fault::RuntimeDead | Fault::ProxyDead), _) => (Large::Broken, Tint::Wait),
+        (None, Belief::Ready) if node.pressure.is_some() => (Large::Pressed, Tint::Wait),
+        (None, Belief::Ready) if has(PodLook::Broken) => (Large::Fails, Tint::Wait),
+        (None, Belief::Ready) if has(PodLook::Full) => (Large::Busy, Tint::Wait),
         (None, Belief::Ready) => (Large::Ready, Tint::Text),
         (None, Belief::NotReady | Belief::Unknown | Belief::Nothing) => (Large::Waits, Tint::Quiet),
     };

@@ -43,7 +43,7 @@ pub(super) fn machine(canvas: &mut Canvas<'_>, at: Place, node: &Node, room: boo
     }
     let end = canvas.put(at.x + 2, at.y, &format!(" {} ", node.name), tint);
     // What has happened to it stands in a word, too, where there is room.
-    let fault = node.fault.filter(|_| down).map(|fault| fault.label().text(canvas.lang));
+    let fault = node.label().filter(|_| down).map(|own| own.text(canvas.lang));
     if let Some(word) = fault.filter(|word| end + width(word) + 2 < at.x + at.wide) {
         canvas.put(end + 1, at.y, &format!(" {word} "), tint);
     } else if node.cordoned {
@@ -65,7 +65,8 @@ pub(super) fn machine(canvas: &mut Canvas<'_>, at: Place, node: &Node, room: boo
     // Requests pile up at the door.
     if let Some(pod) = node.pods.iter().find(|pod| !down && pod.look == PodLook::Full) {
         // The machine may have time: it is the pod that cannot keep up.
-        let word = |name: &str| Label::FullOf.fill(canvas.lang, &[("name", name)]);
+        let key = if pod.lags { Label::SlowOf } else { Label::FullOf };
+        let word = |name: &str| key.fill(canvas.lang, &[("name", name)]);
         let room = at.wide.saturating_sub(width(&word("")) + 4);
         let word = word(&cut(&pod.name, room.max(1)));
         canvas.barrier((at.x, at.y + at.high - 1), at.wide, "▲", &word);
@@ -80,7 +81,8 @@ fn pods(canvas: &mut Canvas<'_>, at: Place, pods: &[Pod]) {
     let most = ((at.wide - 2) / TILE).max(1);
     let longest = pods.iter().map(room_of).max().unwrap_or(0);
     let fewer = (1..=most).rev().find(|columns| wide(*columns) >= longest);
-    let columns = fewer.filter(|columns| pods.len() <= columns * rows).unwrap_or(most);
+    let least = pods.len().div_ceil(rows.max(1)).clamp(1, most);
+    let columns = fewer.map_or(least, |columns| columns.max(least));
     let wide = wide(columns);
     let step = if at.high >= 7 && pods.len() <= columns * (rows / 2) { 2 } else { 1 };
     let places = columns * rows.div_ceil(step);

@@ -30,7 +30,7 @@ pub(super) fn small(canvas: &mut Canvas<'_>, frame: Frame, cluster: &Cluster) {
         if y + 1 + people >= frame.bottom {
             break;
         }
-        let word = one.fault.map(|fault| format!(" {} ", fault.label().text(canvas.lang)));
+        let word = one.label().map(|own| format!(" {} ", own.text(canvas.lang)));
         let word = word.unwrap_or_default();
         match &cluster.person {
             Some(person) => {

@@ -130,6 +130,8 @@ const WORDS: &[(&str, W)] = &[
     ("PrepareForShutdown", W::PowerOff),
     ("Fault", W::Struck),
     ("Rules", W::Rules),
+    ("PodCalls", W::PodCalls),
+    ("Listed", W::Listed),
     ("DescribeGroups", W::GroupsAsk),
     ("NodeGroups", W::GroupsTold),
     ("IncreaseSize", W::GroupGrows),

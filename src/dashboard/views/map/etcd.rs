@@ -14,13 +14,15 @@ pub(super) fn members(scene: &Scene<'_>) -> Vec<Member> {
     let (world, directory) = (scene.run.sim().world(), &scene.seen.directory);
     let leader = leader(scene);
     let member = |(number, place): (u32, usize)| {
-        let node = world.etcd_member(place)?.node();
+        let own = world.etcd_member(place)?;
+        let node = own.node();
         let slot = directory.slot(Seat::Etcd(number));
         Some(Member {
             target: Target::Process(slot),
             name: directory.name(slot),
             standing: standing(scene, slot, node.role(), leader),
             is_cut: is_cut(scene, slot),
+            is_slow: own.disk().fsync() != own.config().fsync,
         })
     };
     (0..).zip(0..world.etcd().len()).filter_map(member).collect()

@@ -65,6 +65,18 @@ pub(in crate::dashboard::views) fn last(scene: &Scene<'_>, most: usize) -> Vec<E
     found.into_iter().map(|(_, entry)| entry).collect()
 }
 
+/// The last request that was lost.
+pub(super) fn last_loss(scene: &Scene<'_>) -> Option<Target> {
+    newest(scene, |own| matches!(&own.what, What::Noted(Note::Request(it)) if it.lost.is_some()))
+}
+
+/// The newest fact of a sort, unless it is long ago.
+pub(super) fn newest(scene: &Scene<'_>, is_it: impl Fn(&Fact) -> bool) -> Option<Target> {
+    let facts = &scene.seen.facts;
+    let mut ids = (0..u32::try_from(facts.len()).unwrap_or(u32::MAX)).rev().take(FACTS).map(FactId);
+    ids.find(|id| facts.get(*id).is_some_and(&is_it)).map(Target::Fact)
+}
+
 /// Entries that are news, the newest first: each with what it happened to, if that stands on the
 /// map. A lost request is no news of its own: somebody fell silent before.
 pub(super) fn news(scene: &Scene<'_>, cluster: &Cluster) -> Vec<(Option<Target>, Target)> {
@@ -123,6 +135,12 @@ fn line(scene: &Scene<'_>, (id, fact): (FactId, &Fact), told: &Told) -> Option<(
         "hand.set-up" | "hand.first-table" => None,
         hand if hand.starts_with("hand.") => Some((false, one_sentence(told, lang).1)),
         "etcd.restored" => Some((false, one_sentence(told, lang).1)),
+        // The command stands on the line above, and the end of a refusal says why.
+        "kubectl" if told.field("error").is_some() => {
+            let why =
+                field("error").split_once(" is forbidden: ").map_or(field("error"), |own| own.1);
+            fill(W::Failed, &[("why", why.to_owned())])
+        }
         "kubectl" if told.field("answer").is_none() => Some((false, one_sentence(told, lang).1)),
         "raft.role" if matches!(field("role"), "leader" | "candidate") => {
             let key = if field("role") == "leader" { W::Elected } else { W::Stands };
@@ -150,13 +168,15 @@ fn line(scene: &Scene<'_>, (id, fact): (FactId, &Fact), told: &Told) -> Option<(
     }
 }
 
-/// A fault in the words of its scenario, where those are the reader's language.
+/// A fault in a sentence. The two sides of a partition make a long one: there the words of its scenario stand,
+/// where those are the reader's language.
 pub(super) fn fault(scene: &Scene<'_>, (id, fact): (FactId, &Fact), told: &Told) -> String {
-    if let Some(note) = note(scene, (id, fact), told).filter(|_| scene.lang == Lang::Tr) {
+    let is_long = told.field("name") == Some("partition") && scene.lang == Lang::Tr;
+    if let Some(note) = note(scene, (id, fact), told).filter(|_| is_long) {
         return note.to_owned();
     }
     let text = one_sentence(told, scene.lang).1;
-    text.split_once(": ").map_or(text.clone(), |(_, rest)| rest.to_owned())
+    text.strip_prefix(&format!("{}: ", W::Fault.text(scene.lang))).unwrap_or(&text).to_owned()
 }
 
 /// The note of the step that a fault came of. Several steps may strike at one moment: a plan's steps

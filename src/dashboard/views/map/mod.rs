@@ -9,6 +9,7 @@
 //! | `rollout` | Deployments between two versions, and the autoscaler |
 //! | `short` | pods that are wanted and refused, drains that are held |
 //! | `etcd` | the members, and whether anything can be written |
+//! | `strain` | what weakens the control plane without stopping it |
 //! | `situation` | the one thing to know, in a sentence |
 //! | `step` `deed` | what the last step did, in a sentence |
 //! | `shop` | machines without Kubernetes, and who looks after them |
@@ -26,6 +27,7 @@ mod shop;
 mod short;
 mod situation;
 pub(super) mod step;
+mod strain;
 
 use crate::api::Kind;
 use crate::api::ObjectKey;
@@ -100,6 +102,10 @@ fn cluster(scene: &Scene<'_>) -> Cluster {
     // Who cannot write cannot keep a Lease: that is no trouble of its own.
     if cluster.shut.is_none() {
         cluster.idle = idle(scene);
+        cluster.strains = strain::strains(scene, &cluster.etcd);
+    }
+    if cluster.customers.is_some_and(|own| own.late.lost > 0) {
+        cluster.loss = log::last_loss(scene);
     }
     cluster.news = log::news(scene, &cluster);
     cluster.head = situation::headline(scene, &cluster);
@@ -110,7 +116,7 @@ fn cluster(scene: &Scene<'_>) -> Cluster {
 /// The first workload that cannot keep up.
 fn overloaded(cluster: &Cluster) -> Option<String> {
     let mut pods = cluster.nodes().flat_map(|node| &node.pods);
-    pods.find(|pod| pod.look == PodLook::Full).map(|pod| pod.name.clone())
+    pods.find(|pod| pod.look == PodLook::Full && !pod.lags).map(|pod| pod.name.clone())
 }
 
 /// Work that somebody did and nobody does now: each is taken by the holder of a Lease.

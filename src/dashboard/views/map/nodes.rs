@@ -16,9 +16,10 @@ use crate::dashboard::scene::Scene;
 use crate::dashboard::views::parts::{in_order, last_heartbeat};
 use crate::dashboard::views::process::is_control_plane;
 use crate::kernel::{ActorState, OrderedMap, OrderedSet, Slot, Span};
-use crate::observe::{Alike, Answers};
+use crate::observe::{Alike, Answers, What};
 use crate::runtime::Runtime;
 use crate::scenario::plan::NodePlan;
+use crate::wire::Note;
 
 use super::pods::{self, Versions};
 
@@ -152,6 +153,7 @@ fn boots((place, name): (usize, &str), grace: Span) -> Node {
         beat: None,
         grace,
         fault: None,
+        was_shut_down: false,
         cordoned: false,
         pressure: None,
         pods: Vec::new(),
@@ -193,6 +195,7 @@ fn node(
         beat: beat.map(|at| scene.run.now().since(at)),
         grace: common.grace,
         fault,
+        was_shut_down: fault == Some(Fault::Dead) && was_shut_down(scene, name),
         cordoned: told.spec.unschedulable,
         pressure: pressure(told),
         pods,
@@ -200,6 +203,12 @@ fn node(
         taken: if common.crowded { 0 } else { asked(scene, name) },
         answers,
     }
+}
+
+/// Whether the last that was done to a machine was an orderly shutdown.
+fn was_shut_down(scene: &Scene<'_>, name: &str) -> bool {
+    let last = scene.seen.facts.fault_on(name).and_then(|id| scene.seen.facts.get(id));
+    last.is_some_and(|own| matches!(own.what, What::Noted(Note::Fault { name: "off", .. })))
 }
 
 /// The first thing that runs short. The taint tells: most nodes have none, and need no second look.

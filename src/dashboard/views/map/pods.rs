@@ -1,12 +1,12 @@
 //! What runs on a machine in truth, and what waits for a machine.
 
 use crate::api::Condition;
-use crate::api::Kind;
 use crate::api::ObjectKey;
 use crate::api::Pod as Told;
 use crate::api::Resource as _;
 use crate::api::Str;
 use crate::api::reasons;
+use crate::api::{Event, Kind, PodPhase, Time};
 use crate::dashboard::model::Target;
 use crate::dashboard::picture::{Ailing, Fault, Lack, Pod, PodLook, Waiting};
 use crate::dashboard::scene::Scene;
@@ -22,6 +22,11 @@ pub(super) type Versions = OrderedMap<ObjectKey, (String, bool)>;
 
 /// A pod that lets requests wait longer than this works as fast as it may.
 const FULL: Span = Span::millis(250);
+
+/// A pod that has not begun after so long is held up by something.
+const PATIENCE: Span = Span::secs(10);
+/// The reasons of Events that say by what.
+const HINDRANCES: [&str; 3] = ["FailedAttachVolume", "FailedCreatePodSandBox", "FailedMount"];
 
 /// Pods that are told as waiting; the others are counted.
 const WAITING_MAX: usize = 200;
@@ -55,7 +60,32 @@ pub(super) fn aboard(
     all.retain(|(pod, _)| pod.metadata.namespace != reasons::NS_KUBE_SYSTEM);
     // The newest stands last, so that those before it stay where they are.
     all.sort_by_key(|(pod, _)| (pod.metadata.creation_timestamp, pod.metadata.name.clone()));
-    all.into_iter().map(|(told, look)| pod(scene, told, look, versions)).collect()
+    let drawn = |(told, look): (&Told, PodLook)| {
+        let mut own = pod(scene, told, look, versions);
+        own.lags = there
+            .iter()
+            .any(|(it, life)| *life == Life::Lags && it.metadata.uid == told.metadata.uid);
+        if let Some(word) = (look == PodLook::Starts(0)).then(|| held_up(scene, told)).flatten() {
+            (own.look, own.word) = (PodLook::Broken, word);
+        }
+        own
+    };
+    all.into_iter().map(drawn).collect()
+}
+
+/// Why a pod has long been unable to begin. Its status says only `ContainerCreating`; an Event knows more.
+fn held_up(scene: &Scene<'_>, told: &Told) -> Option<String> {
+    let is_young = |born: Time| scene.run.now().since(born.0) < PATIENCE;
+    if told.status.phase != PodPhase::Pending
+        || told.metadata.creation_timestamp.is_none_or(is_young)
+    {
+        return None;
+    }
+    let events =
+        scene.seen.model.in_namespace(Kind::Event, &told.metadata.namespace).filter_map(Event::of);
+    let own = events.filter(|it| it.involved_object.uid == told.metadata.uid);
+    let last = own.max_by_key(|it| it.metadata.resource_version)?;
+    HINDRANCES.contains(&last.reason.as_str()).then(|| last.reason.to_string())
 }
 
 /// How a pod stands; none when it has done its work.
@@ -70,6 +100,7 @@ fn look(told: &Told, life: Life) -> Option<PodLook> {
         }
         Life::Works(wait) if wait > FULL => PodLook::Full,
         Life::Works(_) => PodLook::Works,
+        Life::Lags => PodLook::Full,
         Life::Hangs => PodLook::Broken,
         Life::Ends => PodLook::Ends,
         Life::Rests if state.ended => return None,
@@ -91,6 +122,7 @@ fn pod(scene: &Scene<'_>, told: &Told, look: PodLook, versions: &Versions) -> Po
         look,
         word: PodState::of(told).word.into_owned(),
         cpu: Asked::of(told).cpu,
+        lags: false,
         // A StatefulSet waits until the old pod is known to be gone; a DaemonSet's belongs there.
         replaced: owner.is_some_and(|owner| {
             matches!(owner.kind, Kind::ReplicaSet | Kind::ReplicationController | Kind::Job)

@@ -95,6 +95,7 @@ fn machine(
         beat: None,
         grace: Span::ZERO,
         fault,
+        was_shut_down: false,
         cordoned: false,
         pressure: None,
         pods: own.map(|own| container(scene, own, fault, lives.get(&own.name))).collect(),
@@ -112,6 +113,7 @@ fn container(scene: &Scene<'_>, own: &Container, fault: Option<Fault>, life: Opt
         Some(Life::Starts(part)) => PodLook::Starts(500 + part / 2),
         Some(Life::Works(wait)) if *wait > FULL => PodLook::Full,
         Some(Life::Works(_)) => PodLook::Works,
+        Some(Life::Lags) => PodLook::Full,
         Some(Life::Hangs) => PodLook::Broken,
         Some(Life::Ends) => PodLook::Ends,
     };
@@ -125,6 +127,7 @@ fn container(scene: &Scene<'_>, own: &Container, fault: Option<Fault>, life: Opt
         look,
         word: W::Down.text(scene.lang).to_owned(),
         cpu: 0,
+        lags: life == Some(&Life::Lags),
         replaced: false,
     }
 }

@@ -1,9 +1,11 @@
 //! Pods that should be there and are not, and whom a disruption budget holds.
 
-use crate::api::{Event, Kind, Object, ObjectKey, PodPhase, reasons};
+use crate::api::{Event, Kind, Object, PodPhase, monitoring, reasons};
+use crate::controllers::prometheus_operator::{operator_in, set_of, stateful_set};
 use crate::dashboard::model::Target;
 use crate::dashboard::picture::{Held, Short};
 use crate::dashboard::scene::Scene;
+use crate::observe::{Fact, What};
 use crate::tell::drain::{Why, drains};
 
 /// Kinds whose status says how many pods there are, beside ReplicaSets that nobody controls.
@@ -34,7 +36,19 @@ pub(super) fn missing(scene: &Scene<'_>) -> usize {
     });
     let counts = own.filter_map(|object| counted(scene, object));
     let missing: u64 = counts.map(|[have, wanted]| wanted.saturating_sub(have)).sum();
-    usize::try_from(missing).unwrap_or(usize::MAX)
+    usize::try_from(missing + owed(scene)).unwrap_or(usize::MAX)
+}
+
+/// Pods that custom resources ask of an operator, and that it has not asked for yet.
+fn owed(scene: &Scene<'_>) -> u64 {
+    let model = &scene.seen.model;
+    let owed = |object: &Object| {
+        let operator = model.all(Kind::Deployment).find_map(operator_in)?;
+        let wanted = stateful_set(object, operator)?.spec.replicas;
+        let made = model.get(Kind::StatefulSet, &set_of(object)).and_then(Object::replicas);
+        u64::try_from(wanted - made.unwrap_or(0)).ok()
+    };
+    monitoring::KINDS.iter().flat_map(|kind| model.all(*kind)).filter_map(owed).sum()
 }
 
 /// A workload that lacks pods because nobody may create them.
@@ -47,12 +61,13 @@ pub(super) fn short(scene: &Scene<'_>) -> Option<Short> {
         let [have, wanted] = counted(scene, maker)?;
         let above = maker.meta().controller();
         let name = above.map_or(&maker.meta().name, |above| &above.name);
-        let kind = above.map_or(about.kind, |above| above.kind);
-        let key = ObjectKey::new(maker.meta().namespace.clone(), name.clone());
-        let target = Target::Object(kind, key);
+        let is_it = |own: &Fact| {
+            matches!(&own.what, What::Changed(it) if it.kind == Kind::Event && it.key.name == event.metadata.name)
+        };
+        let target = || super::log::newest(scene, is_it).unwrap_or(Target::Object(about.kind, about.key()));
         let said = QUOTA.iter().find_map(|words| Some(event.message.split_once(words)?.1));
         let quota = said.and_then(|rest| rest.split([',', ':']).next()).map(str::to_owned);
-        (have < wanted).then(|| Short { target, name: name.to_string(), have, wanted, quota })
+        (have < wanted).then(|| Short { target: target(), name: name.to_string(), have, wanted, quota })
     })
 }
 

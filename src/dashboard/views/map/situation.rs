@@ -5,13 +5,10 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::scene::Scene;
 use crate::kernel::Span;
-use crate::observe::What;
 use crate::tell::form;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::picture::Headline as W;
-use crate::wire::Note;
-use crate::wire::api::StatusReason;
 
 /// A sentence and what follows from it.
 type Said = (String, String);
@@ -19,9 +16,9 @@ type Said = (String, String);
 /// The sentences above the picture.
 pub(super) fn headline(scene: &Scene<'_>, cluster: &Cluster) -> Headline {
     let lang = scene.lang;
-    let ways: [fn(&Cluster, Lang) -> Option<Said>; 16] = [
+    let ways: [fn(&Cluster, Lang) -> Option<Said>; 17] = [
         building, closed, machines, silent, parted, pressed, waiting, offices, load, broken, short,
-        held, ailing, rollout, remains, boots,
+        held, ailing, rollout, remains, strained, boots,
     ];
     let mut found = ways.iter().filter_map(|way| way(cluster, lang));
     let (says, mut more) = found.next().unwrap_or_else(|| calm(cluster, lang));
@@ -35,7 +32,8 @@ pub(super) fn headline(scene: &Scene<'_>, cluster: &Cluster) -> Headline {
         // Somebody waits for this drain, whatever else is wrong.
         more = drain;
     }
-    if offices(cluster, lang).is_some_and(|(idle, _)| idle == says) && has_refused_components(scene)
+    if offices(cluster, lang).is_some_and(|(idle, _)| idle == says)
+        && super::strain::unauthorized(scene).is_some()
     {
         W::Expired.text(lang).clone_into(&mut more);
     }
@@ -134,12 +132,14 @@ fn machines(cluster: &Cluster, lang: Lang) -> Option<Said> {
     let known = down.iter().filter(|node| node.belief != Belief::Ready).count();
     let [node] = down[..] else {
         let args = [("count", down.len().to_string()), ("names", names(&down))];
-        let more = W::ManyDeadMore.fill(lang, &[("known", known.to_string())]);
+        let more = if known == 0 { W::ManyUnheard } else { W::ManyDeadMore };
+        let more = more.fill(lang, &[("known", known.to_string())]);
         return (!down.is_empty()).then(|| (W::ManyDead.fill(lang, &args), more));
     };
     let name = [("node", node.name.as_str())];
     let says = match (node.fault, known) {
         (Some(Fault::Frozen), _) => W::MachineFrozen,
+        _ if node.was_shut_down => W::Off,
         (_, 0) => W::Unheard,
         (_, _) => W::Heard,
     };
@@ -202,12 +202,9 @@ fn parted(cluster: &Cluster, lang: Lang) -> Option<Said> {
     (!names.is_empty()).then(|| (W::MemberCut.fill(lang, &[("names", names.as_str())]), more))
 }
 
-/// Whether an API server has refused the certificate of one of the cluster's own processes.
-fn has_refused_components(scene: &Scene<'_>) -> bool {
-    scene.seen.facts.iter().any(|(_, fact)| {
-        let What::Noted(Note::Denied(denial)) = &fact.what else { return false };
-        denial.reason == StatusReason::Unauthorized && denial.user.starts_with("system:kube-")
-    })
+/// The control plane works, and not as it should.
+fn strained(cluster: &Cluster, _lang: Lang) -> Option<Said> {
+    cluster.strains.first().map(|own| own.said.clone())
 }
 
 /// Machines on which memory, disk or process numbers run short.
@@ -255,6 +252,10 @@ fn load(cluster: &Cluster, lang: Lang) -> Option<Said> {
     let late = cluster.customers.map(|customers| customers.late).unwrap_or_default();
     let mut pods = cluster.nodes().flat_map(|node| &node.pods);
     if let Some(pod) = pods.find(|pod| pod.look == PodLook::Full) {
+        if pod.lags {
+            let says = W::Slowed.fill(lang, &[("name", pod.name.as_str())]);
+            return Some((says, W::SlowedMore.text(lang).to_owned()));
+        }
         let next = cluster.scaler.as_ref().and_then(|scaler| scaler.next);
         let more = match next {
             Some(next) => W::OverloadScaler.fill(lang, &[("secs", next.as_secs().to_string())]),
@@ -340,9 +341,10 @@ fn remains(cluster: &Cluster, lang: Lang) -> Option<Said> {
 
 /// Nothing is wrong.
 fn calm(cluster: &Cluster, lang: Lang) -> Said {
-    let pods: usize = cluster.nodes().map(|node| node.pods.len()).sum();
-    let all = cluster.nodes().flat_map(|node| &node.pods);
-    let works = all.filter(|pod| pod.look == PodLook::Works).count();
+    let all = || cluster.nodes().flat_map(|node| &node.pods);
+    let ending = all().filter(|pod| pod.look == PodLook::Ends).count();
+    let pods = all().count() - ending;
+    let works = all().filter(|pod| pod.look == PodLook::Works).count();
     // Pods that are wanted and not there yet do not work either.
     let wanted = pods.saturating_add(cluster.missing);
     let count = [("pods", wanted.to_string()), ("ready", works.to_string())];
@@ -353,7 +355,11 @@ fn calm(cluster: &Cluster, lang: Lang) -> Said {
         } else {
             W::StartingMore.fill(lang, &count)
         };
-        return (W::Starting.text(lang).to_owned(), more);
+        let says = if works == pods && !cluster.is_crowded() { W::Missing } else { W::Starting };
+        return (says.text(lang).to_owned(), more);
+    }
+    if ending > 0 {
+        return (W::Ending.fill(lang, &[("count", ending.to_string())]), String::new());
     }
     let rate = cluster.customers.map_or(0, |customers| customers.rate / 1_000);
     let more = match (rate, pods) {

@@ -70,7 +70,9 @@ fn whole(told: &Told, lang: Lang) -> Option<String> {
         "request.lost" => W::NoAnswer,
         _ => return None,
     };
-    let args = ["lease", "identity", "reason", "message"].map(|name| (name, field(name)));
+    let mut args = ["identity", "lease", "reason", "message"].map(|name| (name, field(name)));
+    // A holder is its machine's name and a random number.
+    args[0].1.truncate(field("identity").find('_').unwrap_or(usize::MAX));
     let args = [args.as_slice(), &[("object", named.unwrap_or_default())]].concat();
     Some(key.fill(lang, &args))
 }

@@ -65,16 +65,13 @@ impl Subject {
         format!("{kind}/{namespace}/{}", self.name)
     }
 
-    /// Whether it is a component of the cluster, by its certificate or as a controller's account.
+    /// Whether it is a component of the cluster: by its certificate, as a controller's account, or as that
+    /// of one of kubeadm's add-ons.
     pub(super) fn is_component(&self) -> bool {
-        self.is_controller() || self.kind == "User" && self.name.starts_with("system:kube-")
-    }
-
-    /// Whether it is the account of one of the cluster's own controllers.
-    pub(super) fn is_controller(&self) -> bool {
-        self.kind == "ServiceAccount"
-            && self.namespace == "kube-system"
-            && defaults::is_controller(&self.name)
+        let is_account = self.kind == "ServiceAccount" && self.namespace == "kube-system";
+        let is_add_on = ["coredns", "kube-proxy"].contains(&self.name.as_str());
+        is_account && (is_add_on || defaults::is_controller(&self.name))
+            || self.kind == "User" && self.name.starts_with("system:kube-")
     }
 
     /// Source: kubernetes/kubernetes:pkg/registry/rbac/validation/rule.go `appliesToUser`.

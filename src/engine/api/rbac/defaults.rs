@@ -85,7 +85,8 @@ pub fn is_usual(kind: Kind, key: &ObjectKey) -> bool {
 }
 
 /// Whether an account of `kube-system` is that of a controller.
-pub(super) fn is_controller(account: &str) -> bool {
+#[must_use]
+pub fn is_controller(account: &str) -> bool {
     static NAMES: OnceLock<OrderedSet<&str>> = OnceLock::new();
     let name = |line: &'static str| line.strip_prefix(controllers::PREFIX);
     NAMES.get_or_init(|| controllers::ROLES.lines().filter_map(name).collect()).contains(account)

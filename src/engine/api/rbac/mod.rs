@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 use super::Str;
 
 pub use bindings::{Binding, Caller};
-pub use defaults::{is_usual, of_kubeadm, usual};
+pub use defaults::{is_controller, is_usual, of_kubeadm, usual};
 pub use policy::Policy;
 
 /// What everything is called in a rule.

@@ -229,29 +229,6 @@ impl Policy {
         })
     }
 
-    /// Whether a component of the cluster may do something. A controller manager calls for its
-    /// controllers, each of which has an account of its own.
-    ///
-    /// Simplified: where nobody tells which controller it is, what one of them may do is allowed.
-    /// Source: kubernetes/kubernetes:cmd/kube-controller-manager/app/controllermanager.go
-    /// (`--use-service-account-credentials`, which kubeadm sets).
-    #[must_use]
-    pub fn serves(
-        &self,
-        component: Caller<'_>,
-        namespace: &str,
-        (verb, target): (&str, Target<'_>),
-    ) -> bool {
-        let manages = component.name == "system:kube-controller-manager";
-        let is_meant = |own: &Subject, home: &Str| {
-            own.means(component, home) || manages && own.is_controller()
-        };
-        let mut bindings = self
-            .holding(namespace)
-            .filter(|binding| binding.subjects.iter().any(|own| is_meant(own, &binding.namespace)));
-        bindings.any(|own| self.rules_of(own).iter().any(|rule| rule.allows(verb, target)))
-    }
-
     /// The rules of the role that a binding gives.
     fn rules_of(&self, binding: &Binding) -> &[PolicyRule] {
         let rules = self.roles.get(&binding.role.key(&binding.namespace));
@@ -420,20 +397,20 @@ mod tests {
     }
 
     #[test]
-    fn a_component_does_what_its_roles_allow_and_a_manager_what_its_controllers_may() {
-        let may = |policy: &Policy, name: &str, verb: &str, (group, resource): (&str, &str)| {
-            let target = Target::Resource { group, resource, subresource: "", name: "" };
-            policy.serves(Caller { name, groups: &[] }, "shop", (verb, target))
+    fn components_miss_their_own_bindings_and_no_others() {
+        let keeps = |lost: &str| {
+            let all = defaults::usual().iter().chain(defaults::of_kubeadm());
+            Policy::stored(all.filter(|own| own.meta().name != lost))
+                .keeps_components(Policy::usual())
         };
-        let whole = Policy::of([]);
-        let manager = "system:kube-controller-manager";
-        assert!(may(&whole, manager, "create", ("apps", "replicasets")));
-        assert!(!may(&whole, manager, "create", ("apps", "deployments")));
-        assert!(may(&whole, "system:kube-scheduler", "watch", ("", "pods")));
-        let is_kept = |own: &&Object| own.meta().name != "system:kube-scheduler";
-        let less = Policy::stored(defaults::usual().iter().filter(is_kept));
-        assert!(!may(&less, "system:kube-scheduler", "watch", ("", "pods")));
-        assert!(may(&less, manager, "watch", ("", "pods")));
+        assert!(keeps("system:heapster") && keeps("kubeadm:get-nodes"));
+        let theirs = [
+            "system:kube-scheduler",
+            "system:controller:job-controller",
+            "system:coredns",
+            "kubeadm:node-proxier",
+        ];
+        assert_eq!(theirs.map(keeps), [false; 4]);
     }
 
     #[test]

@@ -14,7 +14,7 @@ pub(super) struct Priority;
 
 impl Plugin for Priority {
     fn minds(&self, kind: Kind) -> bool {
-        kind == Kind::Pod
+        kind == Kind::Pod || kind == Kind::PriorityClass
     }
 
     /// Errors: `Forbidden` for a class that is not there, and for a pod that states another number
@@ -25,15 +25,32 @@ impl Plugin for Priority {
             Some(_) | None => Ok(()),
         }
     }
+
+    /// Errors: `Forbidden` for a second default class.
+    fn validate(&self, call: &Attributes<'_>, object: Option<&Object>) -> Result<(), Stop> {
+        let Some(Object::PriorityClass(class)) = object else { return Ok(()) };
+        let name = &class.metadata.name;
+        let is_rival =
+            |own: &&Arc<PriorityClass>| class.global_default && own.metadata.name != *name;
+        let Some(first) = default_class(call).filter(is_rival) else { return Ok(()) };
+        let why = format!(
+            "PriorityClass {} is already marked as default. Only one default can exist",
+            first.metadata.name
+        );
+        Err(forbidden(Kind::PriorityClass, name, &why).into())
+    }
+}
+
+/// The class of pods that name none. Of several, which can come at the same moment, the least counts.
+fn default_class<'c>(call: &'c Attributes<'_>) -> Option<&'c Arc<PriorityClass>> {
+    call.all::<PriorityClass>().filter(|class| class.global_default).min_by_key(|class| class.value)
 }
 
 /// Sets the number that goes with the class; pods without a class get the default one, if any.
 fn resolve(call: &Attributes<'_>, pod: &mut Arc<Pod>) -> Result<(), Stop> {
     let name = &pod.spec.priority_class_name;
     let class = if name.is_empty() {
-        let defaults = call.all::<PriorityClass>().filter(|class| class.global_default);
-        // Of several defaults the least counts.
-        defaults.min_by_key(|class| class.value).cloned()
+        default_class(call).cloned()
     } else {
         let key = ObjectKey { namespace: Str::new(), name: name.clone() };
         let Some(class) = call.find::<PriorityClass>(key)? else {
@@ -53,13 +70,17 @@ fn resolve(call: &Attributes<'_>, pod: &mut Arc<Pod>) -> Result<(), Stop> {
         );
         Err(forbidden(Kind::Pod, &pod.metadata.name, &why).into())
     };
-    // Simplified: a stated 0 looks as if nothing was stated.
-    if pod.spec.priority != 0 && pod.spec.priority != value {
+    // Simplified: a 0 is known to be stated only in the manifest of a pod itself, not in a template.
+    let states_zero = pod.spec.rest.get("priority").is_some();
+    if (states_zero || pod.spec.priority != 0) && pod.spec.priority != value {
         let stated = pod.spec.priority.to_string();
         return refused("integer value of priority", &stated, &value.to_string());
     }
     if let Some(stated) = stated.filter(|stated| *stated != policy) {
         return refused("string value of PreemptionPolicy", stated, policy);
+    }
+    if states_zero {
+        Arc::make_mut(pod).spec.rest.set("priority", None);
     }
     if let Some(class) = class {
         let spec = &mut Arc::make_mut(pod).spec;

@@ -326,9 +326,9 @@ impl KindCache {
         &mut self,
         cx: &mut Cx<'_>,
         to: &mut Connections,
-        turn: usize,
+        (turn, asks_again): (usize, bool),
     ) -> Vec<(Slot, WatchId)> {
-        self.watchers.look_after(cx, to, (turn, self.revision))
+        self.watchers.look_after(cx, to, (turn, self.revision, asks_again))
     }
 }
 

@@ -16,6 +16,12 @@ use super::gathering::{Gathering, together};
 use super::history::Change;
 use super::scope::{in_namespace, is_everything, is_picky, matches, stamped};
 
+/// The shortest and the longest life that an informer asks for its watch: a sixth of the server's own.
+///
+/// Simplified: the new watch is spared as long as everybody would be let in again.
+/// Source: kubernetes/client-go:tools/cache/reflector.go `defaultMinWatchTimeout`.
+const RENEWALS: (Span, Span) = (Span::mins(5), Span::mins(10));
+
 /// Idle watchers hear how far things are about this often.
 /// Source: kubernetes/apiserver:pkg/storage/cacher/cacher.go, `defaultBookmarkFrequency`.
 const BOOKMARK_PERIOD: Span = Span::secs(60);
@@ -34,6 +40,8 @@ pub(crate) struct Watcher {
     pub(crate) version: u64,
     /// When the server ends the stream.
     pub(crate) closes_at: SimTime,
+    /// How long an informer lets its watch last, and when it next asks for a new one.
+    renewal: (Span, SimTime),
     /// When something was last sent.
     told_at: SimTime,
     place: u32,
@@ -61,7 +69,19 @@ impl Watcher {
         version: u64,
         (now, closes_at): (SimTime, SimTime),
     ) -> Self {
-        Watcher { client, watch, scope, pace: None, version, closes_at, told_at: now, place: 0 }
+        let lasts = Span::nanos(closes_at.since(now).as_nanos() / 6).clamp(RENEWALS.0, RENEWALS.1);
+        let renewal = (lasts, now + lasts);
+        Watcher {
+            client,
+            watch,
+            scope,
+            pace: None,
+            version,
+            closes_at,
+            renewal,
+            told_at: now,
+            place: 0,
+        }
     }
 
     /// The same watcher with another pace.
@@ -247,12 +267,12 @@ impl Watchers {
     }
 
     /// Looks at one watcher in [`TURNS`]: ends old streams, tells idle ones how far things are.
-    /// Returns the watches that are over.
+    /// With `asks_again` streams end when their informers would renew them. Returns the watches that are over.
     pub(crate) fn look_after(
         &mut self,
         cx: &mut Cx<'_>,
         to: &mut Connections,
-        (turn, revision): (usize, u64),
+        (turn, revision, asks_again): (usize, u64, bool),
     ) -> Vec<(Slot, WatchId)> {
         let mut ended = Vec::new();
         let mut places = Vec::new();
@@ -260,7 +280,11 @@ impl Watchers {
         for place in (turn % TURNS..self.all.len()).step_by(TURNS) {
             let Some(watcher) = &mut self.all[place] else { continue };
             let now = cx.now();
-            if watcher.closes_at <= now {
+            let is_renewed = watcher.renewal.1 <= now;
+            if is_renewed {
+                watcher.renewal.1 = now + watcher.renewal.0;
+            }
+            if watcher.closes_at <= now || is_renewed && asks_again {
                 watcher.send(cx, to, WatchChange::Closed);
                 ended.push((watcher.client, watcher.watch));
                 places.extend(u32::try_from(place));

@@ -56,6 +56,7 @@ impl Controller for DaemonSetController {
     type Progress = Box<Look>;
 
     const NAME: &'static str = "daemonset-controller";
+    const ACCOUNT: &'static str = "daemon-set-controller";
     const KINDS: &'static [Kind] = &[Kind::DaemonSet, Kind::Pod, Kind::Node];
 
     fn new(_config: &Config) -> Self {

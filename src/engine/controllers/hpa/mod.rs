@@ -41,7 +41,7 @@ use crate::api::{
     columns,
 };
 use crate::kernel::{OrderedMap, Span};
-use crate::wire::api::{ApiCall, Part, Patch};
+use crate::wire::api::{ApiCall, Part, Patch, Spelling};
 use crate::wire::metrics::{PodPlace, Usage};
 
 use super::caches::Change;
@@ -106,6 +106,7 @@ impl Controller for HorizontalPodAutoscalerController {
     type Progress = Doing;
 
     const NAME: &'static str = "horizontal-pod-autoscaler-controller";
+    const ACCOUNT: &'static str = "horizontal-pod-autoscaler";
     const EVENT_SOURCE: &'static str = "horizontal-pod-autoscaler";
     const KINDS: &'static [Kind] = &[Kind::HorizontalPodAutoscaler];
 
@@ -115,6 +116,10 @@ impl Controller for HorizontalPodAutoscalerController {
 
     fn workers(config: &super::Config) -> u32 {
         config.hpa.concurrent_syncs
+    }
+
+    fn spelled(call: &ApiCall) -> Option<Spelling> {
+        super::as_update(call)
     }
 
     fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {

@@ -35,6 +35,7 @@ use crate::api::conditions::ConditionStatus;
 use crate::api::reasons::{NS_KUBE_NODE_LEASE, READY};
 use crate::api::{Kind, Lease, Node, ObjectKey, Pod, Resource, Str, Uid};
 use crate::kernel::{OrderedMap, Span};
+use crate::wire::api::{ApiCall, Spelling};
 
 use super::caches::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View, is_failure};
@@ -113,6 +114,7 @@ impl Controller for NodeLifecycleController {
     type Progress = Doing;
 
     const NAME: &'static str = "node-lifecycle-controller";
+    const ACCOUNT: &'static str = "node-controller";
     const EVENT_SOURCE: &'static str = "node-controller";
     const KINDS: &'static [Kind] = &[Kind::Node, Kind::Pod];
 
@@ -126,6 +128,10 @@ impl Controller for NodeLifecycleController {
 
     fn period(config: &super::Config) -> Option<Span> {
         Some(config.node_lifecycle.monitor_period)
+    }
+
+    fn spelled(call: &ApiCall) -> Option<Spelling> {
+        super::as_update(call).filter(|_| call.kind() == Kind::Pod)
     }
 
     fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, Key>) {

@@ -111,6 +111,7 @@ impl<O: Replicated> Controller for ReplicaSetController<O> {
     type Progress = Look;
 
     const NAME: &'static str = O::CONTROLLER;
+    const ACCOUNT: &'static str = O::EVENT_SOURCE;
     const EVENT_SOURCE: &'static str = O::EVENT_SOURCE;
     const KINDS: &'static [Kind] = &[O::KIND, Kind::Pod];
 

@@ -24,6 +24,7 @@ pub mod status;
 mod tests;
 
 use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Pod, Resource, StatefulSet};
+use crate::wire::api::{ApiCall, Spelling};
 
 use super::adoption::{concerned, matters};
 use super::caches::Change;
@@ -49,6 +50,10 @@ impl Controller for StatefulSetController {
 
     fn workers(config: &Config) -> u32 {
         config.concurrent_statefulset_syncs
+    }
+
+    fn spelled(call: &ApiCall) -> Option<Spelling> {
+        super::as_update(call).filter(|_| call.kind() == Kind::PersistentVolumeClaim)
     }
 
     fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {

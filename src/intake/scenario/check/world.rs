@@ -6,6 +6,7 @@ use super::Names;
 use crate::api::{Kind, Object, Pod};
 use crate::cluster::{SYSTEM_PODS, Version, kube_system};
 use crate::kernel::{OrderedMap, OrderedSet};
+use crate::scenario::doubt::accounts::OF_ADD_ONS;
 use crate::scenario::doubt::operators;
 use crate::scenario::dump::Standing;
 use crate::scenario::file::{Addon, Cluster, NodeGroup, Scenario};
@@ -103,6 +104,8 @@ impl World {
         }
         if scenario.before_kubernetes.is_none() && has_system_pods(&scenario.cluster) {
             kube_system(Version::default()).iter().for_each(|object| world.add(object));
+            let accounts = OF_ADD_ONS.map(|own| ("kube-system".to_owned(), own.to_owned()));
+            world.objects.entry(Kind::ServiceAccount).or_default().extend(accounts);
         }
         for traffic in &scenario.traffic {
             world.traffic.insert(traffic.name.value.clone());

@@ -1,42 +1,25 @@
-//! Roles of the cluster's own programs that a scenario deletes.
+//! Accounts whose tokens work here and would not in a real cluster.
 //!
-//! Simplified: most controllers call as the controller manager, and kube-proxy and CoreDNS not as the
-//! accounts of their pods, so they go on working here when their roles are gone.
+//! Simplified: the tokens that the cluster issues for its add-ons are believed, so kube-proxy and CoreDNS go on
+//! working here when their accounts are gone. Those of controllers are made again in a real cluster, too.
 
+use super::objects::Objects;
 use super::{Doubt, Turn};
 use crate::api::{Kind, Object};
 use crate::scenario::steps::Action;
+use crate::wire::ingress::controller_of;
 
-/// How the names of such roles and bindings begin.
-/// Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/bootstrappolicy/controller_policy.go,
-/// cmd/kubeadm/app/phases/addons/{proxy,dns}.
-const OF_COMPONENTS: [&str; 4] =
-    ["system:controller:", "kubeadm:node-proxier", "system:node-proxier", "system:coredns"];
-
-/// The controllers that are refused here, too, when they make pods or sets without their role; their
-/// deletions pass.
-const REFUSED: [&str; 6] = [
-    "cronjob-controller",
-    "daemon-set-controller",
-    "deployment-controller",
-    "job-controller",
-    "replicaset-controller",
-    "statefulset-controller",
-];
+/// The accounts in `kube-system` of kubeadm's add-ons.
+/// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/{proxy,dns}.
+pub(in crate::scenario) const OF_ADD_ONS: [&str; 2] = ["coredns", "kube-proxy"];
 
 /// One doubt for each such deletion.
-pub(in crate::scenario) fn deleted(steps: &[&Action], objects: &[&Object]) -> Vec<Doubt> {
-    let only_makes = || steps.iter().all(|step| asks_for_no_deletion(step, objects));
+pub(in crate::scenario) fn deleted(steps: &[&Action]) -> Vec<Doubt> {
     let doubt = |step: &&Action| {
         let Action::Delete(delete) = step else { return None };
         let of = &delete.of.value;
-        let start = of.name.trim_end_matches('*');
-        let is_meant =
-            |own: &&str| start.starts_with(own) || of.is_pattern() && own.starts_with(start);
-        let is_played = start
-            .strip_prefix(OF_COMPONENTS[0])
-            .is_some_and(|own| REFUSED.contains(&own) && only_makes());
-        (are_rights(of.kind) && OF_COMPONENTS.iter().any(is_meant) && !is_played).then(|| Doubt {
+        let is_meant = |own: &&str| of.matches(Kind::ServiceAccount, "kube-system", own);
+        OF_ADD_ONS.iter().any(is_meant).then(|| Doubt {
             object: format!("{}/{}", of.kind.name(), of.name),
             field: "delete".to_owned(),
             turn: Turn::Forbidden,
@@ -47,18 +30,22 @@ pub(in crate::scenario) fn deleted(steps: &[&Action], objects: &[&Object]) -> Ve
     steps.iter().filter_map(doubt).collect()
 }
 
-/// Whether a step can at most make a controller create something: it deletes by itself, or scales up.
-fn asks_for_no_deletion(step: &Action, objects: &[&Object]) -> bool {
-    let Action::Scale(scale) = step else { return matches!(step, Action::Delete(_)) };
-    let mut named = objects
-        .iter()
-        .filter(|own| scale.of.value.matches(own.kind(), &own.meta().namespace, &own.meta().name));
-    named.any(|own| {
-        own.replicas().is_some_and(|before| i64::from(before) < i64::from(scale.replicas))
-    })
-}
-
-/// Whether objects of a kind give rights in the whole cluster: without them anything may stop.
-pub(super) fn are_rights(kind: Kind) -> bool {
-    [Kind::ClusterRole, Kind::ClusterRoleBinding].contains(&kind)
+/// Ingress controllers whose account gives its pods no token.
+///
+/// Simplified: here only a pod itself can decline it.
+pub(super) fn without_token(all: &Objects<'_>) -> Vec<Doubt> {
+    const FIELD: &str = "automountServiceAccountToken";
+    let declines = |object: &&&Object| {
+        let Some(spec) = object.pod_spec().filter(|own| own.rest.get(FIELD).is_none()) else {
+            return false;
+        };
+        let account = || {
+            all.named(Kind::ServiceAccount, (&object.meta().namespace, &spec.service_account_name))
+        };
+        spec.containers.iter().any(|own| controller_of(&own.image).is_some())
+            && account().is_some_and(|own| own.to_json()[FIELD] == false)
+    };
+    let doubts =
+        |own: &&Object| [Turn::Forbidden, Turn::Blocks].map(|turn| Doubt::new(own, FIELD, turn));
+    all.iter().filter(declines).flat_map(doubts).collect()
 }

@@ -61,6 +61,8 @@ pub(super) fn undecided(spec: &PodSpec, objects: &Objects<'_>) -> Vec<(&'static 
         objects.of_kind(kind).any(|it| name.is_none_or(|name| it.meta().name == name))
     };
     let class = spec.rest.get("runtimeClassName").and_then(|name| name.as_str());
+    // Every machine has the usual handler. Source: containerd/containerd:docs/cri/config.md.
+    let is_special = |own: &Object| own.meta().rest.get("handler").is_none_or(|it| it != "runc");
     let drivers = texts(spec, "csi/driver");
     let devices = spec.rest.get("resourceClaims").is_some();
     let is_flexible = |own: &Object| own.meta().rest.at("/spec/flexVolume").is_some();
@@ -73,7 +75,9 @@ pub(super) fn undecided(spec: &PodSpec, objects: &Objects<'_>) -> Vec<(&'static 
     };
     let found = [
         (
-            class.is_some_and(|name| has(Kind::RuntimeClass, Some(name))),
+            class
+                .and_then(|name| objects.named(Kind::RuntimeClass, ("", name)))
+                .is_some_and(is_special),
             "spec.runtimeClassName",
             Turn::Waits,
         ),

@@ -112,7 +112,13 @@ pub(super) fn object(
         ignored.add(kind, &without_indexes(path), root);
     };
     let written = json.clone();
-    let object = Object::read(kind, json, &mut note).map_err(|error| error.to_string())?;
+    let mut object = Object::read(kind, json, &mut note).map_err(|error| error.to_string())?;
+    // Admission tells a stated 0 from none, which the type cannot.
+    if let Object::Pod(pod) = &mut object
+        && written["spec"]["priority"] == 0
+    {
+        std::sync::Arc::make_mut(pod).spec.rest.set("priority", Some(0.into()));
+    }
     Ok(as_applied(object, written))
 }
 

@@ -186,6 +186,7 @@ crate::texts! {
         BetCame { tr: "Tahmininiz {bet}; gerçekte {came} sürdü.", en: "You predicted {bet}; it took {came}." },
         Took { tr: "“{since}” ile “{name}” arasında {came} geçti.", en: "From “{since}” to “{name}” it took {came}." },
         BranchMoment { tr: "Bu dalda {at}; asıl koşuda {then}.", en: "On this branch {at}; in the original run {then}." },
+        BranchTook { tr: "“{since}” anından bu yana {came} geçti; asıl koşuda {took}.", en: "Since “{since}” it took {came}; in the original run {took}." },
         LessonMore { tr: "{text} · {key_why}: neden? · {key_next_panel}: dersin tamamı", en: "{text} · {key_why}: why? · {key_next_panel}: the whole lesson" },
         NoNotes { tr: "Bu senaryonun notu yok.", en: "This scenario has no notes." },
         WhyEmpty { tr: "Bir satır seçip {key_why} tuşuna basın: nedenleri burada görünür.", en: "Choose a line and press {key_why}: its causes are shown here." },

@@ -4,7 +4,7 @@
 //! Source: kubernetes/apiserver:pkg/cel/library/authz.go `Authorize`.
 
 use crate::api::cel::{Check, Decision};
-use crate::api::rbac::Target;
+use crate::api::rbac::{Policy, Target};
 
 use super::super::super::authenticate::{Class, Identity};
 use super::super::super::authorize::{Attributes as Asked, Resource, authorize};
@@ -24,7 +24,14 @@ impl Attributes<'_> {
         let allowed = match (account.as_ref().or(self.who), &self.known.rights) {
             // The server asks nobody but itself.
             (None, _) | (_, None) => true,
-            // Components have what they ask for, and no roles that are written down.
+            (Some(who), Some(rights)) if who.has_usual_roles() && check.path.is_empty() => {
+                let (group, resource) = (check.group.as_str(), check.resource.as_str());
+                let (subresource, name) = (check.subresource.as_str(), check.name.as_str());
+                let asked = (verb, Target::Resource { group, resource, subresource, name });
+                let policy = rights.policy.unwrap_or(Policy::usual());
+                policy.allows(who.caller(), &check.namespace, asked).is_some()
+            }
+            // Add-ons have what they ask for, and no roles that are written down.
             (Some(who), _) if who.class == Class::Component => VERBS.contains(&verb),
             (Some(who), Some(rights)) if !check.path.is_empty() => {
                 let target = Target::Url(&check.path);

@@ -17,10 +17,11 @@ crate::texts! {
     /// The log, and the page of one fact.
     pub enum LogWords {
         Shown { tr: "{all} kayıt, {shown} satır", en: "{all} entries, {shown} lines" },
+        Times { tr: "{count} kez, sonuncusu {last}", en: "{count} times, last at {last}" },
         Time { tr: "An", en: "Time" },
         What { tr: "Ne oldu", en: "What happened" },
         Empty { tr: "Henüz bir şey olmadı.", en: "Nothing has happened yet." },
-        NothingFits { tr: "Süzgece uyan kayıt yok: {filter}", en: "No entry fits the filter: {filter}" },
+        NothingFits { tr: "Süzgeçle eşleşen kayıt yok: {filter}", en: "No entry fits the filter: {filter}" },
         At { tr: "an", en: "at" },
         Actor { tr: "süreç", en: "by" },
         Outside { tr: "senaryo", en: "the scenario" },

@@ -21,6 +21,7 @@ crate::texts! {
             en: "Every request to the API server goes the same way: who? allowed? its turn? within the rules? a valid object? Only then does it reach etcd. Enter opens the stages of a request.",
         },
         Shown { tr: "{shown} istek gösteriliyor", en: "{shown} requests shown" },
+        Folded { tr: "{count} kira isteği gizli (/Lease)", en: "{count} for Leases hidden (/Lease)" },
         Time { tr: "Zaman", en: "Time" },
         User { tr: "Kullanıcı", en: "User" },
         Verb { tr: "Fiil", en: "Verb" },

@@ -128,6 +128,8 @@ crate::texts! {
         ProxyStarted { tr: "kube-proxy konteyneri başladı; kuralları yine güncel tutar.", en: "The container of kube-proxy started; it keeps the rules up to date again." },
         ProxyEnded { tr: "kube-proxy konteyneri durdu; kurallar kalır, ama artık yenilenmez.", en: "The container of kube-proxy ended; its rules stay, but nobody renews them." },
         Rules { tr: "{from}, makinesindeki yönlendirme kurallarını yeniledi.", en: "{from} wrote new routing rules on its machine." },
+        PodCalls { tr: "Bir podun programı, izlediği nesneleri API sunucusundan istedi.", en: "The program of a pod asked the API server for the objects that it watches." },
+        Listed { tr: "Bir podun programı, istediği listelerin yanıtını aldı.", en: "The program of a pod got the answer to the lists that it asked for." },
         Dial { tr: "Müşterinin isteği {whom} geldi.", en: "A customer's request came to {whom}." },
         DnsQuery { tr: "{from}, kümenin DNS'ine bir servisin adresini sordu.", en: "{from} asked the cluster's DNS for the address of a Service." },
         DnsAnswer { tr: "{from} üzerindeki DNS, sorulan adı yanıtladı.", en: "The DNS on {from} answered a question for a name." },
