@@ -26,6 +26,8 @@ mod sitting;
 mod spare;
 #[path = "dashboard/stage.rs"]
 mod stage;
+#[path = "dashboard/telling.rs"]
+mod telling;
 
 use prova::dashboard::app::{App, Effect, Look};
 use prova::dashboard::bindings::{BINDINGS, Binding, Command};

@@ -134,6 +134,10 @@ impl<'r> Reading<'r> {
         let told = self.lesson.passages.iter().take(open).enumerate();
         let mut passages: Vec<Passage> =
             told.map(|(place, told)| self.passage(told, place == here)).collect();
+        // The heading of what is still hidden may be the answer to what was just asked.
+        if let Some(last) = passages.last_mut().filter(|_| open < self.lesson.passages.len()) {
+            last.lines.pop_if(|line| line.0.iter().all(|piece| piece.role == Role::Title));
+        }
         let plain = |key: Say| Passage {
             lines: vec![Text::new(Role::Accent, self.words.text(key))],
             ..Passage::default()

@@ -3,6 +3,8 @@
 //! A line of the verdict stands for a moment: Enter goes there. What stands behind a line is known
 //! to [`app`](super::app) by the names that [`Place`] reads.
 
+mod excerpt;
+
 use crate::course::answer::Answer;
 use crate::course::attempt::MORE_SEEDS;
 use crate::course::exercise::{Question, spoken};
@@ -162,7 +164,7 @@ impl Task<'_> {
             Standing::Judging => blocks.push(self.one(Role::Starting, Say::Judging.text(lang))),
             Standing::Wrong(why) => {
                 blocks.push(self.one(Role::Bad, Say::Wrong.text(lang)));
-                blocks.push(Block::Prose(why.lines().map(Text::plain).collect()));
+                blocks.push(Block::Prose(excerpt::lines(why)));
             }
             Standing::Judged(attempt) => self.verdict(attempt, &mut blocks),
         }

@@ -230,9 +230,11 @@ impl App {
         }
     }
 
-    /// Asks for the causes of what is chosen; from a task, of what the view beside it stands on.
+    /// Asks for the causes of what is chosen; from a task or a lesson, of what the view beside it stands on.
     pub(super) fn why(&mut self) {
-        let target = if self.is_in_task() { self.chosen_in_view() } else { self.chosen() };
+        let reads =
+            self.is_in_task() || self.stage.as_ref().is_some_and(|own| own.focus == Focus::Lesson);
+        let target = if reads { self.chosen_in_view() } else { self.chosen() };
         let lang = self.look.lang;
         let Some(stage) = &mut self.stage else { return };
         // On the inside of something, the thing itself is asked about when no line is.

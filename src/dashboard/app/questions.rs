@@ -40,6 +40,9 @@ impl App {
         };
         let Some(question) = self.sitting.as_deref().and_then(question) else { return };
         let how = match question.is {
+            Truth::Measure(_) | Truth::Count(_) | Truth::Near(_) if question.unit.is_empty() => {
+                Say::AnswerCount
+            }
             Truth::First(_) | Truth::Measure(_) | Truth::Count(_) | Truth::Near(_) => {
                 Say::AnswerNumber
             }

@@ -112,6 +112,7 @@ impl App {
                 sitting.standing = Standing::Wrong(why);
                 sitting.seeds = Seeds::default();
                 self.tell(Role::Bad, told);
+                self.close_hint(true);
             }
             News::Judged { text, attempt, saved } => self.judged(text, attempt, saved),
             News::Seed { seed, lines } => self.further(seed, lines),
@@ -254,7 +255,12 @@ impl App {
         } else if first && seeds.broken.as_ref().is_none_or(|(before, _)| seed < *before) {
             seeds.broken = Some((seed, lines));
         }
-        if first && seeds.is_done() && seeds.broken.is_none() {
+        if let Some((seed, _)) = seeds.broken.as_ref().filter(|_| seeds.is_done()) {
+            // The save was answered with what the first seed said.
+            let told = Say::SeedBroken.fill(self.look.lang, &[("seed", seed.to_string())]);
+            return self.tell(Role::Bad, told);
+        }
+        if first && seeds.is_done() {
             let id = sitting.exercise.id.clone();
             self.progress.solved(&id, &sitting.text, Seeds::all());
             let next = next_after(&id, |id| self.progress.state(id));
@@ -268,9 +274,9 @@ impl App {
         }
     }
 
-    /// What is solved needs no hint: it must not lie over the reasons.
-    fn close_hint(&mut self, solved: bool) {
-        self.overlay = self.overlay.take().filter(|overlay| !solved || overlay.ask != Ask::Hint);
+    /// A hint must not lie over the reasons of what is solved, nor over an error in the file.
+    fn close_hint(&mut self, covers: bool) {
+        self.overlay = self.overlay.take().filter(|overlay| !covers || overlay.ask != Ask::Hint);
     }
 
     /// The progress, for the host to write.

@@ -351,7 +351,10 @@ impl Stage {
     /// Whether something is open in the view that a key closes again.
     pub(super) fn has_opened(&self) -> bool {
         match self.focus {
-            Focus::Main => self.other.is_some() || !self.panes[self.view].inside.is_empty(),
+            Focus::Main => {
+                let pane = &self.panes[self.view];
+                self.other.is_some() || !pane.inside.is_empty() || !pane.filter.is_empty()
+            }
             Focus::Why => true,
             Focus::Lesson | Focus::Task => false,
         }

@@ -55,6 +55,7 @@ fn what_was_not_seen_yet_is_asked_and_not_told() {
         let text = letters(&reading.page());
         assert!(text.contains("elektriği kesiliyor") && !text.contains("49 saniye"), "{text}");
         assert!(!text.contains("prova dashboard"), "it is open: {text}");
+        assert!(text.contains("Bir sessizliğin hikâyesi"), "text follows this heading: {text}");
     });
     check(61, &none, |reading| {
         let asked = reading.question().expect("a question").text(Lang::Tr);

@@ -184,9 +184,10 @@ fn silent(cluster: &Cluster, lang: Lang) -> Option<Said> {
 fn programs(cluster: &Cluster, lang: Lang) -> Option<Said> {
     let (fault, node) =
         cluster.nodes().filter_map(|node| Some((node.fault?, node))).min_by_key(|it| it.0)?;
+    let of_kubelet = if node.belief == Belief::Unknown { W::KubeletKnown } else { W::KubeletMore };
     let (says, more) = match fault {
-        Fault::KubeletFrozen => (W::KubeletFrozen, W::KubeletMore),
-        Fault::KubeletDead => (W::KubeletDead, W::KubeletMore),
+        Fault::KubeletFrozen => (W::KubeletFrozen, of_kubelet),
+        Fault::KubeletDead => (W::KubeletDead, of_kubelet),
         Fault::RuntimeDead => (W::RuntimeDead, W::RuntimeMore),
         Fault::ProxyDead => (W::ProxyDead, W::ProxyMore),
         Fault::Dead | Fault::Frozen | Fault::Cut => return None,

@@ -164,8 +164,8 @@ crate::texts! {
         StartingMore { tr: "Çalışan pod: {ready}/{pods}.", en: "Working pods: {ready} of {pods}." },
         Unheard { tr: "{node} öldü. Kubernetes bunu henüz bilmiyor.", en: "{node} is dead. Kubernetes does not know yet." },
         UnheardMore {
-            tr: "Son yaşam sinyali {secs} saniye önceydi; Kubernetes {grace} saniye bekler.",
-            en: "Its last heartbeat came {secs} seconds ago; Kubernetes waits for {grace}.",
+            tr: "Son yaşam sinyali {secs} saniye önceydi; Kubernetes en az {grace} saniye bekler.",
+            en: "Its last heartbeat came {secs} seconds ago; Kubernetes waits for at least {grace}.",
         },
         UnheardLost {
             tr: "Müşteriler biliyor: {node} makinesine giden istekler yanıtsız kalıyor.",
@@ -212,6 +212,10 @@ crate::texts! {
         KubeletMore {
             tr: "Podlar çalışıyor, ama Kubernetes'e haber gitmiyor.",
             en: "The pods work, but Kubernetes gets no news.",
+        },
+        KubeletKnown {
+            tr: "Kubernetes düğümden umudunu kesti; podlar orada çalışmayı sürdürüyor.",
+            en: "Kubernetes has given the node up; its pods work on.",
         },
         RuntimeDead { tr: "{node} düğümünde çalışma zamanı çöktü.", en: "The container runtime of {node} has crashed." },
         RuntimeMore {
