@@ -322,3 +322,19 @@ fn two_programs_that_end_at_once_have_each_its_own_cause() {
         }
     }
 }
+
+#[test]
+fn what_a_restore_brings_back_or_takes_away_comes_of_it() {
+    for (kind, object) in [(Kind::Deployment, "cache"), (Kind::StatefulSet, "orders")] {
+        let told = held("etcd-backup", 300, kind, object).join("\n");
+        assert!(told.contains("snapshot_restore"), "{told}");
+    }
+}
+
+#[test]
+fn of_commands_in_one_moment_each_causes_what_it_names() {
+    for name in ["depo", "kasa"] {
+        let told = held("secret-at-rest", 250, Kind::Secret, name).join("\n");
+        assert!(told.contains(&format!("get secret {name}")), "{told}");
+    }
+}

@@ -1,7 +1,9 @@
 //! What is down at the end, for people and programs, where nobody wrote expectations.
 
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
-use crate::lab::{Fallen, Missing, Outcome, Report, Run, Why, down, fallen};
+use crate::lab::{
+    Fallen, Halt, Missing, Outcome, Report, Run, Why, down, fallen, halt, unanswered,
+};
 use crate::observe::Model;
 use crate::scenario::Plan;
 use crate::scenario::doubt::Doubt;
@@ -28,7 +30,7 @@ pub(super) enum Down {
         /// That it is up, as an expectation.
         expected: Box<Expectation>,
     },
-    /// What somebody started by hand.
+    /// What somebody started by hand, or a client.
     ByHand(Fallen),
 }
 
@@ -38,19 +40,29 @@ pub(super) fn all(run: &Run, report: &Report) -> Vec<Down> {
     found(run, report).into_iter().filter(Down::is_fault).chain(by_hand).collect()
 }
 
-/// What does nothing at the end, though that may be meant so.
+/// What does nothing at the end, and clients without an answer, though that may be meant so.
 pub(super) fn idle(run: &Run, report: &Report) -> Vec<Down> {
-    found(run, report).into_iter().filter(|one| !one.is_fault()).collect()
+    let is_told = run.plan().is_bare && run.plan().by_hand.is_none();
+    let clients = unanswered(run).filter(|_| is_told).map(Down::ByHand);
+    found(run, report).into_iter().filter(|one| !one.is_fault()).chain(clients).collect()
 }
 
 /// What was assumed of the cluster on the way, and could turn the answer.
-pub(super) fn assumed(run: &Run, lang: Lang) -> Option<&'static str> {
-    run.sim().world().assumes_dns().then(|| Verdict::DnsAssumed.text(lang))
+pub(super) fn assumed(run: &Run, lang: Lang) -> Vec<&'static str> {
+    let halted = halt(run).map(|halt| match halt {
+        Halt::Writes => Verdict::Stale,
+        Halt::Controllers => Verdict::NoControllers,
+        Halt::Scheduler => Verdict::NoScheduler,
+    });
+    let dns = run.sim().world().assumes_dns().then_some(Verdict::DnsAssumed);
+    halted.into_iter().chain(dns).map(|key| key.text(lang)).collect()
 }
 
 fn found(run: &Run, report: &Report) -> Vec<Down> {
     let plan = run.plan();
-    let Some(seen) = run.seen().filter(|_| plan.is_bare) else { return Vec::new() };
+    if !plan.is_bare {
+        return Vec::new();
+    }
     let outcomes = plan.expect.iter().zip(&report.outcomes);
     let broken = || outcomes.clone().filter(|(_, outcome)| Outcome::is_broken(outcome));
     let told: Vec<&ObjectRef> =
@@ -62,7 +74,7 @@ fn found(run: &Run, report: &Report) -> Vec<Down> {
         told.iter().any(|of| of.matches(*kind, own.0, own.1))
             || *kind == Kind::Service && services.contains(&own)
     };
-    let found = down(plan, &seen.model, run.now()).into_iter();
+    let found = down(run).into_iter();
     found
         .filter(|(about, _)| !is_told(about))
         .map(|(about, why)| Down::Object { expected: Box::new(is_up(&about)), about, why })
@@ -156,6 +168,11 @@ fn of_object(((kind, key), why): (&(Kind, ObjectKey), &Why), model: &Model, lang
             let args = [("count", count), ("why", why.unwrap_or_default())];
             of_pod(key, Verdict::StartsAgain.fill(lang, &args))
         }
+        Why::Unnoticed(key) => {
+            let node = pod(key).map(|pod| pod.spec.node_name.as_str()).unwrap_or_default();
+            of_pod(key, Verdict::Unnoticed.fill(lang, &[("node", node)]))
+        }
+        Why::Unheeded => Verdict::Unheeded.text(lang).to_owned(),
         Why::TooFew { ready, wanted } => sights::sentence(&format!("ready {ready}/{wanted}"), lang),
         Why::GaveUp(why) => Verdict::GaveUp.fill(lang, &[("why", why.as_str())]),
         Why::Closed(port) => {

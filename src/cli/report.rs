@@ -2,20 +2,17 @@
 
 use serde_json::{Value, json};
 
-use crate::api::Kind;
-use crate::api::Object;
-use crate::api::Pod;
+use crate::api::{Kind, Pod};
 use crate::kernel::{OrderedSet, SimTime, Span};
-use crate::lab::{Outcome, Report, Run};
+use crate::lab::{Failure, Outcome, Report, Run, failed};
 use crate::observe::Observation;
-use crate::observe::{What, is_of_system};
+use crate::observe::is_of_system;
 use crate::scenario::Plan;
 use crate::scenario::doubt::{Doubt, Turn};
 use crate::scenario::expect::{Demand as _, Expectation};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::Verdict;
-use crate::wire::Note;
 
 use super::exit::Exit;
 use super::stage::{Staged, again};
@@ -31,10 +28,10 @@ pub(super) fn exit_of(run: &Run, report: &Report) -> Exit {
     let plan = run.plan();
     let outcomes = || plan.expect.iter().map(|one| &one.value).zip(&report.outcomes);
     let is_open = |(one, outcome): (&Expectation, &Outcome)| plan.is_open(one, outcome.is_broken());
-    let failed = outcomes().any(|pair| pair.1.is_broken() && !is_open(pair));
+    let broken = outcomes().any(|pair| pair.1.is_broken() && !is_open(pair));
     if !report.violations.is_empty() {
         Exit::Bug
-    } else if failed || refused(run).next().is_some() || is_held(run) || is_down(run, report) {
+    } else if broken || failed(run).next().is_some() || is_held(run) || is_down(run, report) {
         Exit::Failed
     } else if plan.is_bare && doubts(run, report).next().is_some() || outcomes().any(is_open) {
         Exit::Untold
@@ -87,32 +84,11 @@ pub(super) fn doubts<'a>(run: &'a Run, report: &'a Report) -> impl Iterator<Item
     all.filter(move |doubt| told.insert((&doubt.object, &doubt.field, doubt.turn)))
 }
 
-/// Why commands failed, in a run without expectations: there nobody expects a refusal.
-///
-/// A namespace that is not in the files is usually made elsewhere, and a note has said so before the
-/// run; whatever lacks its pods because of it is red anyway. When nothing at all was accepted, or when
-/// the files do make the namespace, only too late, it is a refusal like any other.
-pub(super) fn refused(run: &Run) -> impl Iterator<Item = String> {
-    let seen = run.seen().filter(|_| run.plan().is_bare);
-    let is_there = |object: &Object| {
-        seen.is_some_and(|seen| seen.model.get(object.kind(), &object.key()).is_some())
-    };
-    let some_came = run.plan().objects.iter().any(is_there);
-    seen.into_iter().flat_map(|seen| seen.facts.iter()).filter_map(move |(_, fact)| {
-        let What::Noted(Note::Kubectl { outcome: Some(Err(why)), .. }) = &fact.what else {
-            return None;
-        };
-        let is_in_files = |namespace: &str| {
-            let mut objects = run.plan().objects.iter();
-            objects.any(|it| it.kind() == Kind::Namespace && it.meta().name == namespace)
-        };
-        let foretold = |line: &&str| {
-            let namespace = line.strip_prefix("namespaces \"");
-            let namespace = namespace.and_then(|rest| rest.strip_suffix("\" not found"));
-            some_came && namespace.is_some_and(|namespace| !is_in_files(namespace))
-        };
-        let lines: Vec<&str> = why.lines().filter(|line| !foretold(line)).collect();
-        (!lines.is_empty()).then(|| lines.join("; "))
+/// Why commands failed, in a run without expectations.
+pub(super) fn refused(run: &Run, lang: Lang) -> impl Iterator<Item = String> {
+    failed(run).filter_map(move |failure| match failure {
+        Failure::Answer(why) => Some(why),
+        Failure::Step(fact) => sentence(fact, run.seen()?, lang).map(|(_, text)| text),
     })
 }
 
@@ -215,7 +191,7 @@ fn expectations(plan: &crate::scenario::Plan, run: &Run, report: &Report, lang: 
         .map(|expectation| &expectation.value)
         .zip(&report.outcomes)
         .map(one)
-        .chain(refused(run).map(|why| {
+        .chain(refused(run, Lang::En).map(|why| {
             let expected = Verdict::Accepted.text(lang);
             json!({"kind": "accepted", "note": "", "expected": expected, "held": false, "seen": why})
         }))

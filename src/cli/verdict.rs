@@ -66,7 +66,7 @@ pub(super) fn closing(staged: &Staged, run: &Run, end: &Report, screen: &mut Scr
         let sign = screen.mark(false);
         screen.wrapped(&format!("  {sign} "), &text, Paint::Bad, 4);
     }
-    for why in report::refused(run) {
+    for why in report::refused(run, screen.lang) {
         let text = Verdict::Refused.fill(screen.lang, &[("why", why)]);
         let sign = screen.mark(false);
         screen.wrapped(&format!("  {sign} "), &text, Paint::Bad, 4);
@@ -111,7 +111,7 @@ fn drains(run: &Run, screen: &mut Screen) {
 /// What is down at the end, where nobody wrote expectations.
 fn down(run: &Run, end: &Report, screen: &mut Screen) {
     let Some(seen) = run.seen() else { return };
-    if let Some(assumed) = end::assumed(run, screen.lang) {
+    for assumed in end::assumed(run, screen.lang) {
         screen.wrapped("  · ", assumed, Paint::Warning, 4);
     }
     for one in end::idle(run, end) {
@@ -152,7 +152,7 @@ fn headline(run: &Run, end: &Report, screen: &mut Screen) {
     let held = end.outcomes.iter().filter(|outcome| !outcome.is_broken()).count();
     // What was refused, and what is down though nobody named it, was expected, too.
     let drains = if run.plan().is_bare { report::drains(run).len() } else { 0 };
-    let more = report::refused(run).count() + drains + end::all(run, end).len();
+    let more = report::refused(run, lang).count() + drains + end::all(run, end).len();
     let (named, all) = (all, all + more);
     let broken = all - held;
     let args = [

@@ -56,3 +56,32 @@ fn a_heading_does_not_answer_the_question_above_it() {
     keys(&mut app, "g 61s enter tab up up up up up up up up");
     assert!(screen_text(&mut app).contains("Kimse fark etmedi"), "{}", screen_text(&mut app));
 }
+
+#[test]
+fn a_machine_outlives_its_node() {
+    let mut app = open("node-failure", Look { size: (120, 36), ..Look::default() });
+    keys(&mut app, "g 30s enter : eylem space delete(\"node/n1\") enter g 40s enter 1");
+    let text = screen_text(&mut app);
+    assert!(text.contains("makinesi çalışıyor: n1") && text.contains("n1 silindi"), "{text}");
+}
+
+#[test]
+fn who_has_no_vote_is_no_follower() {
+    for (at, said) in [("105s", "çıkarıldı"), ("150s", "öğrenci")] {
+        let mut app = open("etcd-member", Look::default());
+        for line in [format!("g {at} enter 5"), "t".to_owned()] {
+            keys(&mut app, &line);
+            let text = screen_text(&mut app);
+            assert!(text.contains(said) && text.matches("takipçi").count() == 1, "{text}");
+        }
+    }
+}
+
+#[test]
+fn the_world_before_kubernetes_has_none_of_its_parts() {
+    let mut app = open("before-kubernetes-two", Look { size: (120, 36), ..Look::default() });
+    keys(&mut app, "g 1h enter 6");
+    assert!(screen_text(&mut app).contains("Bu senaryoda Kubernetes yok"));
+    keys(&mut app, "3 / kube-proxy@ enter");
+    assert!(!screen_text(&mut app).contains("kube-proxy@n1"));
+}

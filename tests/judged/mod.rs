@@ -7,6 +7,7 @@ mod accounts;
 mod applies;
 mod hindered;
 mod operators;
+mod outages;
 mod programs;
 mod storage;
 mod workloads;

@@ -49,6 +49,9 @@ fn a_prometheus_stands_as_its_pods_do() {
     let for_others =
         OPERATOR.replace("{name: operator,", "{name: operator, args: [--namespaces=a],");
     let without_secrets = OPERATOR.replace("secrets, ", "");
+    let by_name =
+        OPERATOR.replace(r#"resources: ["*"]"#, "resources: [prometheuses, prometheuses/status]");
+    assert_eq!(prometheus(&by_name, "", ""), UP, "the role names the kind as its definition does");
     assert_eq!(prometheus(&without_rights, "", ""), DOWN, "its StatefulSet is refused");
     for operator in [without_secrets, for_others] {
         assert_eq!(prometheus(&operator, "", ""), UNTOLD, "{operator}");

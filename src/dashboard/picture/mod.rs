@@ -112,6 +112,8 @@ pub enum Belief {
     Unknown,
     /// Nothing: the machine boots, and is no node yet.
     Nothing,
+    /// Nothing any more: its Node was deleted, and the machine works on.
+    Deleted,
 }
 
 /// What is wrong with a machine in truth.

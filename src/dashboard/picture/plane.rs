@@ -10,6 +10,10 @@ pub enum Standing {
     Leader,
     /// It listens.
     Follower,
+    /// It gets the log, and has no vote.
+    Learner,
+    /// The others have struck it from their list.
+    Removed,
     /// It wants to lead.
     Candidate,
     /// It is dead.
@@ -22,7 +26,7 @@ impl Standing {
     /// It neither votes nor writes.
     #[must_use]
     pub const fn is_down(self) -> bool {
-        matches!(self, Standing::Dead | Standing::Frozen)
+        matches!(self, Standing::Dead | Standing::Frozen | Standing::Removed)
     }
 }
 
@@ -39,6 +43,17 @@ pub struct Member {
     pub is_cut: bool,
     /// Its disk is slower than it was.
     pub is_slow: bool,
+    /// It counts for the majority: it is neither a learner nor removed.
+    pub votes: bool,
+}
+
+impl Member {
+    /// How many of those that count for the majority are up, and how many count.
+    #[must_use]
+    pub fn voters(all: &[Member]) -> (usize, usize) {
+        let voters = || all.iter().filter(|member| member.votes);
+        (voters().filter(|member| !member.standing.is_down()).count(), voters().count())
+    }
 }
 
 /// Why no write passes.

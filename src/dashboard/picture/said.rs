@@ -38,6 +38,8 @@ fn standing(standing: Standing, lang: Lang) -> &'static str {
     match standing {
         Standing::Leader => Label::Leader,
         Standing::Follower => Label::Follower,
+        Standing::Learner => Label::Learner,
+        Standing::Removed => Label::Removed,
         Standing::Candidate => Label::Candidate,
         Standing::Dead => Label::Dead,
         Standing::Frozen => Label::Frozen,
@@ -116,6 +118,7 @@ fn belief(belief: Belief, lang: Lang) -> &'static str {
         Belief::Ready => "Ready",
         Belief::NotReady => "NotReady",
         Belief::Unknown => "Unknown",
+        Belief::Deleted => Label::Deleted.text(lang),
         Belief::Nothing => Label::Boots.text(lang),
     }
 }
@@ -175,7 +178,9 @@ fn pod(pod: &Pod, lang: Lang) -> String {
 fn zones<'a>(cluster: &'a Cluster, lang: Lang, said: &mut Vec<Said<'a>>) {
     for zone in &cluster.zones {
         let mut parts = Vec::new();
-        for state in [Belief::Ready, Belief::NotReady, Belief::Unknown, Belief::Nothing] {
+        for state in
+            [Belief::Ready, Belief::NotReady, Belief::Unknown, Belief::Nothing, Belief::Deleted]
+        {
             let count = zone.nodes.iter().filter(|node| node.belief == state).count();
             if count > 0 {
                 let count = form::count(lang, u64::try_from(count).unwrap_or(0));

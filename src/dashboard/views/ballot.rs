@@ -73,7 +73,7 @@ fn seat(
     window: std::ops::RangeInclusive<Index>,
 ) -> Seat {
     let (node, directory) = (member.node(), &scene.seen.directory);
-    let stands = standing(scene, slot, node.role(), leader(scene));
+    let stands = standing(scene, (slot, member), leader(scene));
     let patience = node.election_timeout().filter(|timeout| *timeout > 0).map(|timeout| {
         let left = u64::from(timeout.saturating_sub(node.election_elapsed()));
         left * 1_000 / u64::from(timeout)
@@ -101,8 +101,10 @@ fn seat(
 fn headline(ballot: &Ballot, lang: Lang) -> Headline {
     let find = |standing| ballot.seats.iter().find(|seat| seat.standing == standing);
     let (says, more) = if let Some(seat) = find(Standing::Candidate) {
+        let votes = |seat: &&Seat| !matches!(seat.standing, Standing::Learner | Standing::Removed);
         let key = if seat.asks_first { W::Probes } else { W::Asks };
-        let args = [("all", ballot.seats.len()), ("majority", ballot.majority)];
+        let args =
+            [("all", ballot.seats.iter().filter(votes).count()), ("majority", ballot.majority)];
         let args = args.map(|(name, count)| (name, count.to_string()));
         (key.fill(lang, &[("name", seat.name.as_str())]), W::AsksMore.fill(lang, &args))
     } else if let Some(seat) = find(Standing::Leader) {

@@ -22,7 +22,8 @@ use super::queue::{self, Controller};
 
 pub(super) const VIEW: View = View::new("controllers", None, (words::NAME, words::HINT), page)
     .opening(inside)
-    .lighting_the_choice();
+    .lighting_the_choice()
+    .of_kubernetes();
 
 /// What a row is called that can be opened; the controller's name follows.
 const TARGET: &str = "controller:";

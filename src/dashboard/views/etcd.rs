@@ -19,7 +19,7 @@ use super::View;
 use super::parts::{column, headline, number, numbers, row};
 
 pub(super) const VIEW: View =
-    View::new("etcd", None, (words::NAME, words::HINT), page).opening(inside);
+    View::new("etcd", None, (words::NAME, words::HINT), page).opening(inside).of_kubernetes();
 
 /// Where Kubernetes keeps everything.
 /// Source: kubernetes/apiserver:pkg/server/options/etcd.go, `DefaultEtcdPathPrefix`.

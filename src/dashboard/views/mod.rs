@@ -64,9 +64,10 @@ pub use compare::compare_page;
 pub use futures::futures_page;
 pub use why::{known_beside, last_events, last_happened, why};
 
-use crate::texts::Pair;
+use crate::texts::dashboard::views::picture::Headline;
+use crate::texts::{Key as _, Pair};
 
-use super::model::{Page, Target};
+use super::model::{Block, Page, Target, Text};
 use super::scene::Scene;
 
 /// What a view shows of something that is opened in it, where that is not what all views show.
@@ -89,6 +90,8 @@ pub struct View {
     pub lights_choice: bool,
     /// What shows the same as a list, where the view is a picture.
     pub list: Option<&'static str>,
+    /// Whether it shows a part of Kubernetes, of which there is none on machines that are run by hand.
+    needs_kubernetes: bool,
 }
 
 /// All views, in the order in which they are shown.
@@ -113,7 +116,17 @@ impl View {
         (name, hint): (Pair, Pair),
         page: fn(&Scene<'_>) -> Page,
     ) -> View {
-        View { id, name, key, hint, page, inside: |_, _| None, lights_choice: false, list: None }
+        View {
+            id,
+            name,
+            key,
+            hint,
+            page,
+            inside: |_, _| None,
+            lights_choice: false,
+            list: None,
+            needs_kubernetes: false,
+        }
     }
 
     const fn opening(self, inside: Inside) -> View {
@@ -122,6 +135,10 @@ impl View {
 
     const fn with_list(self, list: &'static str) -> View {
         View { list: Some(list), ..self }
+    }
+
+    const fn of_kubernetes(self) -> View {
+        View { needs_kubernetes: true, ..self }
     }
 
     const fn lighting_the_choice(self) -> View {
@@ -143,6 +160,14 @@ impl View {
     /// The page of a scene: what was opened in the view, or else the view itself.
     #[must_use]
     pub fn page(&self, scene: &Scene<'_>) -> Page {
+        if self.needs_kubernetes && scene.run.plan().by_hand.is_some() {
+            let name = self.name.template(scene.lang);
+            let says = Headline::NoKubernetes.fill(scene.lang, &[("view", name)]);
+            return Page {
+                title: Text::plain(name),
+                blocks: vec![Block::Prose(vec![Text::plain(says)])],
+            };
+        }
         let Some(target) = scene.inside else { return (self.page)(scene) };
         if let (Target::Object(kind, key), true) = (target, scene.raw) {
             return detail::raw_page(scene, *kind, key);

@@ -4,6 +4,7 @@ use std::ops::RangeInclusive;
 
 use crate::cluster::Role as Seat;
 use crate::dashboard::model::{Block, Page, Role, Row, Table, Target, Text, Tier};
+use crate::dashboard::picture::Standing;
 use crate::dashboard::scene::Scene;
 use crate::kernel::{ActorState, Slot, Span};
 use crate::raft::{Index, NodeId, Position, Progress, ProgressState, Role as RaftRole, Term};
@@ -14,6 +15,7 @@ use crate::texts::dashboard::views::raft::RaftWords as W;
 
 use super::View;
 use super::ballot;
+use super::map::standing;
 use super::parts::{column, number, numbers, row};
 
 /// The width of the election clock \[cells\].
@@ -22,7 +24,8 @@ const CLOCK: u32 = 6;
 pub(super) const VIEW: View =
     View::new("raft", Some('5'), (words::NAME, words::HINT), ballot::page)
         .opening(inside)
-        .with_list("members");
+        .with_list("members")
+        .of_kubernetes();
 
 /// The same in numbers: clocks, logs, what the leader knows.
 fn inside(scene: &Scene<'_>, target: &Target) -> Option<Page> {
@@ -36,6 +39,7 @@ struct One {
     name: String,
     state: ActorState,
     role: RaftRole,
+    standing: Standing,
     term: Term,
     vote: Option<NodeId>,
     elapsed: u32,
@@ -78,7 +82,8 @@ fn members(scene: &Scene<'_>) -> Vec<One> {
     let sim = scene.run.sim();
     let directory = &scene.seen.directory;
     let of = |(number, place): (u32, usize)| {
-        let node = sim.world().etcd_member(place)?.node();
+        let member = sim.world().etcd_member(place)?;
+        let node = member.node();
         let slot = directory.slot(Seat::Etcd(number));
         Some(One {
             slot,
@@ -86,6 +91,7 @@ fn members(scene: &Scene<'_>) -> Vec<One> {
             name: directory.name(slot).to_string(),
             state: sim.state(slot),
             role: node.role(),
+            standing: standing(scene, (slot, member), None),
             term: node.term(),
             vote: node.vote(),
             elapsed: node.election_elapsed(),
@@ -184,6 +190,8 @@ fn member_table(scene: &Scene<'_>, members: &[One], leader: Option<&One>) -> Blo
 /// How a member stands; of those that believe to lead, at most one does.
 fn state(scene: &Scene<'_>, one: &One, leader: Option<&One>) -> Text {
     let (role, key) = match (one.state, one.role) {
+        _ if one.standing == Standing::Removed => (Role::Faint, W::Removed),
+        _ if one.standing == Standing::Learner => (Role::Follower, W::Learner),
         (ActorState::Crashed, _) => (Role::Bad, W::Crashed),
         (ActorState::Paused, RaftRole::Leader) => (Role::Bad, W::PausedLeader),
         (ActorState::Paused, RaftRole::Follower | RaftRole::PreCandidate | RaftRole::Candidate) => {

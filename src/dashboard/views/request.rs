@@ -25,8 +25,9 @@ const ROWS_MAX: usize = 200;
 /// So long a person's call is the one of the moment, whatever the components ask meanwhile.
 const NEWS: Span = Span::secs(10);
 
-pub(super) const VIEW: View =
-    View::new("request", Some('8'), (words::NAME, words::HINT), page).lighting_the_choice();
+pub(super) const VIEW: View = View::new("request", Some('8'), (words::NAME, words::HINT), page)
+    .lighting_the_choice()
+    .of_kubernetes();
 
 fn page(scene: &Scene<'_>) -> Page {
     let word = |key: W| key.text(scene.lang);

@@ -22,8 +22,9 @@ use super::parts::{column, first_said, is_alive, number, numbers, row, shown};
 /// The most nodes of a table; the best and the first ones.
 const NODES_MAX: usize = 40;
 
-pub(super) const VIEW: View =
-    View::new("scheduler", Some('6'), (words::NAME, words::HINT), page).opening(inside);
+pub(super) const VIEW: View = View::new("scheduler", Some('6'), (words::NAME, words::HINT), page)
+    .opening(inside)
+    .of_kubernetes();
 
 /// One decision.
 fn inside(scene: &Scene<'_>, target: &Target) -> Option<Page> {

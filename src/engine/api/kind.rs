@@ -162,9 +162,17 @@ impl CustomKind {
     /// A kind of which only version and name are known, as in an owner reference.
     ///
     /// Its plural and scope are guessed; a definition says them ([`CustomKind::defined`]).
+    /// Source: kubernetes/apimachinery:pkg/api/meta/restmapper.go `UnsafeGuessKindToResource`, which would
+    /// make `gatewaies` of a Gateway.
     #[must_use]
     pub fn named(api_version: &str, name: &str) -> Self {
-        CustomKind::defined(api_version, name, &format!("{}s", name.to_ascii_lowercase()), true)
+        let lower = name.to_ascii_lowercase();
+        let plural = match lower.strip_suffix('y').filter(|stem| !stem.ends_with(['a', 'e', 'o'])) {
+            Some(stem) => format!("{stem}ies"),
+            None if lower.ends_with('s') => format!("{lower}es"),
+            None => format!("{lower}s"),
+        };
+        CustomKind::defined(api_version, name, &plural, true)
     }
 
     /// The kind that a CustomResourceDefinition brings.

@@ -145,6 +145,8 @@ pub enum FaultEffect {
     Heals,
     /// Something changes that is no fault.
     Changes,
+    /// A command has not done what it was given for.
+    Fails,
 }
 
 impl From<KernelNote> for Note {

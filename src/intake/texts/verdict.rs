@@ -64,6 +64,23 @@ crate::texts! {
             tr: "program {count} kez kapanıp yeniden başlatıldı; son seferinde henüz öncekinden uzun çalışmadı ({why})",
             en: "the program ended and was started again ({count} times), and has not yet run longer than before ({why})",
         },
+        Unnoticed {
+            tr: "{node} makinesinde yanıt vermiyor; Kubernetes onu hâlâ hazır sanıyor",
+            en: "it answers nobody on {node}; Kubernetes still takes it for ready",
+        },
+        Stale {
+            tr: "Koşu bittiğinde kontrol düzlemi hiçbir şey yazamıyor: küme kendini onaramaz, nesneler son yazıldıkları haliyle görünür.",
+            en: "At the end the control plane can write nothing: the cluster cannot mend itself, and objects stand as they were last written.",
+        },
+        Unheeded { tr: "son değişikliğini hiçbir denetleyici işlemedi", en: "no controller has acted on its last change" },
+        NoControllers {
+            tr: "Koşu bittiğinde hiçbir denetleyici çalışmıyor: eksik pod tamamlanmaz, silinen nesnenin podları da silinmez.",
+            en: "At the end no controller works: no missing pod is replaced, and the pods of what was deleted stay.",
+        },
+        NoScheduler {
+            tr: "Koşu bittiğinde hiçbir zamanlayıcı çalışmıyor: yeni podlar düğümsüz bekler.",
+            en: "At the end no scheduler works: new pods wait without a node.",
+        },
         NobodyListens { tr: "podlarında {port} numaralı portu dinleyen yok, bağlantılar reddedilir", en: "nobody in its pods listens on port {port}: connections are refused" },
         GaveUp { tr: "Job başarısız oldu ({why})", en: "the Job failed ({why})" },
         NoNode {

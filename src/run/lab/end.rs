@@ -4,7 +4,9 @@
 //! second in which it runs, too; and what lasts too long to be over by the end is no fault.
 
 mod claims;
+mod commands;
 mod routes;
+mod unnoticed;
 
 use crate::api::gateway::HTTP_ROUTE;
 use crate::api::job::{COMPLETE, FAILED};
@@ -24,6 +26,10 @@ use crate::scenario::manifest::selects;
 use crate::scenario::steps::Action;
 use crate::wire::cri::ContainerIndex;
 
+use super::Run;
+pub use commands::{Failure, failed};
+pub use unnoticed::{Halt, halt};
+
 /// So long after it should have been gone an object is stuck.
 const DELETED_WITHIN: Span = Span::secs(30);
 
@@ -38,6 +44,10 @@ pub enum Why {
     Pod(ObjectKey),
     /// A program of this pod ended and has not run longer since than it did before.
     Again(ObjectKey),
+    /// This pod counts as ready and answers nobody: its machine is down, or its program.
+    Unnoticed(ObjectKey),
+    /// No controller has acted on its last change.
+    Unheeded,
     /// It has fewer pods that are ready (and new) than it wants.
     TooFew {
         /// Pods that are ready.
@@ -116,6 +126,8 @@ impl Why {
             Why::Unbound { alone, .. } | Why::NoBackend { alone, .. } => !alone,
             Why::Pod(_)
             | Why::Again(_)
+            | Why::Unnoticed(_)
+            | Why::Unheeded
             | Why::TooFew { .. }
             | Why::GaveUp(_)
             | Why::Nobody
@@ -132,7 +144,9 @@ impl Why {
 ///
 /// In a plan with steps a program may have been ended once from outside: only the second end counts.
 #[must_use]
-pub fn down(plan: &Plan, model: &Model, now: SimTime) -> OrderedMap<(Kind, ObjectKey), Why> {
+pub fn down(run: &Run) -> OrderedMap<(Kind, ObjectKey), Why> {
+    let Some(seen) = run.seen() else { return OrderedMap::new() };
+    let (plan, model, now) = (run.plan(), &seen.model, run.now());
     let is_harmless = |step: &Action| matches!(step, Action::CreateJob(_) | Action::Apply(_));
     let harms = plan.steps.iter().any(|step| !is_harmless(&step.action.value));
     let ends = if harms { 2 } else { 1 };
@@ -143,11 +157,17 @@ pub fn down(plan: &Plan, model: &Model, now: SimTime) -> OrderedMap<(Kind, Objec
             found.entry(root).or_insert(why);
         }
     }
+    let is_unattended = halt(run).is_some_and(|own| own != Halt::Scheduler);
     for object in model.everything() {
         let place = (object.kind(), object.key());
-        if let Some(why) = stuck(object, now).or_else(|| whole(object, model, now)) {
+        let counted = || is_unattended.then(|| unnoticed::unattended(object, model)).flatten();
+        if let Some(why) = stuck(object, now).or_else(|| whole(object, model, now)).or_else(counted)
+        {
             found.entry(place).or_insert(why);
         }
+    }
+    for pod in unnoticed::pods(run, model) {
+        found.entry(root(pod, model)).or_insert(Why::Unnoticed(pod.metadata.key()));
     }
     let before = was_down(plan);
     found.retain(|place, _| !before.contains(place));

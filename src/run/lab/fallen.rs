@@ -44,12 +44,16 @@ pub fn fallen(run: &Run) -> Vec<Fallen> {
         let machine = Str::from(machine.name.as_str());
         (!down.is_empty()).then_some(Fallen::Containers { machine, is_off, down })
     });
+    containers.chain(unanswered(run)).collect()
+}
+
+/// The clients that lose requests at the end, with Kubernetes or without.
+pub fn unanswered(run: &Run) -> impl Iterator<Item = Fallen> {
     let clients = run.seen().into_iter().flat_map(|seen| &seen.metrics.clients);
-    let clients = clients.filter_map(|(name, counts)| {
+    clients.filter_map(|(name, counts)| {
         let (lost, of) = counts.lately();
         (lost > 0 && lost * 5 >= of).then(|| Fallen::Client { name: name.clone(), lost, of })
-    });
-    containers.chain(clients).collect()
+    })
 }
 
 /// The containers that a person has on one machine.

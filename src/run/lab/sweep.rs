@@ -10,7 +10,7 @@ use crate::cluster::BuildError;
 use crate::kernel::Digest;
 use crate::scenario::plan::Plan;
 
-use super::end::down;
+use super::end::{down, failed};
 use super::fallen::fallen;
 use super::measure::Measure;
 use super::run::{Options, Run};
@@ -85,10 +85,11 @@ pub fn sweep(
             seed,
             digest: report.digest,
             broken: broken.collect(),
-            down: run
-                .seen()
-                .filter(|_| plan.is_bare)
-                .map_or(0, |seen| down(plan, &seen.model, run.now()).len() + fallen(&run).len()),
+            down: if plan.is_bare {
+                down(&run).len() + fallen(&run).len() + failed(&run).count()
+            } else {
+                0
+            },
             violations: report.violations.len(),
             assumes_dns: run.sim().world().assumes_dns(),
             values: measures.iter().map(|measure| measure.of(&run)).collect(),

@@ -28,7 +28,7 @@ use crate::wire::etcd::Revision;
 use super::calls::{begun, ended};
 use super::harm::Harms;
 use super::model::Change;
-use super::notable::{is_notable, matters, restarted};
+use super::notable::{is_backstage, is_notable, matters, restarted};
 use super::web::Web;
 use causes::Story;
 
@@ -180,8 +180,12 @@ impl Facts {
         usize::try_from(revision).ok()
     }
 
-    /// A new etcd begins with the revision after this one.
-    pub(super) fn restored(&mut self, revision: Revision) {
+    /// A new etcd begins with the revision after this one. That is the newest to be told of all that it changes.
+    pub(super) fn restored(&mut self, noted: &Noted<Note>, revision: Revision, changes: &[Change]) {
+        let id = self.add(noted, What::Noted(noted.note.clone()));
+        for change in changes.iter().filter(|own| own.kind != Kind::Event && matters(own)) {
+            self.newest.insert((change.kind, change.key.clone()), id);
+        }
         let known = self.revisions.len();
         let leaps = self.place_of(revision).is_none_or(|place| place > known);
         if leaps {
@@ -236,6 +240,9 @@ impl Facts {
             self.set_behind(noted.event, self.behind(*event));
         }
         if !is_notable(&noted.note) || self.brief && matches!(noted.note, Note::Rules { .. }) {
+            return;
+        }
+        if is_backstage(&noted.note, directory) {
             return;
         }
         let id = self.add(noted, What::Noted(noted.note.clone()));
@@ -368,6 +375,11 @@ impl Fact {
             What::Noted(Note::EvictionRefused { pod, .. }) => kind == Kind::Pod && pod == key,
             What::Noted(Note::Machine(it)) => kind == Kind::Node && it.machine == key.name,
             What::Noted(Note::Denied(denial)) => denial.object == (kind, key.clone()),
+            What::Noted(Note::Restored(restored)) => {
+                let all = &restored.forgotten;
+                let mut all = all.made.iter().chain(&all.deleted).chain(&all.changed);
+                all.any(|own| own.kind == kind && own.key == *key)
+            }
             What::Noted(_) => false,
         }
     }

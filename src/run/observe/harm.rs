@@ -58,7 +58,7 @@ impl Harms {
                     }
                 }
             }
-            FaultEffect::Harms | FaultEffect::Changes => {}
+            FaultEffect::Harms | FaultEffect::Changes | FaultEffect::Fails => {}
         }
     }
 

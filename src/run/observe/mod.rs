@@ -249,14 +249,14 @@ impl Observation {
             self.crashed(noted.at, *slot);
         }
         if let Note::Restored(restored) = &noted.note {
-            for change in self.model.restore(noted.at, restored) {
-                self.invariants.change(noted.at, &change, &self.model);
-                self.metrics.count_unready(noted.at, &change);
+            let changes = self.model.restore(noted.at, restored);
+            for change in &changes {
+                self.invariants.change(noted.at, change, &self.model);
+                self.metrics.count_unready(noted.at, change);
             }
-            self.facts.restored(restored.revision);
+            self.facts.restored(noted, restored.revision, &changes);
             self.folders.iter_mut().for_each(|folders| folders.restore(restored));
-        }
-        if let Note::Applied(applied) = &noted.note {
+        } else if let Note::Applied(applied) = &noted.note {
             self.folders.iter_mut().for_each(|folders| folders.apply(applied));
             for change in self.model.apply(noted.at, applied) {
                 self.invariants.change(noted.at, &change, &self.model);

@@ -7,6 +7,7 @@ use crate::api::Object;
 use crate::api::Pod;
 use crate::api::PodPhase;
 use crate::api::reasons;
+use crate::cluster::{Directory, Role};
 use crate::kernel::KernelNote;
 use crate::wire::Note;
 use crate::wire::note::RaftNote;
@@ -43,6 +44,21 @@ pub(super) fn is_notable(note: &Note) -> bool {
         | Note::Restored(_)
         | Note::Bookmark(_) => true,
     }
+}
+
+/// Whether a note tells of the network of a machine without Kubernetes. A proxy carries requests there, too,
+/// but in that world it is no program of its own.
+pub(super) fn is_backstage(note: &Note, directory: &Directory) -> bool {
+    let Note::Kernel(
+        KernelNote::Crashed(slot)
+        | KernelNote::Restarted(slot)
+        | KernelNote::Paused(slot)
+        | KernelNote::Resumed(slot),
+    ) = note
+    else {
+        return false;
+    };
+    directory.counts().control_planes == 0 && matches!(directory.role(*slot), Some(Role::Proxy(_)))
 }
 
 /// Whether a change of an object is worth telling: a heartbeat is not.

@@ -19,7 +19,9 @@ pub(super) fn sentence(name: &str, target: &str, lang: Lang) -> (Tone, String) {
         return (Tone::Act, format!("{name}: {target}"));
     };
     let tone = match told.effect {
-        FaultEffect::Silences | FaultEffect::Cuts | FaultEffect::Harms => Tone::Bad,
+        FaultEffect::Silences | FaultEffect::Cuts | FaultEffect::Harms | FaultEffect::Fails => {
+            Tone::Bad
+        }
         FaultEffect::Mends | FaultEffect::Heals => Tone::Good,
         FaultEffect::Changes => Tone::Act,
     };

@@ -74,7 +74,7 @@ fn member(
     let lang = canvas.lang;
     let (sign, tint) = super::band::sign(seat.standing);
     let down = seat.standing.is_down();
-    let calm = matches!(seat.standing, Standing::Follower | Standing::Leader);
+    let calm = matches!(seat.standing, Standing::Follower | Standing::Leader | Standing::Learner);
     if calm {
         canvas.fill((x, y), (wide, high), Tint::Node);
     }
@@ -95,6 +95,8 @@ fn member(
         Standing::Leader => Label::Leader,
         _ if seat.led && room > width(Label::OldLeader.text(lang)) + 1 => Label::OldLeader,
         Standing::Follower => Label::Follower,
+        Standing::Learner => Label::Learner,
+        Standing::Removed => Label::Removed,
         Standing::Candidate => Label::Candidate,
         Standing::Dead => Label::Dead,
         Standing::Frozen => Label::Frozen,
@@ -191,8 +193,9 @@ fn log(canvas: &mut Canvas<'_>, (x, y): (usize, usize), room: usize, seat: &Seat
     }
     let first = ballot.first + u64::try_from(skip).unwrap_or(0);
     canvas.put(x, y + 3, &first.to_string(), Tint::Quiet);
-    if fit > 3 {
-        let end = x + usize::try_from(last.saturating_sub(first)).unwrap_or(0) * 3 + 2;
+    let end = x + usize::try_from(last.saturating_sub(first)).unwrap_or(0) * 3 + 2;
+    // The log of one that has fallen behind may end too early for both numbers.
+    if fit > 3 && end > x + format!("{first}{last}").len() {
         canvas.right(end, y + 3, &last.to_string(), Tint::Quiet);
     }
 }

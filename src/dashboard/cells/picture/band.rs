@@ -54,6 +54,8 @@ pub(super) const fn sign(standing: Standing) -> (&'static str, Tint) {
     match standing {
         Standing::Leader => ("★", Tint::Live),
         Standing::Follower => ("●", Tint::Quiet),
+        Standing::Learner => ("○", Tint::Quiet),
+        Standing::Removed => ("·", Tint::Quiet),
         Standing::Candidate => ("◆", Tint::Wait),
         Standing::Dead => ("✖", Tint::Lost),
         Standing::Frozen => ("❚", Tint::Wait),
@@ -109,6 +111,7 @@ pub(super) fn node(
         Belief::Ready => ("Ready", Tint::Quiet),
         Belief::NotReady => ("NotReady", Tint::Text),
         Belief::Unknown => ("Unknown", Tint::Wait),
+        Belief::Deleted => (Label::Deleted.text(canvas.lang), Tint::Wait),
         Belief::Nothing => (Label::Boots.text(canvas.lang), Tint::Quiet),
     };
     let name = canvas.put(x, y, &node.name, Tint::Text);

@@ -166,6 +166,8 @@ fn members(canvas: &mut Canvas<'_>, (y, way): (usize, usize), members: &[Member]
         let (key, edge) = match member.standing {
             Standing::Leader => (Label::Leader, Tint::Rest),
             Standing::Follower => (Label::Follower, Tint::Rest),
+            Standing::Learner => (Label::Learner, Tint::Rest),
+            Standing::Removed => (Label::Removed, Tint::Quiet),
             Standing::Candidate => (Label::Candidate, Tint::Wait),
             Standing::Dead => (Label::Dead, Tint::Lost),
             Standing::Frozen => (Label::Frozen, Tint::Wait),

@@ -69,7 +69,9 @@ pub(super) fn state(canvas: &mut Canvas<'_>, at: Place, node: &Node) {
         (None, Belief::Ready) if has(PodLook::Broken) => (Large::Fails, Tint::Wait),
         (None, Belief::Ready) if has(PodLook::Full) => (Large::Busy, Tint::Wait),
         (None, Belief::Ready) => (Large::Ready, Tint::Text),
-        (None, Belief::NotReady | Belief::Unknown | Belief::Nothing) => (Large::Waits, Tint::Quiet),
+        (None, Belief::NotReady | Belief::Unknown | Belief::Nothing | Belief::Deleted) => {
+            (Large::Waits, Tint::Quiet)
+        }
     };
     let word = key.text(canvas.lang);
     let long = word.chars().count() * 4 - 1;

@@ -78,7 +78,7 @@ const fn tint(node: &Option<&Node>) -> Tint {
     let Some(node) = node else { return Tint::Rest };
     match (node.fault, node.belief) {
         (Some(Fault::Dead | Fault::Frozen), _) => Tint::Lost,
-        (_, Belief::Unknown) => Tint::Wait,
+        (_, Belief::Unknown | Belief::Deleted) => Tint::Wait,
         (_, Belief::NotReady | Belief::Nothing) => Tint::Rest,
         (_, Belief::Ready) if node.pressure.is_some() => Tint::Wait,
         // It works, and takes no new pods.

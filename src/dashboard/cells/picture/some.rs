@@ -84,6 +84,7 @@ fn summary(canvas: &mut Canvas<'_>, y: usize, cluster: &Cluster) {
         (Belief::Ready, "Ready", Tint::Text),
         (Belief::NotReady, "NotReady", Tint::Text),
         (Belief::Unknown, "Unknown", Tint::Wait),
+        (Belief::Deleted, Label::Deleted.text(canvas.lang), Tint::Wait),
     ];
     for (belief, word, tint) in states {
         let count = count(belief);
@@ -174,7 +175,7 @@ fn card(canvas: &mut Canvas<'_>, (x, y): (usize, usize), cards: Cards, node: &No
     if node.is_late() {
         let age = match node.belief {
             Belief::Unknown => "?".to_owned(),
-            Belief::Ready | Belief::NotReady | Belief::Nothing => {
+            Belief::Ready | Belief::NotReady | Belief::Nothing | Belief::Deleted => {
                 format!("♥ {} s", node.beat.unwrap_or_default().as_secs())
             }
         };

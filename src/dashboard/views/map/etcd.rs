@@ -6,7 +6,7 @@ use crate::dashboard::picture::{Member, Shut, Standing};
 use crate::dashboard::scene::Scene;
 use crate::dashboard::views::parts::is_alive;
 use crate::kernel::{ActorState, Slot};
-use crate::raft::Role as RaftRole;
+use crate::raft::{Role as RaftRole, VoterSet};
 use crate::wire::etcd::AlarmType;
 
 /// The members, as they stand in truth.
@@ -15,12 +15,12 @@ pub(super) fn members(scene: &Scene<'_>) -> Vec<Member> {
     let leader = leader(scene);
     let member = |(number, place): (u32, usize)| {
         let own = world.etcd_member(place)?;
-        let node = own.node();
         let slot = directory.slot(Seat::Etcd(number));
         Some(Member {
             target: Target::Process(slot),
             name: directory.name(slot),
-            standing: standing(scene, slot, node.role(), leader),
+            standing: standing(scene, (slot, own), leader),
+            votes: membership(scene).is_none_or(|all| all.contains(own.node().id())),
             is_cut: is_cut(scene, slot),
             is_slow: own.disk().fsync() != own.config().fsync,
         })
@@ -44,14 +44,23 @@ pub(in crate::dashboard::views) fn is_cut(scene: &Scene<'_>, slot: Slot) -> bool
     is_alive(scene, slot) && others.filter(is_parted).count() * 2 >= all as usize
 }
 
+/// Who belongs to the cluster, as the member knows it that has applied most.
+fn membership<'s>(scene: &Scene<'s>) -> Option<&'s VoterSet> {
+    let nodes = scene.run.sim().world().etcd().map(crate::etcd::Member::node);
+    let newest = nodes.max_by_key(|node| node.applied_index())?;
+    Some(newest.voters()).filter(|all| !all.ids().is_empty())
+}
+
 /// How a member stands; of those that believe to lead, one does.
 pub(in crate::dashboard::views) fn standing(
     scene: &Scene<'_>,
-    slot: Slot,
-    role: RaftRole,
+    (slot, member): (Slot, &crate::etcd::Member),
     leader: Option<Slot>,
 ) -> Standing {
-    match (scene.run.sim().state(slot), role) {
+    let (id, all) = (member.node().id(), membership(scene));
+    match (scene.run.sim().state(slot), member.node().role()) {
+        _ if all.is_some_and(|all| !all.is_member(id)) => Standing::Removed,
+        (ActorState::Running, _) if all.is_some_and(|all| !all.contains(id)) => Standing::Learner,
         (ActorState::Crashed, _) => Standing::Dead,
         (ActorState::Paused, _) => Standing::Frozen,
         (ActorState::Running, RaftRole::Leader) if leader == Some(slot) => Standing::Leader,
@@ -68,8 +77,8 @@ pub(super) fn shut(scene: &Scene<'_>, members: &[Member]) -> Option<Shut> {
     if !answer.any(|state| state == ActorState::Running) {
         return Some(Shut::NoApi);
     }
-    let alive = members.iter().filter(|member| !member.standing.is_down()).count();
-    if alive * 2 <= members.len() {
+    let (alive, all) = Member::voters(members);
+    if alive * 2 <= all {
         return Some(Shut::NoMajority);
     }
     if sim.world().etcd().any(|member| member.store().has_alarm(AlarmType::NoSpace)) {

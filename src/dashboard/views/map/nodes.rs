@@ -46,8 +46,8 @@ pub(super) fn zones(scene: &Scene<'_>, versions: &Versions) -> Vec<Zone> {
         let there = places.into_iter().enumerate();
         let nodes = there.filter_map(|(place, (name, told))| match told {
             Some(told) => Some(node(scene, (place, told), &common, versions)),
-            None => (booting.contains(name) || is_new(scene, name, &common))
-                .then(|| boots((place, name), common.grace)),
+            None if booting.contains(name) => Some(boots((place, name), common.grace)),
+            None => unregistered(scene, (place, name), &common, versions),
         });
         let target = Some(Target::Named(format!("zone/{name}")));
         Zone { target, nodes: nodes.collect(), room, name: name.into() }
@@ -134,13 +134,32 @@ pub(super) fn waited_for(scene: &Scene<'_>, answers: &mut OrderedMap<Str, Answer
     }
 }
 
-/// Whether a machine works and Kubernetes has never heard of it.
-fn is_new(scene: &Scene<'_>, name: &str, common: &Common) -> bool {
-    let is_there = |slot: Slot| !scene.run.sim().world().has_no_machine(slot);
-    !common.crowded
-        && scene.run.sim().world().runtime_of(name).is_some_and(is_there)
-        && fault(scene, name, common).is_none()
-        && scene.seen.facts.newest(Kind::Node, &ObjectKey::new("", name)).is_none()
+/// A machine that works and has no Node: not yet, or no more.
+fn unregistered(
+    scene: &Scene<'_>,
+    (place, name): (usize, &str),
+    common: &Common,
+    versions: &Versions,
+) -> Option<Node> {
+    let world = scene.run.sim().world();
+    let was_known = scene.seen.facts.newest(Kind::Node, &ObjectKey::new("", name)).is_some();
+    if common.crowded && !was_known {
+        return None;
+    }
+    world.runtime_of(name).filter(|slot| !world.has_no_machine(*slot))?;
+    let fault = fault(scene, name, common);
+    if fault.is_some_and(|own| !was_known || own == Fault::Dead) {
+        return None;
+    }
+    let mut node = boots((place, name), common.grace);
+    if was_known {
+        (node.belief, node.fault) = (Belief::Deleted, fault);
+        node.answers = common.answers.get(name).copied().unwrap_or_default();
+        if !common.crowded {
+            node.pods = pods::aboard(scene, &node.name, fault, versions);
+        }
+    }
+    Some(node)
 }
 
 /// A machine that was switched on, or ordered from a cloud, and is no node yet.

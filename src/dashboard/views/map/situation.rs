@@ -1,7 +1,7 @@
 //! The one thing to know at a moment, and what follows from it: the worst comes first.
 
 use crate::dashboard::picture::{
-    Belief, Cluster, Fault, Headline, Lack, Node, Office, PodLook, Shut,
+    Belief, Cluster, Fault, Headline, Lack, Member, Node, Office, PodLook, Shut, Standing,
 };
 use crate::dashboard::scene::Scene;
 use crate::kernel::Span;
@@ -16,9 +16,9 @@ type Said = (String, String);
 /// The sentences above the picture.
 pub(super) fn headline(scene: &Scene<'_>, cluster: &Cluster) -> Headline {
     let lang = scene.lang;
-    let ways: [fn(&Cluster, Lang) -> Option<Said>; 17] = [
+    let ways: [fn(&Cluster, Lang) -> Option<Said>; 18] = [
         building, closed, machines, silent, parted, pressed, waiting, offices, load, broken, short,
-        held, ailing, rollout, remains, strained, boots,
+        held, ailing, rollout, deleted, remains, strained, boots,
     ];
     let mut found = ways.iter().filter_map(|way| way(cluster, lang));
     let (says, mut more) = found.next().unwrap_or_else(|| calm(cluster, lang));
@@ -79,8 +79,8 @@ fn closed(cluster: &Cluster, lang: Lang) -> Option<Said> {
             plain(W::NoMember, W::NoMajorityMore, lang)
         }
         Shut::NoMajority => {
-            let alive = cluster.etcd.iter().filter(|member| !member.standing.is_down()).count();
-            let args = [("all", cluster.etcd.len().to_string()), ("alive", alive.to_string())];
+            let (alive, all) = Member::voters(&cluster.etcd);
+            let args = [("all", all.to_string()), ("alive", alive.to_string())];
             (W::NoMajority.fill(lang, &args), W::NoMajorityMore.text(lang).to_owned())
         }
     })
@@ -184,7 +184,17 @@ fn silent(cluster: &Cluster, lang: Lang) -> Option<Said> {
 fn programs(cluster: &Cluster, lang: Lang) -> Option<Said> {
     let (fault, node) =
         cluster.nodes().filter_map(|node| Some((node.fault?, node))).min_by_key(|it| it.0)?;
-    let of_kubelet = if node.belief == Belief::Unknown { W::KubeletKnown } else { W::KubeletMore };
+    let of_kubelet = match node.belief {
+        _ if node
+            .pods
+            .iter()
+            .any(|pod| matches!(pod.look, PodLook::Broken | PodLook::Starts(_))) =>
+        {
+            W::KubeletLacks
+        }
+        Belief::Unknown | Belief::Deleted => W::KubeletKnown,
+        Belief::Ready | Belief::NotReady | Belief::Nothing => W::KubeletMore,
+    };
     let (says, more) = match fault {
         Fault::KubeletFrozen => (W::KubeletFrozen, of_kubelet),
         Fault::KubeletDead => (W::KubeletDead, of_kubelet),
@@ -193,6 +203,13 @@ fn programs(cluster: &Cluster, lang: Lang) -> Option<Said> {
         Fault::Dead | Fault::Frozen | Fault::Cut => return None,
     };
     Some((says.fill(lang, &[("node", node.name.as_str())]), more.text(lang).to_owned()))
+}
+
+/// Machines that Kubernetes was told to forget.
+fn deleted(cluster: &Cluster, lang: Lang) -> Option<Said> {
+    let all: Vec<&Node> = cluster.nodes().filter(|node| node.belief == Belief::Deleted).collect();
+    let says = W::NodeDeleted.fill(lang, &[("names", names(&all))]);
+    (!all.is_empty()).then(|| (says, W::NodeDeletedMore.text(lang).to_owned()))
 }
 
 /// Members of etcd that reach no majority.
@@ -331,10 +348,11 @@ fn remains(cluster: &Cluster, lang: Lang) -> Option<Said> {
         let says = W::Returned.fill(lang, &[("count", count(lang, unheard))]);
         return Some((says, W::ReturnedMore.text(lang).to_owned()));
     }
-    let all = cluster.etcd.len();
-    let down = cluster.etcd.iter().filter(|member| member.standing.is_down()).count();
+    let (alive, all) = Member::voters(&cluster.etcd);
+    let is_down = |member: &&Member| matches!(member.standing, Standing::Dead | Standing::Frozen);
+    let down = cluster.etcd.iter().filter(is_down).count();
     // So many more may stop before no majority is left.
-    let spare = (all - down).saturating_sub(all / 2);
+    let spare = alive.saturating_sub(all / 2);
     let says = W::MembersDown.fill(lang, &[("count", down.to_string())]);
     let more = W::MembersDownMore.fill(lang, &[("count", spare.to_string())]);
     (down > 0 && cluster.shut.is_none()).then_some((says, more))

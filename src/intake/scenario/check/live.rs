@@ -32,6 +32,7 @@ impl World {
             zones: zones.chain(plan.control_plane_zones.iter().cloned()).collect(),
             control_planes: plan.control_planes,
             etcd: plan.etcd,
+            external_etcd: plan.external_etcd,
             images: names.images.into_iter().chain(plan.images.keys().cloned()).collect(),
             traffic: now.plan.traffic.iter().map(|one| one.name.value.clone()).collect(),
             faults: names.faults,

@@ -7,6 +7,7 @@ mod by_hand;
 mod etcd;
 mod live;
 mod names;
+mod sides;
 mod timeline;
 mod webhooks;
 mod whole;

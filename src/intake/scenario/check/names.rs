@@ -234,15 +234,6 @@ impl Check<'_> {
         }
     }
 
-    /// The same target on both sides of a partition.
-    pub fn on_both_sides(&mut self, target: &Spanned<Target>, first: Span) {
-        let first = self.place(first);
-        let found = Diagnostic::error(&physics::BOTH_SIDES, self.place(target.span))
-            .arg("target", target.value.to_string())
-            .also(first, Label::FirstHere);
-        self.push(found);
-    }
-
     /// An object; those that only a run makes (pods of a Deployment, say) are taken on trust.
     pub fn object(&mut self, of: &Spanned<ObjectRef>) {
         let ObjectRef { kind, namespace, name } = &of.value;

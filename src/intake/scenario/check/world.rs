@@ -25,6 +25,8 @@ pub(crate) struct World {
     pub(crate) zones: OrderedSet<String>,
     pub(crate) control_planes: u32,
     pub(crate) etcd: u32,
+    /// Whether each etcd member has a machine of its own.
+    pub(crate) external_etcd: bool,
     /// Namespace and name of every object of the manifests, by kind.
     pub(crate) objects: OrderedMap<Kind, OrderedSet<(String, String)>>,
     /// Containers of each workload and pod.
@@ -147,6 +149,7 @@ impl World {
         let mut world = World {
             control_planes: cluster.control_planes.value,
             etcd: cluster.etcd.value,
+            external_etcd: cluster.external_etcd,
             ..World::default()
         };
         let grows = cluster.addons.iter().any(|own| own.value == Addon::ClusterAutoscaler);

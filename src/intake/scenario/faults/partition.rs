@@ -13,7 +13,8 @@ use crate::scenario::values::Duration;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
 
-/// `partition(a: [node("n1")], b: [control_plane(1)])`: messages between the two sides are lost.
+/// `partition(a: [node("n1")], b: [control_plane(1)])`: messages between the two sides are lost. The
+/// network parts machines: a program stands for the machine that it runs on.
 ///
 /// With `one_way`, only those from `a` to `b` are: the cruellest kind of partition, because the
 /// sides disagree about each other.
@@ -57,7 +58,8 @@ impl Act for Partition {
             }
         }
         for target in &self.b {
-            let twin = self.a.iter().find(|other| other.value == target.value);
+            let machine = check.machine_of(&target.value);
+            let twin = self.a.iter().find(|other| check.machine_of(&other.value) == machine);
             if let Some(twin) = twin {
                 check.on_both_sides(target, twin.span);
             }

@@ -54,25 +54,33 @@ impl Hands<'_> {
     }
 
     /// Makes a new cluster of etcd out of a snapshot, as Kubernetes' documentation wants it: the API
-    /// servers stop first and start last. Nothing happens when there is no such file.
+    /// servers stop first and start last. Gives how many members have started, and of how many; nothing
+    /// happens when there is no such file.
     ///
     /// Simplified: it takes no time; whoever wants to see the hours that a person needs writes the
     /// step so much later.
     /// Source: kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd.
-    pub fn restore_snapshot(&mut self, told: &Telling, name: &str, bump: Revision) {
-        let Some(backup) = self.active.backups.get(name).cloned() else { return };
+    pub fn restore_snapshot(
+        &mut self,
+        told: &Telling,
+        name: &str,
+        bump: Revision,
+    ) -> (usize, usize) {
+        let Some(backup) = self.active.backups.get(name).cloned() else { return (0, 0) };
         let up = |slot: &Slot| self.sim.state(*slot) != ActorState::Crashed;
         let mut servers = self.of_role(|role| matches!(role, Role::ApiServer(_)));
         servers.retain(up);
         let all = self.of_role(|role| matches!(role, Role::Etcd(_)));
         let mut members = all.clone();
-        members.retain(|slot| up(slot) || self.lives_without_data(*slot));
+        members.retain(|slot| up(slot) || self.has_machine(*slot));
+        let counts = (members.len(), all.len());
         let touched: Vec<Slot> = servers.iter().chain(&members).copied().collect();
         let event = self.tell(told, name.to_owned(), &touched);
         servers.iter().chain(&all).for_each(|slot| self.crash(*slot));
         let restored = self.sim.world_mut().restore_snapshot(&backup, bump);
         self.sim.note(event, Note::Restored(Arc::new(restored)));
         members.into_iter().chain(servers).for_each(|slot| self.start(slot));
+        counts
     }
 
     /// The API servers start again with another way to encrypt what they store.
@@ -95,12 +103,11 @@ impl Hands<'_> {
         Ok(())
     }
 
-    /// Whether only the data directory keeps a member of etcd from starting.
-    fn lives_without_data(&self, slot: Slot) -> bool {
+    /// Whether a member of etcd that is down has a machine to start on. One that has its machine alone gets it back.
+    fn has_machine(&self, slot: Slot) -> bool {
         let machine = self.world().directory().machine_of(slot);
         let up = |other: &Slot| *other != slot && self.sim.state(*other) != ActorState::Crashed;
-        let lives = machine.is_none_or(|it| it.slots.len() == 1 || it.slots.iter().any(up));
-        lives && self.world().has_lost_its_disk(slot)
+        machine.is_none_or(|it| it.slots.len() == 1 || it.slots.iter().any(up))
     }
 
     /// Every process of a role, in the order of the machines.

@@ -72,7 +72,7 @@ impl Act for EncryptionConfig {
         },
         Telling {
             name: "encryption_refused",
-            effect: FaultEffect::Harms,
+            effect: FaultEffect::Fails,
             text: Pair {
                 tr: "şifreleme ayarı uygulanmadı, saklanan veri bunlarla yazılmış ve okunamaz kalırdı: {target}",
                 en: "the encryption was not changed: what is stored was written with these, and nobody could read it: {target}",

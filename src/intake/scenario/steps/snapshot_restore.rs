@@ -14,7 +14,7 @@ use super::encryption_config::shown;
 
 /// `snapshot_restore(name: "night", bump_revision: 1000000000)`: the API servers stop, every member
 /// gets its data directory from the snapshot (`etcdutl snapshot restore`), the new cluster starts, then
-/// the API servers. What was written after the snapshot is unknown to it.
+/// the API servers. A member whose machine is off starts when that does. What was written after the snapshot is unknown to it.
 ///
 /// Simplified: a snapshot that the API servers have no keys for is not restored. In life it would be, and
 /// every request for what they cannot read would fail.
@@ -46,7 +46,7 @@ impl Act for SnapshotRestore {
         },
         Telling {
             name: "snapshot_missing",
-            effect: FaultEffect::Harms,
+            effect: FaultEffect::Fails,
             text: Pair {
                 tr: "etcdutl snapshot restore: böyle bir yedek dosyası yok: {target}",
                 en: "etcdutl snapshot restore: there is no such snapshot: {target}",
@@ -54,10 +54,18 @@ impl Act for SnapshotRestore {
         },
         Telling {
             name: "snapshot_sealed",
-            effect: FaultEffect::Harms,
+            effect: FaultEffect::Fails,
             text: Pair {
                 tr: "yedek geri yüklenmedi, API sunucularında artık olmayan anahtarlarla şifrelenmiş; kimse okuyamazdı: {target}",
                 en: "the snapshot was not restored: it is encrypted with keys that the API servers no longer have, and nobody could read it: {target}",
+            },
+        },
+        Telling {
+            name: "snapshot_minority",
+            effect: FaultEffect::Fails,
+            text: Pair {
+                tr: "yeni etcd kümesi lider seçemez: makinesi çalışan üyeler çoğunluk değil: {target}",
+                en: "the new etcd cluster can elect no leader: the members whose machines are up are no majority: {target}",
             },
         },
     ];
@@ -81,7 +89,12 @@ impl Act for SnapshotRestore {
                 let lacks: Vec<&str> = lacks.iter().map(|prefix| shown(prefix)).collect();
                 hands.tell(&Self::TOLD[2], format!("{name} ({})", lacks.join(", ")), &[]);
             }
-            Some(_) => hands.restore_snapshot(&Self::TOLD[0], name, bump),
+            Some(_) => {
+                let (started, all) = hands.restore_snapshot(&Self::TOLD[0], name, bump);
+                if started * 2 <= all {
+                    hands.tell(&Self::TOLD[3], format!("{started}/{all}"), &[]);
+                }
+            }
         }
     }
 }

@@ -30,7 +30,7 @@ impl Act for SnapshotSave {
         },
         Telling {
             name: "snapshot_not_saved",
-            effect: FaultEffect::Harms,
+            effect: FaultEffect::Fails,
             text: Pair {
                 tr: "etcdctl snapshot save: anlık görüntü alınamadı, hiçbir üye yanıt vermiyor: {target}",
                 en: "etcdctl snapshot save: no snapshot was saved, no member answers: {target}",

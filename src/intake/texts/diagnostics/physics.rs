@@ -54,8 +54,12 @@ super::codes! {
     }
     BOTH_SIDES = "P0508" {
         "{target} bölünmenin iki tarafında da var", "{target} is on both sides of the partition";
-        page: "Bir makine kendisinden ayrılamaz. Her hedef yalnızca bir tarafta bulunmalıdır.",
-              "A machine cannot be cut from itself. Every target belongs to one side only.";
+        page: "Bir makine kendisinden ayrılamaz. Her hedef yalnızca bir tarafta bulunmalıdır. Bir programı yazmak, \
+               çalıştığı makineyi yazmak demektir: `etcd(1)` ile `apiserver(1)` aynı makinededir. Onları ayırmak için \
+               kümeye `external_etcd: true` yazın.",
+              "A machine cannot be cut from itself. Every target belongs to one side only. A program stands for \
+               its machine, and `etcd(1)` shares one with `apiserver(1)`. To part them, give the cluster \
+               `external_etcd: true`.";
     }
     DOES_NOTHING = "P0509" {
         "bu arıza hiçbir şeyi değiştirmiyor; şunlardan en az biri yazılmalı: {fields}",

@@ -197,6 +197,7 @@ impl Facts {
     fn cause_of(&self, id: FactId, call: &CallNote) -> Option<FactId> {
         let asked = self.behind(call.request);
         let What::Changed(change) = &self.get(id)?.what else { return asked };
+        let asked = asked.map(|asked| self.command_for(asked, (change, call)).unwrap_or(asked));
         let pod = match change.either() {
             Some(Object::Pod(_)) => &change.key,
             Some(Object::Event(event)) if event.involved_object.kind == Kind::Pod => {
@@ -226,6 +227,34 @@ impl Facts {
             return self.earlier.get(pod).copied().filter(|_| change.kind == Kind::Pod);
         }
         asked
+    }
+
+    /// Commands that are typed in one moment leave together once the connection stands, all behind the `first`.
+    /// Of those, the one that names what has changed; none if `first` is no command, or none names it.
+    ///
+    /// Simplified: of two edits of one object that are neither a scaling nor a deletion, the first is taken.
+    fn command_for(&self, first: FactId, (change, call): (&Change, &CallNote)) -> Option<FactId> {
+        let at = self.get(first)?.at;
+        let typed = |id: FactId| {
+            let fact = self.get(id).filter(|fact| fact.at == at)?;
+            let What::Noted(Note::Kubectl { command, outcome: None }) = &fact.what else {
+                return None;
+            };
+            Some((id, command))
+        };
+        let names = |line: &str, word: &str| {
+            line.split([' ', '/']).any(|own| own.eq_ignore_ascii_case(word))
+        };
+        let all = (first.0..).map(FactId).map_while(typed);
+        let fitting = all.filter(|(_, line)| names(line, &change.key.name));
+        let differs = |line: &str| {
+            let deeds = [("scale", call.part), ("delete", call.verb)];
+            (
+                !names(line, change.kind.name()),
+                deeds.map(|(word, own)| names(line, word) != (own == word)),
+            )
+        };
+        fitting.min_by_key(|(_, line)| differs(line)).map(|(id, _)| id)
     }
 
     /// An autoscaler looks by the clock, so that behind what it does stands only what it did before (`asked`).

@@ -32,6 +32,9 @@ crate::texts! {
         NoApi { tr: "API sunucusu yanıt vermiyor", en: "no API server answers" },
         Silent { tr: "♥ {secs} s önce", en: "♥ {secs} s ago" },
         Cut { tr: "ağ koptu", en: "network cut" },
+        Deleted { tr: "silindi", en: "deleted" },
+        Learner { tr: "öğrenci", en: "learner" },
+        Removed { tr: "çıkarıldı", en: "removed" },
         Boots { tr: "açılıyor", en: "boots" },
         MachineOff { tr: "makine öldü", en: "machine dead" },
         ShutDown { tr: "makine kapalı", en: "machine off" },
@@ -212,6 +215,19 @@ crate::texts! {
         KubeletMore {
             tr: "Podlar çalışıyor, ama Kubernetes'e haber gitmiyor.",
             en: "The pods work, but Kubernetes gets no news.",
+        },
+        NodeDeleted { tr: "Düğüm silindi, makinesi çalışıyor: {names}.", en: "The Node is deleted, and its machine works on: {names}." },
+        NodeDeletedMore {
+            tr: "Kubernetes oraya pod göndermez; kubelet yeniden başlarsa düğümü yine kaydeder.",
+            en: "Kubernetes sends no pod there; the kubelet registers it anew when it restarts.",
+        },
+        NoKubernetes {
+            tr: "Bu senaryoda Kubernetes yok; {view} görünümünün göstereceği bir şey de yok. Her işi bir insan yapıyor: haritaya bakın.",
+            en: "There is no Kubernetes in this scenario, and so nothing for the view {view}. A person does all the work: see the map.",
+        },
+        KubeletLacks {
+            tr: "Orada çalışmayan pod var; onu ne kubelet onarabiliyor ne de Kubernetes görüyor.",
+            en: "A pod there does not work: the kubelet cannot mend it, and Kubernetes does not see it.",
         },
         KubeletKnown {
             tr: "Kubernetes düğümden umudunu kesti; podlar orada çalışmayı sürdürüyor.",

@@ -39,6 +39,8 @@ crate::texts! {
         OldLeader { tr: "eski lider", en: "former leader" },
         Candidate { tr: "aday", en: "candidate" },
         PreCandidate { tr: "ön aday", en: "pre-candidate" },
+        Learner { tr: "öğrenci", en: "learner" },
+        Removed { tr: "çıkarıldı", en: "removed" },
         Follower { tr: "takipçi", en: "follower" },
         Crashed { tr: "çöktü", en: "crashed" },
         Paused { tr: "donduruldu", en: "frozen" },

@@ -1,0 +1,51 @@
+//! Commands that did not do what they were given for.
+
+use crate::api::{Kind, Object};
+use crate::lab::Run;
+use crate::observe::{FactId, What};
+use crate::wire::{FaultEffect, Note};
+
+use super::{Halt, halt};
+
+/// How a command failed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Failure {
+    /// kubectl or etcdctl answered with this error.
+    Answer(String),
+    /// A step that works on files and disks, such as a restore, did nothing: this fact tells why.
+    Step(FactId),
+}
+
+/// The commands that failed in a run without expectations: there nobody expects a refusal.
+///
+/// A namespace that is not in the files is usually made elsewhere, and a note has said so before the
+/// run; whatever lacks its pods because of it is red anyway. When nothing at all was accepted, or when
+/// the files do make the namespace, only too late, it is a refusal like any other.
+pub fn failed(run: &Run) -> impl Iterator<Item = Failure> {
+    let seen = run.seen().filter(|_| run.plan().is_bare);
+    let is_there = |object: &Object| {
+        seen.is_some_and(|seen| seen.model.get(object.kind(), &object.key()).is_some())
+    };
+    let some_came = run.plan().objects.iter().any(is_there);
+    seen.into_iter().flat_map(|seen| seen.facts.iter()).filter_map(move |(id, fact)| {
+        if let What::Noted(Note::Fault { effect: FaultEffect::Fails, name, .. }) = &fact.what {
+            // A restore is done when the machines that it lacked come back.
+            let is_done = *name == "snapshot_minority" && halt(run) != Some(Halt::Writes);
+            return (!is_done).then_some(Failure::Step(id));
+        }
+        let What::Noted(Note::Kubectl { outcome: Some(Err(why)), .. }) = &fact.what else {
+            return None;
+        };
+        let is_in_files = |namespace: &str| {
+            let mut objects = run.plan().objects.iter();
+            objects.any(|it| it.kind() == Kind::Namespace && it.meta().name == namespace)
+        };
+        let foretold = |line: &&str| {
+            let namespace = line.strip_prefix("namespaces \"");
+            let namespace = namespace.and_then(|rest| rest.strip_suffix("\" not found"));
+            some_came && namespace.is_some_and(|namespace| !is_in_files(namespace))
+        };
+        let lines: Vec<&str> = why.lines().filter(|line| !foretold(line)).collect();
+        (!lines.is_empty()).then(|| Failure::Answer(lines.join("; ")))
+    })
+}

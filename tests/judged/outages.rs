@@ -1,0 +1,89 @@
+//! The end is judged by what is true, also where the cluster cannot tell it.
+
+use super::{DOWN, UP, judged, pod};
+
+/// Plays a pod on `n1` for three minutes with these steps, each as second and action.
+fn ends(folder: &str, planes: u32, rows: &[(i32, &[(u32, &str)])]) {
+    for (expected, steps) in rows {
+        let steps = steps.iter().map(|(at, action)| format!(r#"(at: "{at}s", do: {action}),"#));
+        let text = format!(
+            r##"(title: "t", until: "3m", apply: [inline(r#"{}"#)], steps: [{}],
+            cluster: (control_planes: {planes}, etcd: {planes}, nodes: [(name: "n1")]))"##,
+            pod("nodeName: n1,", ""),
+            steps.collect::<String>()
+        );
+        assert_eq!(judged(folder, "s.ron", &text, *expected), None);
+    }
+}
+
+#[test]
+fn a_pod_that_is_only_believed_to_be_ready_is_down() {
+    let (plane, node) = ((60, "crash(control_plane(1))"), r#"crash(node("n1"))"#);
+    let rows: [(i32, &[_]); 5] = [
+        (UP, &[plane]),
+        (DOWN, &[plane, (70, node)]),
+        (DOWN, &[plane, (70, r#"hang(of: "pod/p")"#)]),
+        (DOWN, &[(170, node)]),
+        (DOWN, &[(150, r#"pause(kubelet("n1"))"#), (151, r#"hang(of: "pod/p")"#)]),
+    ];
+    ends("judged-unnoticed", 1, &rows);
+}
+
+#[test]
+fn a_restore_counts_when_a_majority_starts_from_it() {
+    let (save, restore) = (
+        (30, r#"snapshot_save("a")"#),
+        (100, r#"snapshot_restore(name: "a", bump_revision: 1000000)"#),
+    );
+    let off = [(90, "crash(control_plane(1))"), (90, "crash(control_plane(2))")];
+    let leads = (150, r#"etcdctl("put a b")"#);
+    let rows: [(i32, &[_]); 3] = [
+        (UP, &[save, (40, "crash(etcd(1))"), (40, "crash(etcd(2))"), restore, leads]),
+        (DOWN, &[save, off[0], off[1], restore]),
+        (
+            UP,
+            &[
+                save,
+                off[0],
+                off[1],
+                restore,
+                (105, "recover(control_plane(1))"),
+                (105, "recover(control_plane(2))"),
+            ],
+        ),
+    ];
+    ends("judged-restore", 3, &rows);
+    let unsaved = [(20, "crash(etcd(1))"), save, (35, "recover(etcd(1))")];
+    ends("judged-restore", 1, &[(DOWN, &unsaved)]);
+}
+
+#[test]
+fn without_controllers_the_pods_of_a_workload_are_counted() {
+    let set = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: a}, spec: {replicas: 2, selector: \
+        {matchLabels: {app: p}}, template: {metadata: {labels: {app: p}}, spec: {containers: [{name: c, image: nginx}]}}}}";
+    let rows = [
+        (UP, r#"cordon("n1")"#),
+        (DOWN, r#"delete("pod/a-*")"#),
+        (DOWN, r#"restart("deployment/a")"#),
+    ];
+    for (expected, step) in rows {
+        let text = format!(
+            r##"(title: "t", until: "2m", apply: [inline(r#"{set}"#)],
+            steps: [(at: "60s", do: crash(controller_manager(1))), (at: "70s", do: {step})])"##
+        );
+        assert_eq!(judged("judged-unattended", "s.ron", &text, expected), None);
+    }
+}
+
+#[test]
+fn programs_of_one_machine_cannot_be_parted() {
+    /// The scenario is refused.
+    const INVALID: i32 = 3;
+    for (expected, external) in [(INVALID, false), (UP, true)] {
+        let text = format!(
+            r#"(title: "t", until: "1m", cluster: (external_etcd: {external}),
+            steps: [(at: "30s", do: partition(a: [etcd(1)], b: [apiserver(1)], for: "1s"))])"#
+        );
+        assert_eq!(judged("judged-parted", "s.ron", &text, expected), None);
+    }
+}
