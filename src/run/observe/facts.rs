@@ -83,6 +83,8 @@ pub struct Facts {
     decided: SharedMap<ObjectKey, FactId>,
     /// What each open call was made for, by who called and the number of the call.
     asked: SharedMap<(Slot, CallId), FactId>,
+    /// The commands of each moment, by the words in them.
+    commands: SharedMap<(SimTime, Str), Vec<FactId>>,
     /// What a cloud did with its machines.
     machines: Vec<FactId>,
     /// The newest fault on each machine, by its name.
@@ -250,6 +252,9 @@ impl Facts {
             self.tell_of(id, own);
         }
         self.tie_election(id, noted);
+        if let Note::Kubectl { command, outcome: None } = &noted.note {
+            self.file_command(id, noted.at, command);
+        }
         if let Note::Decision(decision) = &noted.note {
             self.decided.insert(decision.pod.clone(), id);
         }

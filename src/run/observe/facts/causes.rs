@@ -16,6 +16,14 @@ use crate::observe::notable::is_ready;
 /// How the users of kubelets begin.
 const KUBELET: &str = "system:node:";
 
+/// A word that more commands of one moment share is a verb or a kind, and no object's name. Prova's own choice.
+const NAMESAKES_MAX: usize = 16;
+
+/// The words of a command line; `deployment/web` are two.
+fn words(line: &str) -> impl Iterator<Item = &str> {
+    line.split([' ', '/'])
+}
+
 /// Where the cause of a note is to be found.
 pub(super) enum Story {
     /// In the event in which it was taken.
@@ -229,24 +237,33 @@ impl Facts {
         asked
     }
 
+    /// Files a command under each of its words, so that none is searched for among thousands of one moment.
+    pub(super) fn file_command(&mut self, id: FactId, at: SimTime, line: &str) {
+        for word in words(line) {
+            let place = (at, word.into());
+            let known = self.commands.get(&place).map_or(&[][..], Vec::as_slice);
+            if known.len() < NAMESAKES_MAX {
+                let all = [known, &[id]].concat();
+                self.commands.insert(place, all);
+            }
+        }
+    }
+
     /// Commands that are typed in one moment leave together once the connection stands, all behind the `first`.
     /// Of those, the one that names what has changed; none if `first` is no command, or none names it.
     ///
     /// Simplified: of two edits of one object that are neither a scaling nor a deletion, the first is taken.
     fn command_for(&self, first: FactId, (change, call): (&Change, &CallNote)) -> Option<FactId> {
-        let at = self.get(first)?.at;
         let typed = |id: FactId| {
-            let fact = self.get(id).filter(|fact| fact.at == at)?;
-            let What::Noted(Note::Kubectl { command, outcome: None }) = &fact.what else {
+            let What::Noted(Note::Kubectl { command, outcome: None }) = &self.get(id)?.what else {
                 return None;
             };
             Some((id, command))
         };
-        let names = |line: &str, word: &str| {
-            line.split([' ', '/']).any(|own| own.eq_ignore_ascii_case(word))
-        };
-        let all = (first.0..).map(FactId).map_while(typed);
-        let fitting = all.filter(|(_, line)| names(line, &change.key.name));
+        typed(first)?;
+        let fitting = self.commands.get(&(self.get(first)?.at, change.key.name.clone()))?;
+        let fitting = fitting.iter().copied().filter(|id| *id >= first).filter_map(typed);
+        let names = |line: &str, word: &str| words(line).any(|own| own.eq_ignore_ascii_case(word));
         let differs = |line: &str| {
             let deeds = [("scale", call.part), ("delete", call.verb)];
             (
