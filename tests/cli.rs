@@ -12,6 +12,8 @@ use serde_json::Value;
 
 mod explained;
 mod judged;
+#[cfg(target_os = "linux")]
+mod output;
 
 /// Two pods of one Deployment, ready within seconds.
 const MANIFEST: &str = r#"

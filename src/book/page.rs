@@ -286,6 +286,7 @@ fn sentence(line: &str) -> String {
 /// Text for HTML.
 #[must_use]
 pub fn escape(text: &str) -> String {
+    let text = crate::texts::escape::printable(text);
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
 

@@ -34,6 +34,13 @@ pub(super) fn book(wishes: &BookWishes, screen: &mut Screen) -> Exit {
         screen.complain(BookTalk::NoBook.text(screen.lang));
         return Exit::Files;
     }
+    #[cfg(feature = "book")]
+    if wishes.task != Task::Check && !is_replaceable(&root.join(OUT)) {
+        use crate::texts::{cli::Talk, output::Output};
+        let text = Output::NoBook.fill(screen.lang, &[("folder", OUT)]);
+        screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+        return Exit::Files;
+    }
     let mut shelf = Shelf::read(root);
     shelf.play();
     let found = shelf.check();
@@ -92,18 +99,42 @@ fn tell(shelf: &Shelf, found: &Findings, screen: &mut Screen) {
 
 #[cfg(feature = "book")]
 fn build(root: &Path, shelf: &Shelf, screen: &mut Screen) -> Exit {
+    use super::atomic;
+
     // mdBook wants a place that does not depend on where the book stands.
     let out = std::path::absolute(root.join(OUT)).unwrap_or_else(|_| OUT.into());
-    match crate::book::build::build(root, &out, shelf) {
-        Ok(()) => {
-            screen.line(&BookTalk::Built.fill(screen.lang, &[("folder", OUT)]));
-            Exit::Fine
-        }
-        Err(why) => {
-            screen.complain(&why);
-            Exit::Files
-        }
+    let out = atomic::resolved(&out);
+    // mdBook empties its folder first, so a failed build would cost the former book.
+    let (new, old) = (atomic::temporary_name(&out), atomic::temporary_name(&out));
+    let built = atomic::with_folders(&out, || {
+        let built = crate::book::build::build(root, &new, shelf).map_err(std::io::Error::other);
+        let built = built.and_then(|()| swap(&new, &out, &old));
+        let _ = std::fs::remove_dir_all(&new);
+        built
+    });
+    if let Err(why) = built {
+        return super::desk::trouble(OUT)(why).told(screen);
     }
+    screen.line(&BookTalk::Built.fill(screen.lang, &[("folder", OUT)]));
+    Exit::Fine
+}
+
+/// Whether a place holds nothing, or a book that was built before.
+#[cfg(feature = "book")]
+fn is_replaceable(out: &Path) -> bool {
+    let is_empty = std::fs::read_dir(out).is_ok_and(|mut entries| entries.next().is_none());
+    !out.exists() || is_empty || out.join("theme/prova.css").is_file()
+}
+
+/// Puts the folder `new` in the place of `out`, which is called `old` until it is removed.
+#[cfg(feature = "book")]
+fn swap(new: &Path, out: &Path, old: &Path) -> std::io::Result<()> {
+    if out.exists() {
+        std::fs::rename(out, old)?;
+    }
+    std::fs::rename(new, out).inspect_err(|_| drop(std::fs::rename(old, out)))?;
+    let _ = std::fs::remove_dir_all(old);
+    Ok(())
 }
 
 #[cfg(feature = "book")]

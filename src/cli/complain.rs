@@ -15,8 +15,7 @@ pub(super) fn complain(error: &clap::Error, words: &[String], lang: Lang) -> Exi
     if matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion) {
         let mut screen = Screen::new(lang, Look::default());
         screen.write(&error.to_string());
-        screen.flush();
-        return Exit::Fine;
+        return screen.finish(Exit::Fine);
     }
     let mut lines = vec![format!("{}: {}", Talk::Error.text(lang), sentence(error, lang))];
     lines.extend(hints(error, lang));

@@ -7,41 +7,37 @@
 #![expect(clippy::disallowed_types, reason = "a face measures the real time between two frames")]
 
 use std::io::{IsTerminal as _, stdout};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::mem::ManuallyDrop;
 use std::time::{Duration, Instant};
 
 use crossterm::event::{Event, KeyEventKind, MouseButton, MouseEvent, MouseEventKind, poll, read};
 use ratatui::Terminal;
 use ratatui_crossterm::CrosstermBackend;
 
-use crate::dashboard::app::{App, Effect, Look as Looks, Opened};
+use crate::dashboard::app::{App, Look as Looks, Opened};
 use crate::dashboard::bindings::Command;
 use crate::dashboard::cells::{Hit, What, draw};
 use crate::dashboard::keys::{Key, Press};
 use crate::dashboard::model::Role;
 use crate::dashboard::theme::{THEMES, Theme};
 use crate::kernel::Span;
-use crate::scenario::splice::{reads, with_field};
 use crate::scenario::written::written;
 use crate::texts::Key as _;
 use crate::texts::cli::Talk;
-use crate::texts::dashboard::task::Task;
 
 use super::desk;
 use super::editor::edit;
+use super::effects::{Host, Next};
 use super::exit::Exit;
 use super::plain;
 use super::refusal::reason;
 use super::screen::{Colour, Screen, no_colour};
-use super::sources::Shelf;
+use super::signals::Ending;
 use super::stage::{Staged, load_given};
 use super::terminal::{Held, press};
 use super::watch::Watch;
 use super::wishes::DashboardWishes;
 
-/// Where a session is kept that was changed and not saved.
-pub(super) const SESSION: &str = ".prova/oturum.ron";
 /// Two frames have at least this between them.
 const FRAME: Duration = Duration::from_millis(33);
 /// So long may keys that come one after the other hold up what plays.
@@ -93,21 +89,18 @@ fn show(mut app: App, mouse: bool, screen: &mut Screen) -> Exit {
         return plain::converse(&mut app, screen);
     }
     screen.flush();
-    match on_terminal(&mut app, mouse, depth(screen) == Depth::True) {
-        Ok(()) => {
-            if app.session(SESSION).is_some() {
-                screen.talk(&Talk::SessionKept.fill(screen.lang, &[("file", SESSION)]));
-            }
-            // The program ends now; freeing a large cluster piece by piece would take seconds.
-            std::mem::forget(app);
-            Exit::Fine
-        }
-        Err(why) => {
-            let text = Talk::NoTerminal.fill(screen.lang, &[("reason", reason(&why, screen.lang))]);
-            screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
-            Exit::Files
-        }
+    let (mut host, ending) = (Host::new(), Ending::catch());
+    let shown = on_terminal(&mut app, &mut host, &ending, mouse, depth(screen) == Depth::True);
+    let mut exit = host.close(&app, true, screen);
+    // The program ends now; freeing a large cluster piece by piece would take seconds.
+    std::mem::forget(app);
+    ending.pass_on();
+    if let Err(why) = shown {
+        let text = Talk::NoTerminal.fill(screen.lang, &[("reason", reason(&why, screen.lang))]);
+        screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+        exit = Exit::Files;
     }
+    exit
 }
 
 /// The dashboard with what was named open.
@@ -211,44 +204,25 @@ pub(super) fn depth(screen: &Screen) -> Depth {
     }
 }
 
-/// What was done is kept as it is done: neither a closed window nor a broken program loses it.
-pub(super) fn keep_session(app: &App, kept: &mut Option<[usize; 3]>) {
-    let done = app.done();
-    if done.is_none() || done == *kept {
-        return;
-    }
-    *kept = done;
-    if let Some(text) = app.session(SESSION) {
-        // Whoever cannot write here can still look; saving by name says what is wrong.
-        let _ = desk::put(SESSION, &text);
-    }
-}
-
-/// Signals that end the program in good order.
-fn ended() -> Arc<AtomicBool> {
-    let flag = Arc::new(AtomicBool::new(false));
-    // Without the handler the default ends the program, only less tidily. SIGHUP keeps its default:
-    // the terminal is gone, and crossterm would read its end for ever.
-    #[cfg(unix)]
-    let _ = signal_hook::flag::register(signal_hook::consts::SIGTERM, flag.clone());
-    flag
-}
-
 /// The loop on a terminal.
 ///
 /// Errors: the terminal does not obey.
-fn on_terminal(app: &mut App, mouse: bool, deep: bool) -> std::io::Result<()> {
+fn on_terminal(
+    app: &mut App,
+    host: &mut Host,
+    ending: &Ending,
+    mouse: bool,
+    deep: bool,
+) -> std::io::Result<()> {
     // Our theme decides about colours, NO_COLOR included; crossterm must not decide again.
     crossterm::style::force_color_output(true);
-    let ended = ended();
     let held = Held::take(mouse)?;
-    let mut terminal = Terminal::new(CrosstermBackend::new(stdout()))?;
-    let mut kept = None;
-    let mut watch = Watch::new();
+    // `held` shows the cursor again; ratatui's own attempt panics on a terminal that has hung up.
+    let mut terminal = ManuallyDrop::new(Terminal::new(CrosstermBackend::new(stdout()))?);
     let mut state = Loop { hits: Vec::new(), dirty: true, drawn: None, ticked: Instant::now() };
     let size = terminal.size()?;
     app.resize(size.width, size.height);
-    while !ended.load(Ordering::SeqCst) {
+    while !ending.is_asked() {
         if state.dirty && state.may_draw() {
             let screen = app.screen();
             let theme = app.look().theme;
@@ -261,7 +235,7 @@ fn on_terminal(app: &mut App, mouse: bool, deep: bool) -> std::io::Result<()> {
             state.dirty = false;
             state.drawn = Some(Instant::now());
         }
-        let wait = state.wait(app, &watch);
+        let wait = state.wait(app, &host.watch);
         let came = poll(wait)?;
         if came {
             if !app.is_busy() {
@@ -281,15 +255,16 @@ fn on_terminal(app: &mut App, mouse: bool, deep: bool) -> std::io::Result<()> {
         if !came || state.ticked.elapsed() >= HELD {
             state.tick(app);
         }
-        state.dirty |= watch.look(app);
-        keep_session(app, &mut kept);
+        state.dirty |= host.watch.look(app);
+        host.session.keep(app);
         // What is carried out is seen at once.
         state.dirty |= app.wants();
-        match carry_out(app, &mut watch) {
+        match host.carry_out(app) {
             Next::On => {}
             Next::End => break,
             Next::Edit(file) => {
                 edit(app, &file, &held)?;
+                ending.forget_keyboard();
                 terminal.clear()?;
                 state.dirty = true;
             }
@@ -382,79 +357,4 @@ impl Loop {
 fn is_suspend(event: &Event) -> bool {
     let Event::Key(key) = event else { return false };
     press(*key) == Some(Press { key: Key::Letter('z'), shift: false, ctrl: true })
-}
-
-/// What the host goes on with.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Next {
-    /// With the next key.
-    On,
-    /// It ends.
-    End,
-    /// It gives the terminal to an editor for this file.
-    Edit(String),
-}
-
-/// Carries out what the dashboard wants; says what is to be done with the terminal.
-pub(super) fn carry_out(app: &mut App, watch: &mut Watch) -> Next {
-    let lang = app.look().lang;
-    let mut next = Next::On;
-    for effect in app.effects() {
-        match effect {
-            Effect::Quit => next = Next::End,
-            Effect::Sit(id) => watch.sit(&id, app),
-            Effect::Again => watch.again(app),
-            Effect::Edit(file) if next == Next::On => next = Next::Edit(file),
-            Effect::Edit(_) => {}
-            Effect::Progress(id) => {
-                if let Err(trouble) = desk::save_one(app.progress(), &id) {
-                    app.tell(Role::Bad, trouble.text(lang));
-                }
-            }
-            Effect::Apply(words) => app.apply(&words, &Shelf::new(lang)),
-            Effect::Write { file, text } => write(app, watch, &file, &text),
-            Effect::Answer { file, name, value } => answer(app, watch, &file, (&name, &value)),
-            Effect::Save { name, text } => match desk::write_new(&name, &text) {
-                Ok(()) => {
-                    app.saved();
-                    let text = Talk::Wrote.fill(lang, &[("file", name.as_str())]);
-                    app.tell(Role::Good, text);
-                }
-                Err(why) if why.kind() == std::io::ErrorKind::AlreadyExists => {
-                    app.tell(Role::Bad, Talk::FileThere.fill(lang, &[("file", name)]));
-                }
-                Err(why) => {
-                    let args = [("file", name), ("reason", reason(&why, lang))];
-                    app.tell(Role::Bad, Talk::FileUnwritable.fill(lang, &args));
-                }
-            },
-        }
-    }
-    next
-}
-
-/// An answer goes into the file as it is now: what was saved meanwhile stays.
-fn answer(app: &mut App, watch: &mut Watch, file: &str, (name, value): (&str, &str)) {
-    let text = std::fs::read_to_string(file).ok();
-    let text = text.and_then(|text| with_field(&text, &[app.question_in(name, &text)], value));
-    let text = text.filter(|text| reads(text));
-    let Some(text) = text else {
-        app.tell(Role::Bad, app.words().text(Task::AnswerUnwritable));
-        return;
-    };
-    write(app, watch, file, &text);
-}
-
-/// The learner's file gets another text, and is judged like any save.
-fn write(app: &mut App, watch: &mut Watch, file: &str, text: &str) {
-    let lang = app.look().lang;
-    match desk::put(file, text) {
-        Ok(()) => {
-            watch.look(app);
-        }
-        Err(why) => {
-            let args = [("file", file.to_owned()), ("reason", reason(&why, lang))];
-            app.tell(Role::Bad, Talk::FileUnwritable.fill(lang, &args));
-        }
-    }
 }

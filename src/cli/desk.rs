@@ -1,10 +1,11 @@
 //! The learner's files: working copies, which are never overwritten, the progress, and keys of their
 //! own.
 
-use std::path::{Path, PathBuf};
+use std::io::ErrorKind;
+use std::path::Path;
 
 use crate::course::exercise::{Exercise, spoken};
-use crate::course::progress::{Progress, parse};
+use crate::course::progress::{Progress, Record, State, parse};
 use crate::course::shelf;
 use crate::dashboard::keyfile;
 use crate::dashboard::keymap::Keymap;
@@ -14,6 +15,7 @@ use crate::texts::Lang;
 use crate::texts::cli::Talk;
 use crate::texts::course::Course;
 
+use super::atomic;
 use super::exit::Exit;
 use super::refusal::reason;
 use super::screen::Screen;
@@ -64,8 +66,9 @@ pub(super) fn lay_out(exercise: &Exercise) -> Result<(), Trouble> {
     let task = format!("{}/{}/text.md", shelf::DESK, exercise.id);
     let texts = [(exercise.desk_file(), exercise.start_text()), (task, exercise.text().to_owned())];
     for (name, text) in texts {
-        if !Path::new(&name).exists() {
-            put(&name, &text).map_err(trouble(&name))?;
+        let created = inside(&name).and_then(|path| atomic::create(path, text.as_bytes()));
+        if let Some(why) = created.err().filter(|why| why.kind() != ErrorKind::AlreadyExists) {
+            return Err(trouble(&name)(why));
         }
     }
     Ok(())
@@ -80,23 +83,28 @@ pub(super) fn reset(exercise: &Exercise) -> Result<Option<String>, Trouble> {
 
 /// Gives a file another name, which is returned; nothing where there is none.
 pub(super) fn put_away(name: &str) -> Result<Option<String>, Trouble> {
-    if !Path::new(name).exists() {
-        return Ok(None);
+    match inside(name).and_then(|path| renamed(path, &format!("{name}.eski"))) {
+        Ok(old) => Ok(Some(old)),
+        Err(why) if why.kind() == ErrorKind::NotFound => Ok(None),
+        Err(why) => Err(trouble(name)(why)),
     }
-    let old = free_name(&format!("{name}.eski"));
-    std::fs::rename(name, &old).map_err(trouble(name))?;
-    Ok(Some(old))
 }
 
-/// A name that no file has yet.
-fn free_name(wanted: &str) -> String {
-    let numbered = (2..).map(|number| format!("{wanted}-{number}"));
-    let mut names = std::iter::once(wanted.to_owned()).chain(numbered);
-    names.find(|name| !Path::new(name).exists()).unwrap_or_else(|| wanted.to_owned())
+/// Renames a file to `wanted`, numbered if that name is taken; gives the new name.
+fn renamed(path: &Path, wanted: &str) -> std::io::Result<String> {
+    std::fs::symlink_metadata(path)?;
+    let (mut name, mut number) = (wanted.to_owned(), 1_u64);
+    loop {
+        match atomic::rename(path, Path::new(&name)) {
+            Err(why) if why.kind() == ErrorKind::AlreadyExists => number += 1,
+            done => return done.map(|()| name),
+        }
+        name = format!("{wanted}-{number}");
+    }
 }
 
 /// What lies where the progress is kept.
-pub(super) enum Kept {
+enum Kept {
     /// Nothing.
     Nothing,
     /// A progress.
@@ -106,10 +114,10 @@ pub(super) enum Kept {
 }
 
 /// Reads the progress as it is on the disk now.
-pub(super) fn kept() -> Result<Kept, Trouble> {
+fn kept() -> Result<Kept, Trouble> {
     let bytes = match std::fs::read(PROGRESS) {
         Ok(bytes) => bytes,
-        Err(why) if why.kind() == std::io::ErrorKind::NotFound => return Ok(Kept::Nothing),
+        Err(why) if why.kind() == ErrorKind::NotFound => return Ok(Kept::Nothing),
         Err(why) => return Err(unreadable(PROGRESS, why)),
     };
     let text = String::from_utf8(bytes).ok();
@@ -118,26 +126,40 @@ pub(super) fn kept() -> Result<Kept, Trouble> {
 }
 
 /// Puts a progress that cannot be read aside, under a name that no file has; gives the name.
-pub(super) fn set_aside() -> Result<String, Trouble> {
-    let aside = free_name(&format!("{PROGRESS}{ASIDE}"));
-    std::fs::rename(PROGRESS, &aside).map_err(trouble(PROGRESS))?;
-    Ok(aside)
+fn set_aside(_lock: &atomic::Lock) -> Result<String, Trouble> {
+    renamed(Path::new(PROGRESS), &format!("{PROGRESS}{ASIDE}")).map_err(trouble(PROGRESS))
+}
+
+/// The progress on the disk; where it cannot be read, an empty one and the name under which the
+/// file was set aside.
+pub(super) fn readable() -> Result<(Progress, Option<String>), Trouble> {
+    // Reading takes no lock, so that it works in a read-only folder and creates nothing.
+    match kept()? {
+        Kept::Nothing => Ok((Progress::default(), None)),
+        Kept::Known(progress) => Ok((progress, None)),
+        Kept::Broken => readable_under(&atomic::lock().map_err(trouble(PROGRESS))?),
+    }
+}
+
+fn readable_under(lock: &atomic::Lock) -> Result<(Progress, Option<String>), Trouble> {
+    match kept()? {
+        Kept::Nothing => Ok((Progress::default(), None)),
+        Kept::Known(progress) => Ok((progress, None)),
+        Kept::Broken => Ok((Progress::default(), Some(set_aside(lock)?))),
+    }
 }
 
 /// The progress so far; a file that cannot be read is set aside, which is said and given back, for
 /// those who see a whole screen only.
 pub(super) fn progress(screen: &mut Screen) -> Result<(Progress, Option<String>), Exit> {
-    match kept().map_err(|it| it.told(screen))? {
-        Kept::Nothing => Ok((Progress::default(), None)),
-        Kept::Known(progress) => Ok((progress, None)),
-        Kept::Broken => {
-            let aside = set_aside().map_err(|it| it.told(screen))?;
-            let args = [("file", PROGRESS), ("aside", aside.as_str())];
-            let told = Course::SetAside.fill(screen.lang, &args);
-            screen.complain(&told);
-            Ok((Progress::default(), Some(told)))
-        }
+    let (progress, aside) = readable().map_err(|it| it.told(screen))?;
+    let told = aside.map(|aside| {
+        Course::SetAside.fill(screen.lang, &[("file", PROGRESS), ("aside", aside.as_str())])
+    });
+    if let Some(told) = &told {
+        screen.complain(told);
     }
+    Ok((progress, told))
 }
 
 /// The files that were set aside, the oldest name first.
@@ -146,7 +168,7 @@ pub(super) fn asides() -> Result<Vec<String>, Trouble> {
     let (folder, lead) = (path.parent().unwrap_or(path), format!("{PROGRESS}{ASIDE}"));
     let entries = match std::fs::read_dir(folder) {
         Ok(entries) => entries,
-        Err(why) if why.kind() == std::io::ErrorKind::NotFound => return Ok(Vec::new()),
+        Err(why) if why.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
         Err(why) => return Err(unreadable(&folder.display().to_string(), why)),
     };
     let mut found: Vec<(u64, String)> = Vec::new();
@@ -189,7 +211,7 @@ pub(super) fn keys(screen: &mut Screen) -> (Keymap, Option<String>) {
     let lang = screen.lang;
     let text = match std::fs::read_to_string(KEYS) {
         Ok(text) => text,
-        Err(why) if why.kind() == std::io::ErrorKind::NotFound => return (Keymap::default(), None),
+        Err(why) if why.kind() == ErrorKind::NotFound => return (Keymap::default(), None),
         Err(why) => {
             let trouble = unreadable(KEYS, why);
             trouble.told(screen);
@@ -206,66 +228,67 @@ pub(super) fn keys(screen: &mut Screen) -> (Keymap, Option<String>) {
     (Keymap::default(), Some(Talk::DefaultKeys.fill(lang, &args)))
 }
 
-/// Writes the progress, whole or not at all.
-pub(super) fn save(progress: &Progress) -> Result<(), Trouble> {
-    put(PROGRESS, &progress.to_text()).map_err(trouble(PROGRESS))
+/// Changes the progress as it is on the disk now. Other programs wait meanwhile, so that none
+/// writes over what another has added.
+fn update(change: impl FnOnce(&mut Progress)) -> Result<(), Trouble> {
+    let lock = atomic::lock().map_err(trouble(PROGRESS))?;
+    let (mut known, _) = readable_under(&lock)?;
+    change(&mut known);
+    put(PROGRESS, &known.to_text()).map_err(trouble(PROGRESS))
 }
 
-/// Writes the record of one exercise into the progress as it is on the disk now: another terminal
-/// may have written other records meanwhile.
+/// Merges the record of one exercise into the progress on the disk.
 pub(super) fn save_one(progress: &Progress, id: &str) -> Result<(), Trouble> {
-    let known = match kept()? {
-        Kept::Known(known) => Some(known),
-        Kept::Nothing => None,
-        // It was broken while this program had it in mind: nothing is written over.
-        Kept::Broken => {
-            set_aside()?;
-            None
+    update(|known| {
+        // The file was lost or set aside while this program still knew its records.
+        if *known == Progress::default() {
+            known.clone_from(progress);
+        } else if let Some(own) = progress.exercises.get(id) {
+            let other = std::mem::take(known.of(id));
+            *known.of(id) = merged(own.clone(), other);
         }
-    };
-    let (Some(mut known), Some(record)) = (known, progress.exercises.get(id)) else {
-        return save(progress);
-    };
-    known.exercises.insert(id.to_owned(), record.clone());
-    save(&known)
+    })
+}
+
+/// This program's record of an exercise with what another program has written meanwhile.
+fn merged(mut own: Record, other: Record) -> Record {
+    if !other.first.is_empty() {
+        own.first.clone_from(&other.first);
+    }
+    // The record with more attempts has seen the later file.
+    if other.attempts > own.attempts {
+        own.prediction.clone_from(&other.prediction);
+        if other.state == State::Done {
+            own.seeds = other.seeds;
+            own.solved_by.clone_from(&other.solved_by);
+        }
+    }
+    own.take_what_it_lacks(other);
+    own
 }
 
 /// Writes these records into the progress as it is on the disk now, wherever they are better.
 pub(super) fn save_better(progress: &Progress) -> Result<(), Trouble> {
-    let mut known = match kept()? {
-        Kept::Known(known) => known,
-        Kept::Nothing => Progress::default(),
-        Kept::Broken => {
-            set_aside()?;
-            Progress::default()
+    update(|known| {
+        for (id, record) in &progress.exercises {
+            known.take_better(id, record.clone());
         }
-    };
-    for (id, record) in &progress.exercises {
-        known.take_better(id, record.clone());
-    }
-    known.take_rest(&progress.rest);
-    save(&known)
+        known.take_rest(&progress.rest);
+    })
 }
 
-/// Writes a file beside its place and moves it there.
+/// Replaces a file below the current folder, whole or not at all.
 ///
 /// Errors: it cannot be written.
 pub(super) fn put(name: &str, text: &str) -> std::io::Result<()> {
-    let path = PathBuf::from(name);
-    let beside = format!("{name}.yeni");
-    path.parent().map_or(Ok(()), std::fs::create_dir_all)?;
-    std::fs::write(&beside, text)?;
-    std::fs::rename(&beside, &path)
+    atomic::replace(inside(name)?, text.as_bytes())
 }
 
-/// Writes a file that is not there yet.
-///
-/// Errors: it is there, or it cannot be written.
-pub(super) fn write_new(name: &str, text: &str) -> std::io::Result<()> {
-    use std::io::Write as _;
-    if let Some(folder) = Path::new(name).parent() {
-        std::fs::create_dir_all(folder)?;
+/// The path of a name that was built from the id of an exercise.
+fn inside(name: &str) -> std::io::Result<&Path> {
+    if atomic::stays_inside(name) {
+        Ok(Path::new(name))
+    } else {
+        Err(ErrorKind::InvalidFilename.into())
     }
-    let mut file = std::fs::OpenOptions::new().write(true).create_new(true).open(name)?;
-    file.write_all(text.as_bytes())
 }

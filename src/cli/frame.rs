@@ -47,7 +47,7 @@ pub(super) fn frame(wishes: &FrameWishes, screen: &mut Screen) -> Exit {
             {
                 inks.lower(&mut drawn);
             }
-            screen.write(&ansi(&drawn));
+            screen.write_sequences(&ansi(&drawn));
         }
         Picture::Svg => screen.write(&svg(&seen, theme)),
         Picture::Plain => numbered(&seen).iter().for_each(|sentence| screen.line(sentence)),

@@ -18,12 +18,14 @@
 //! | `verdict`, `report` | the end of a run, for people and for programs |
 //! | `end` | what is down at the end, where nobody wrote expectations |
 //! | `recording` | the file that `--trace` and `--record` write |
+//! | `destination` `atomic` | where it may be written; atomic writes and the lock of `.prova` |
 //! | `learn` `desk` `watch` `editor` | the exercises; the learner's files; the one that is watched and judged; its editor |
 //! | `program` | a program of the learner's, compiled and asked during a run |
 //! | `grade` `own_course` | for teachers: a grade as JSON; lessons and exercises from a folder |
 //! | `bugs` | faults that are put in on purpose |
 //! | `lines` `repair` | the exercises line by line; the progress put together again |
 //! | `dashboard` `terminal` `plain` | the dashboard's loop; its terminal; its sentences |
+//! | `effects` `session` `signals` | the files that it writes; its sessions; the signals that end it |
 //! | `frame` `new` | one screen of it as a picture; a scenario to begin with |
 //! | `quiz` | the questions of a chapter |
 //! | `run` `replay` `sweep` `compare` `explain` `check` `book` | the commands |
@@ -32,6 +34,7 @@
 //! Imports: kernel, book, api, wire, scenario, observe, lab, tell, course, texts, dashboard
 
 mod args;
+mod atomic;
 mod audit;
 mod book;
 mod bugs;
@@ -40,7 +43,9 @@ mod compare;
 mod complain;
 mod dashboard;
 mod desk;
+mod destination;
 mod editor;
+mod effects;
 mod end;
 mod etcd;
 mod exit;
@@ -65,6 +70,8 @@ mod report;
 mod rights;
 mod run;
 mod screen;
+mod session;
+mod signals;
 mod sources;
 mod stage;
 mod sweep;
@@ -94,6 +101,7 @@ pub fn main() -> ExitCode {
     let words: Vec<String> = args::words();
     let lang = args::language(&words);
     announce_bugs(lang);
+    signals::survive_file_size_limit();
     begin(&words, lang).into()
 }
 
@@ -136,6 +144,5 @@ fn begin(words: &[String], lang: Lang) -> Exit {
         Command::Book(wishes) => book::book(&wishes, &mut screen),
         Command::Completions(shell) => args::completions(shell, lang, &mut screen),
     };
-    screen.flush();
-    exit
+    screen.finish(exit)
 }

@@ -1,97 +1,134 @@
 //! `prova new`: a commented scenario to begin with, a built-in one with its manifests, the last session
 //! as a scenario, or one that begins with a cluster as it was dumped.
 
+use std::io::ErrorKind;
+use std::path::Path;
+
 use crate::course::shelf;
 use crate::kernel::OrderedMap;
-use crate::scenario::load::load;
+use crate::scenario::load::{is_manifest, load};
 use crate::scenario::splice::{moved, with_entry, with_field};
 use crate::scenario::written::written;
 use crate::scenario::{Overrides, template};
 use crate::texts::Key as _;
+use crate::texts::Lang;
 use crate::texts::cli::Talk;
+use crate::texts::output::Output;
 
-use super::dashboard::SESSION;
-use super::desk;
+use super::atomic;
+use super::desk::trouble;
 use super::exit::Exit;
-use super::refusal::reason;
 use super::screen::Screen;
+use super::session::{self, SESSION};
 use super::sources::{not_found, short};
 use super::stage::load_given;
 use super::wishes::NewWishes;
 
 /// Writes a scenario; a file that is there is never written over.
 pub(super) fn new(wishes: &NewWishes, screen: &mut Screen) -> Exit {
-    let lang = screen.lang;
-    if wishes.from_session && wishes.file.split('/').any(|part| part == "..") {
-        let text = Talk::NoFolderAbove.text(lang);
-        screen.complain(&format!("{}: {text}", Talk::Error.text(lang)));
-        return Exit::Usage;
-    }
-    let mut beside = OrderedMap::new();
-    let text = if let Some(name) = &wishes.from {
-        match copied(name, screen) {
-            Ok((text, others)) => {
-                beside = others;
-                text
-            }
-            Err(exit) => return exit,
-        }
-    } else if let Some(dump) = &wishes.from_cluster {
-        match of_cluster(dump, &wishes.file, screen) {
-            Ok(text) => text,
-            Err(exit) => return exit,
-        }
-    } else if wishes.from_session {
-        let kept = std::fs::read_to_string(SESSION).ok();
-        match kept.and_then(|text| moved(&text, SESSION, &wishes.file)) {
-            Some(text) => text,
-            None => {
-                let text = Talk::NoSession.fill(lang, &[("file", SESSION)]);
-                screen.complain(&format!("{}: {text}", Talk::Error.text(lang)));
-                return Exit::Files;
-            }
-        }
-    } else {
-        template(lang).to_owned()
-    };
-    let folder = wishes.file.rsplit_once('/').map(|(folder, _)| format!("{folder}/"));
-    let others = beside
-        .iter()
-        .map(|(name, text)| (format!("{}{name}", folder.as_deref().unwrap_or_default()), text));
-    let mut written = Vec::new();
-    match desk::write_new(&wishes.file, &text) {
-        Ok(()) => {
-            for (name, text) in others {
-                match desk::write_new(&name, text) {
-                    Ok(()) => written.push(name),
-                    // The reader's own copy stays; so does one of an earlier scenario.
-                    Err(why) if why.kind() == std::io::ErrorKind::AlreadyExists => {
-                        screen.talk(&Talk::StaysAsItIs.fill(lang, &[("file", name.as_str())]));
-                    }
-                    Err(why) => return unwritable(&name, &why, screen),
-                }
-            }
-            screen.line(&Talk::Wrote.fill(lang, &[("file", wishes.file.as_str())]));
-            for name in &written {
-                screen.line(&Talk::Wrote.fill(lang, &[("file", name.as_str())]));
-            }
-            screen.talk(&Talk::RunIt.fill(lang, &[("file", wishes.file.as_str())]));
-            Exit::Fine
-        }
-        Err(why) if why.kind() == std::io::ErrorKind::AlreadyExists => {
-            let text = Talk::FileThere.fill(lang, &[("file", wishes.file.as_str())]);
-            screen.complain(&format!("{}: {text}", Talk::Error.text(lang)));
-            Exit::Files
-        }
-        Err(why) => unwritable(&wishes.file, &why, screen),
-    }
+    create(wishes, screen).err().unwrap_or(Exit::Fine)
 }
 
-fn unwritable(file: &str, why: &std::io::Error, screen: &mut Screen) -> Exit {
-    let args = [("file", file.to_owned()), ("reason", reason(why, screen.lang))];
-    let text = Talk::FileUnwritable.fill(screen.lang, &args);
-    screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
-    Exit::Files
+fn create(wishes: &NewWishes, screen: &mut Screen) -> Result<(), Exit> {
+    let (lang, file) = (screen.lang, wishes.file.as_str());
+    if let Some(why) = wrong_ending(file, lang) {
+        return Err(refused(&why, Exit::Usage, screen));
+    }
+    let last = wishes.from_session.then(|| SESSION.to_owned());
+    let session = last.or_else(|| session::named(wishes.from.as_deref()?));
+    let (text, beside) = if let Some(session) = &session {
+        (of_session(session, file, screen)?, OrderedMap::new())
+    } else if let Some(name) = &wishes.from {
+        copied(name, screen)?
+    } else if let Some(dump) = &wishes.from_cluster {
+        (of_cluster(dump, file, screen)?, OrderedMap::new())
+    } else {
+        (template(lang).to_owned(), OrderedMap::new())
+    };
+    let manifests = write_all(file, &text, &beside, screen)?;
+    for name in std::iter::once(file).chain(manifests.iter().map(String::as_str)) {
+        screen.line(&Talk::Wrote.fill(lang, &[("file", name)]));
+    }
+    // A name that begins with a dash would be taken for an option.
+    let argument = if file.starts_with('-') { format!("./{file}") } else { file.to_owned() };
+    screen.talk(&Talk::RunIt.fill(lang, &[("file", argument)]));
+    if let Some((_, former)) = session::former().pop().filter(|_| wishes.from_session) {
+        screen.talk(&Output::FormerSession.fill(lang, &[("file", former)]));
+    }
+    Ok(())
+}
+
+/// Why a scenario cannot have this name: Prova would not read the file as a scenario.
+pub(super) fn wrong_ending(file: &str, lang: Lang) -> Option<String> {
+    let better = match is_manifest(file) {
+        Some(false) => return None,
+        Some(true) => Path::new(file).with_extension("ron").display().to_string(),
+        None => format!("{file}.ron"),
+    };
+    Some(Output::NotRon.fill(lang, &[("file", file), ("better", better.as_str())]))
+}
+
+/// Writes a scenario and the manifests beside it, all or none; gives the names of the manifests.
+///
+/// Errors: the exit code, after the reason was shown.
+fn write_all(
+    file: &str,
+    text: &str,
+    beside: &OrderedMap<String, String>,
+    screen: &mut Screen,
+) -> Result<Vec<String>, Exit> {
+    let lang = screen.lang;
+    let folder = file.rsplit_once('/').map(|(folder, _)| format!("{folder}/")).unwrap_or_default();
+    let manifests = beside.iter().map(|(name, text)| (format!("{folder}{name}"), text.as_str()));
+    let all: Vec<(String, &str)> = [(file.to_owned(), text)].into_iter().chain(manifests).collect();
+    let folders = all.iter().flat_map(|(name, _)| Path::new(name).ancestors().skip(1));
+    let mut new_folders: Vec<&Path> = folders.filter(|it| !atomic::is_taken(it)).collect();
+    let mut written = Vec::new();
+    for (name, text) in &all {
+        match atomic::create(Path::new(name), text.as_bytes()) {
+            Ok(()) => written.push(name.clone()),
+            Err(why) if why.kind() == ErrorKind::AlreadyExists && name == file => {
+                let text = Talk::FileThere.fill(lang, &[("file", file)]);
+                return Err(refused(&text, Exit::Files, screen));
+            }
+            // The reader's own copy stays; so does one of an earlier scenario.
+            Err(why) if why.kind() == ErrorKind::AlreadyExists => {
+                screen.talk(&Talk::StaysAsItIs.fill(lang, &[("file", name)]));
+            }
+            Err(why) => {
+                // What is left would block the next try.
+                for name in &written {
+                    let _ = std::fs::remove_file(name);
+                }
+                new_folders.sort_unstable();
+                for folder in new_folders.iter().rev() {
+                    let _ = std::fs::remove_dir(folder);
+                }
+                return Err(trouble(name)(why).told(screen));
+            }
+        }
+    }
+    Ok(written.split_off(1))
+}
+
+fn refused(why: &str, exit: Exit, screen: &mut Screen) -> Exit {
+    screen.complain(&format!("{}: {why}", Talk::Error.text(screen.lang)));
+    exit
+}
+
+/// A kept session, with its manifests named as `file` sees them.
+///
+/// Errors: the exit code, after the reason was shown.
+fn of_session(session: &str, file: &str, screen: &mut Screen) -> Result<String, Exit> {
+    let lang = screen.lang;
+    if file.split('/').any(|part| part == "..") {
+        return Err(refused(Talk::NoFolderAbove.text(lang), Exit::Usage, screen));
+    }
+    let kept = std::fs::read_to_string(session).ok();
+    let text = kept.and_then(|text| moved(&text, session, file));
+    text.ok_or_else(|| {
+        refused(&Talk::NoSession.fill(lang, &[("file", session)]), Exit::Files, screen)
+    })
 }
 
 /// The text of a built-in scenario, and the files that it reads, by their paths beside it.
@@ -107,7 +144,8 @@ fn copied(name: &str, screen: &mut Screen) -> Result<(String, OrderedMap<String,
     let folder = path.rsplit_once('/').map_or("", |(folder, _)| folder);
     let beside = loaded.files.iter().filter_map(|file| {
         let name = file.name.strip_prefix(folder)?.trim_start_matches('/');
-        Some((name.to_owned(), shelf::text(&file.name)?.to_owned()))
+        let text = shelf::text(&file.name).filter(|_| atomic::stays_inside(name))?;
+        Some((name.to_owned(), text.to_owned()))
     });
     let mut beside: OrderedMap<String, String> = beside.collect();
     let own = path.strip_prefix(folder).unwrap_or(&path).trim_start_matches('/');

@@ -17,10 +17,9 @@ use crate::texts::cli::Talk;
 use crate::texts::dashboard::task::Task;
 use crate::texts::fold;
 
-use super::dashboard::{Next, carry_out, keep_session};
+use super::effects::{Host, Next};
 use super::exit::Exit;
 use super::screen::{Paint, Screen};
-use super::watch::Watch;
 
 /// Real time that a played stretch stands for: there is no animation.
 const STRETCH: Span = Span::millis(1_000);
@@ -32,16 +31,15 @@ pub(super) fn converse(app: &mut App, screen: &mut Screen) -> Exit {
     screen.wrapped("", &app.words().text(Talk::PlainHow), Paint::Plain, 2);
     let mut views_told = tell_keys(app, screen);
     screen.flush();
-    let mut kept = None;
-    let mut watch = Watch::new();
+    let mut host = Host::new();
     for line in std::io::stdin().lock().lines().map_while(Result::ok) {
         obey(app, line.trim(), screen);
         while app.is_chasing() {
             app.tick(STRETCH);
         }
-        keep_session(app, &mut kept);
-        if obeyed(app, &mut watch) || screen.closed() {
-            return Exit::Fine;
+        host.session.keep(app);
+        if obeyed(app, &mut host) || screen.closed() {
+            break;
         }
         say(app, screen);
         if !views_told && !app.screen().tabs.is_empty() {
@@ -49,13 +47,13 @@ pub(super) fn converse(app: &mut App, screen: &mut Screen) -> Exit {
         }
         screen.flush();
     }
-    Exit::Fine
+    host.close(app, false, screen)
 }
 
 /// Carries out what the dashboard wants, until nothing is wanted; true when it wants to end.
-fn obeyed(app: &mut App, watch: &mut Watch) -> bool {
+fn obeyed(app: &mut App, host: &mut Host) -> bool {
     loop {
-        match carry_out(app, watch) {
+        match host.carry_out(app) {
             Next::On => {}
             Next::End => return true,
             // There is no screen to lend; the file can be opened beside.
@@ -64,7 +62,7 @@ fn obeyed(app: &mut App, watch: &mut Watch) -> bool {
                 app.tell(Role::Unknown, Task::NoScreenToLend.fill(lang, &[("file", file)]));
             }
         }
-        watch.settle(app);
+        host.watch.settle(app);
         if !app.wants() {
             return false;
         }

@@ -19,7 +19,7 @@ use crate::texts::program::Program;
 use super::desk;
 use super::exit::Exit;
 use super::grade::CLASS;
-use super::screen::Screen;
+use super::screen::{Screen, whisper};
 
 /// How long a program may think.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -57,7 +57,7 @@ pub(super) fn perform(exercise: &Exercise, part: &Part, lang: Lang) -> Result<()
     let mut ask = |question: &str| program.ask(question, lang);
     let text = play(exercise, part, &mut ask, lang).map_err(|text| (text, Exit::Failed))?;
     let file = exercise.desk_file();
-    desk::put(&file, &text).map_err(|why| (format!("{file}: {why}"), Exit::Files))
+    desk::put(&file, &text).map_err(|why| (desk::trouble(&file)(why).text(lang), Exit::Files))
 }
 
 fn folder(exercise: &Exercise) -> String {
@@ -150,7 +150,7 @@ impl Asked {
                     // The end of a line that the program had begun.
                     None if line.is_empty() => {}
                     // What the learner prints is for the learner.
-                    None => drop(writeln!(std::io::stderr(), "  | {line}")),
+                    None => whisper(&format!("  | {line}")),
                 }
             }
         });

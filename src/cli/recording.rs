@@ -9,7 +9,7 @@
 //! The header carries the texts, so a recording replays where the files are not. A recording has
 //! no lines of events; a trace has.
 
-use std::io::{BufWriter, Write};
+use std::io::{BufWriter, Write as _};
 
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -21,12 +21,14 @@ use crate::scenario::Overrides;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
+use crate::texts::escape::{printable, restored_json};
 
+use super::destination::Destination;
 use super::play::Reader;
 use super::stage::Staged;
 
 /// The version of the form.
-const VERSION: u32 = 1;
+pub(super) const VERSION: u32 = 1;
 
 /// The first line.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -132,7 +134,7 @@ impl Recording {
                 let bad = |_| Talk::BadLine.fill(lang, &[("line", number.to_string())]);
                 recording.checkpoints.push(mark.map_err(bad)?.checkpoint);
             } else if line.starts_with('{') {
-                recording.events.push(line.to_owned());
+                recording.events.push(restored_json(line));
             } else {
                 return Err(Talk::BadLine.fill(lang, &[("line", number.to_string())]));
             }
@@ -160,37 +162,31 @@ fn newer(line: &str, lang: Lang) -> String {
 
 /// Writes a recording while the run plays.
 pub(super) struct Writer {
-    out: BufWriter<Box<dyn Write>>,
+    out: BufWriter<Destination>,
     events: bool,
     failed: Option<std::io::Error>,
 }
 
 impl Writer {
-    /// Opens `path` (`-` is stdout) and writes the header.
-    ///
-    /// Errors: the file cannot be made.
-    pub(super) fn open(path: &str, header: &Header) -> std::io::Result<Self> {
-        let out: Box<dyn Write> = if path == "-" {
-            Box::new(std::io::stdout())
-        } else {
-            Box::new(std::fs::File::create(path)?)
-        };
+    /// Writes the header.
+    pub(super) fn new(out: Destination, header: &Header) -> Self {
         let mut writer = Writer { out: BufWriter::new(out), events: header.events, failed: None };
         writer.line(&json!(header).to_string());
-        Ok(writer)
+        writer
     }
 
-    /// Everything is on its way.
+    /// Puts the whole recording in its place.
     ///
     /// Errors: why not everything could be written.
     pub(super) fn close(mut self) -> std::io::Result<()> {
-        let flushed = self.out.flush();
-        self.failed.map_or(flushed, Err)
+        self.failed.map_or(Ok(()), Err)?;
+        self.out.flush()?;
+        self.out.get_mut().commit()
     }
 
     fn line(&mut self, text: &str) {
         if self.failed.is_none()
-            && let Err(why) = writeln!(self.out, "{text}")
+            && let Err(why) = writeln!(self.out, "{}", printable(text))
         {
             self.failed = Some(why);
         }

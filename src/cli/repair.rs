@@ -17,7 +17,7 @@ use crate::texts::Lang;
 use crate::texts::course::Course;
 use crate::texts::learn::Learn;
 
-use super::desk::{self, Kept, PROGRESS};
+use super::desk::{self, PROGRESS};
 use super::exit::Exit;
 use super::learn::word;
 use super::screen::{Paint, Screen};
@@ -75,17 +75,11 @@ impl Mended {
 /// Errors: a file that cannot be read or written, after the complaint.
 pub(super) fn repair(screen: &mut Screen) -> Result<Exit, Exit> {
     let lang = screen.lang;
-    let mut mended = Mended::default();
-    match desk::kept().map_err(|it| it.told(screen))? {
-        Kept::Nothing => {}
-        Kept::Known(progress) => mended.progress = progress,
-        Kept::Broken => {
-            let aside = desk::set_aside().map_err(|it| it.told(screen))?;
-            screen.complain(
-                &Learn::Aside.fill(lang, &[("file", PROGRESS), ("aside", aside.as_str())]),
-            );
-        }
+    let (progress, aside) = desk::readable().map_err(|it| it.told(screen))?;
+    if let Some(aside) = aside {
+        screen.complain(&Learn::Aside.fill(lang, &[("file", PROGRESS), ("aside", aside.as_str())]));
     }
+    let mut mended = Mended { progress, ..Mended::default() };
     let known = mended.progress.clone();
     for name in desk::asides().map_err(|it| it.told(screen))? {
         match desk::bytes(&name) {

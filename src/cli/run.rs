@@ -16,12 +16,12 @@ use crate::texts::cli::Talk;
 use super::exit::Exit;
 use super::narrate::Narrator;
 use super::play::{Reader, play};
-use super::recording::{Header, Writer};
+use super::recording::Writer;
 use super::refusal::reason;
 use super::screen::Screen;
 use super::stage::{Staged, begin, load_given};
 use super::wishes::RunWishes;
-use super::{form, report, verdict};
+use super::{destination, form, report, verdict};
 
 /// Plays, tells, judges.
 pub(super) fn run(wishes: &RunWishes, screen: &mut Screen) -> Exit {
@@ -33,15 +33,10 @@ pub(super) fn run(wishes: &RunWishes, screen: &mut Screen) -> Exit {
         Ok(run) => run,
         Err(exit) => return exit,
     };
-    let mut writers = Vec::new();
-    for (path, events) in [(&wishes.trace, true), (&wishes.record, false)] {
-        let Some(path) = path else { continue };
-        let header = Header::of(&staged, run.sim().seed(), events);
-        match Writer::open(path, &header) {
-            Ok(writer) => writers.push((path.clone(), writer)),
-            Err(why) => return unwritable(path, &why, screen),
-        }
-    }
+    let mut writers = match destination::open_all(wishes, &staged, run.sim().seed(), screen) {
+        Ok(writers) => writers,
+        Err(exit) => return exit,
+    };
     let started = Instant::now();
     tell(&staged, &mut run, wishes, &mut writers, screen);
     let end = run.report();
@@ -62,11 +57,7 @@ pub(super) fn run(wishes: &RunWishes, screen: &mut Screen) -> Exit {
         Span::nanos(u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX)),
         screen,
     );
-    let exit = if screen.closed() && run.now() < run.plan().until {
-        Exit::Fine
-    } else {
-        report::exit_of(&run, &end)
-    };
+    let exit = report::exit_of(&run, &end);
     // The process ends: the system takes all memory back at once, while freeing millions of objects
     // one by one takes seconds.
     std::mem::forget(run);
@@ -96,6 +87,10 @@ fn tell(
         narrator.finish();
     } else {
         play(run, None, &mut readers);
+    }
+    // The readers may have gone, but the exit code is the verdict on the whole run.
+    if run.now() < staged.plan.until {
+        run.play_until(staged.plan.until);
     }
 }
 

@@ -1,15 +1,35 @@
-//! stdout and stderr: colour, width, closed pipes.
+//! stdout and stderr: colour, width, closed pipes, failed writes.
 //!
-//! A reader that goes away (`prova | head`) is no error: what follows is not written, and whoever
-//! plays a run may ask [`Screen::closed`] and stop.
+//! A reader that goes away (`prova | head`) is no error: what follows is not written, and the exit
+//! code stays the command's own. Any other failed write is reported by [`Screen::finish`].
+//!
+//! Invariant: all text passes through [`printable`]; the only escape sequences that reach a
+//! terminal are our own colours.
 
-use std::io::{BufWriter, IsTerminal as _, Stdout, Write as _};
+#![expect(clippy::disallowed_types, reason = "users' text must not guess the marker of a colour")]
 
+use std::collections::hash_map::RandomState;
+use std::hash::BuildHasher as _;
+use std::io::{BufWriter, ErrorKind, IsTerminal, Stdout, Write as _};
+use std::sync::LazyLock;
+
+use terminal_size::{Height, Width, terminal_size_of};
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
+use crate::texts::cli::Talk;
+use crate::texts::escape::printable;
+use crate::texts::output::Output;
 use crate::texts::verdict::Verdict;
+
+use super::exit::Exit;
+use super::refusal::reason;
+
+/// What stands for `ESC [` in painted text until it is written. Painted pieces are joined with
+/// users' text into plain strings, and only this marker tells our sequences from theirs.
+static MARKER: LazyLock<String> =
+    LazyLock::new(|| format!("\u{1b}{:016x}", RandomState::new().hash_one(())));
 
 /// When to use colour.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -78,22 +98,37 @@ pub(super) struct Screen {
     colour: bool,
     width: Option<usize>,
     closed: bool,
+    /// Why the results are incomplete, unless their reader went away.
+    failed: Option<std::io::Error>,
+    /// Whether stdout carries a recording, and everything else goes to stderr.
+    left_stdout: bool,
 }
 
 impl Screen {
     /// stdout as it is now.
     pub(super) fn new(lang: Lang, look: Look) -> Self {
         let out = std::io::stdout();
-        let terminal = out.is_terminal();
-        let colour = match look.colour {
-            Colour::Always => true,
-            Colour::Never => false,
-            Colour::Auto => terminal && !no_colour(),
-        };
-        let columns = terminal_size::terminal_size_of(&out);
-        let width = columns.map(|(columns, _)| usize::from(columns.0)).filter(|_| terminal);
-        let colour = colour && !look.plain;
-        Screen { lang, look, out: BufWriter::new(out), colour, width, closed: false }
+        let (colour, width) = (has_colour(look, &out), width(terminal_size_of(&out)));
+        let out = BufWriter::new(out);
+        Screen { lang, look, out, colour, width, closed: false, failed: None, left_stdout: false }
+    }
+
+    /// Writes to stderr from now on.
+    pub(super) fn leave_stdout(&mut self) {
+        self.flush();
+        let out = std::io::stderr();
+        (self.colour, self.width) = (has_colour(self.look, &out), width(terminal_size_of(&out)));
+        self.left_stdout = true;
+    }
+
+    /// Flushes and gives the exit code: 6, with a sentence, if results could not be written.
+    pub(super) fn finish(mut self, exit: Exit) -> Exit {
+        self.flush();
+        let Some(why) = &self.failed else { return exit };
+        let lang = self.lang;
+        let text = Output::ResultsUnwritten.fill(lang, &[("reason", reason(why, lang))]);
+        whisper(&format!("{}: {text}", Talk::Error.text(lang)));
+        if exit == Exit::Bug { exit } else { Exit::Files }
     }
 
     /// Nobody reads any more.
@@ -101,17 +136,34 @@ impl Screen {
         self.closed
     }
 
-    /// Writes as it is.
+    /// Writes text, with its control characters escaped.
     pub(super) fn write(&mut self, text: &str) {
-        if !self.closed && self.out.write_all(text.as_bytes()).is_err() {
+        self.write_sequences(&rendered(text));
+    }
+
+    /// Writes as it is: for text that has colours of its own and was escaped when it was drawn.
+    pub(super) fn write_sequences(&mut self, text: &str) {
+        if self.closed {
+            return;
+        }
+        let written = if self.left_stdout {
+            std::io::stderr().write_all(text.as_bytes())
+        } else {
+            self.out.write_all(text.as_bytes())
+        };
+        self.note(written);
+    }
+
+    fn note(&mut self, written: std::io::Result<()>) {
+        if let Err(why) = written {
             self.closed = true;
+            self.failed = Some(why).filter(|why| why.kind() != ErrorKind::BrokenPipe);
         }
     }
 
     /// Writes a line.
     pub(super) fn line(&mut self, text: &str) {
-        self.write(text);
-        self.write("\n");
+        self.write(&format!("{text}\n"));
     }
 
     /// Writes a line, folded at the terminal's width with `hang` columns before what follows.
@@ -139,15 +191,16 @@ impl Screen {
 
     /// What was written goes out now.
     pub(super) fn flush(&mut self) {
-        if !self.closed && self.out.flush().is_err() {
-            self.closed = true;
+        if !self.closed {
+            let flushed = self.out.flush();
+            self.note(flushed);
         }
     }
 
-    /// Painted, if there is colour.
+    /// Painted, if there is colour; only this module can write the result.
     pub(super) fn painted(&self, text: &str, paint: Paint) -> String {
         if self.colour && paint != Paint::Plain && !text.is_empty() {
-            format!("\u{1b}[{}m{text}\u{1b}[0m", paint.code())
+            format!("{marker}{}m{text}{marker}0m", paint.code(), marker = *MARKER)
         } else {
             text.to_owned()
         }
@@ -170,7 +223,28 @@ impl Screen {
 
 /// A line on stderr; a closed stderr is nobody's problem.
 pub(super) fn whisper(text: &str) {
-    let _ = writeln!(std::io::stderr().lock(), "{}", text.trim_end());
+    let _ = writeln!(std::io::stderr().lock(), "{}", rendered(text.trim_end()));
+}
+
+/// The text with our colours as escape sequences, and every other control character escaped.
+fn rendered(text: &str) -> String {
+    if !text.contains('\u{1b}') {
+        return printable(text).into_owned();
+    }
+    text.split(MARKER.as_str()).map(printable).collect::<Vec<_>>().join("\u{1b}[")
+}
+
+fn has_colour(look: Look, out: &impl IsTerminal) -> bool {
+    let wanted = match look.colour {
+        Colour::Always => true,
+        Colour::Never => false,
+        Colour::Auto => out.is_terminal() && !no_colour(),
+    };
+    wanted && !look.plain
+}
+
+fn width(size: Option<(Width, Height)>) -> Option<usize> {
+    size.map(|(columns, _)| usize::from(columns.0))
 }
 
 /// Whether the environment wants no colour.

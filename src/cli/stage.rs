@@ -17,6 +17,7 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
 use crate::texts::diagnostics::files as file_texts;
+use crate::texts::escape::shell_word as quoted;
 
 use super::exit::Exit;
 use super::screen::Screen;
@@ -180,15 +181,6 @@ pub(super) fn again(names: &[String], overrides: &Overrides, seed: u64) -> Strin
     words.extend(overrides.settings.iter().map(|set| format!("--set {}", quoted(set))));
     words.extend(overrides.namespaces.then(|| "--create-namespace".to_owned()));
     words.join(" ")
-}
-
-fn quoted(word: &str) -> String {
-    let safe = |letter: char| letter.is_alphanumeric() || "-_./=:,+".contains(letter);
-    if word.chars().all(safe) && !word.is_empty() {
-        word.to_owned()
-    } else {
-        format!("'{}'", word.replace('\'', r"'\''"))
-    }
 }
 
 #[cfg(test)]

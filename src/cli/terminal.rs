@@ -1,7 +1,7 @@
 //! The terminal of the dashboard: entered, left, and left in good order whatever happens.
 //!
 //! Raw mode, the alternate screen, the mouse and pasted text are switched on together and off
-//! together: at the end, on a panic (before its words are printed), on SIGTERM, and while the
+//! together: at the end, on a panic (before its words are printed), on a signal, and while the
 //! program is suspended.
 
 use std::io::{Stdout, Write as _, stdout};
@@ -79,6 +79,12 @@ impl Drop for Held {
     fn drop(&mut self) {
         give_back();
     }
+}
+
+/// Whether the dashboard has the terminal, and not the shell or an editor.
+#[cfg(unix)]
+pub(super) fn is_ours() -> bool {
+    OURS.load(Ordering::SeqCst)
 }
 
 /// Gives the terminal back, if it is ours; what cannot be switched off any more is left.

@@ -6,6 +6,7 @@
 use crate::tell::form;
 use crate::texts::Key as _;
 use crate::texts::dashboard::screen::Say;
+use crate::texts::escape::printable;
 
 use super::app::Focus;
 use super::screen::Screen;
@@ -15,7 +16,7 @@ use super::stops::Stop;
 /// The sentences of a screen.
 #[must_use]
 pub fn sentences(screen: &Screen) -> Vec<String> {
-    all(screen).into_iter().map(|spoken| spoken.text).collect()
+    all(screen).into_iter().map(|spoken| printable(&spoken.text).into_owned()).collect()
 }
 
 /// The same, numbered from 1.
@@ -33,7 +34,7 @@ pub fn numbered(screen: &Screen) -> Vec<String> {
         let here = said.stop.is_some() && said.stop.as_ref() == chosen;
         let here =
             if here { format!("{}: ", Say::SpokenHere.text(screen.lang)) } else { String::new() };
-        format!("{}. {here}{}", place + 1, said.text)
+        format!("{}. {here}{}", place + 1, printable(&said.text))
     })
     .collect()
 }

@@ -30,6 +30,8 @@ use ratatui::layout::{Constraint, Layout, Position, Rect};
 use ratatui::style::Modifier;
 use ratatui::widgets::{Block as Frame, BorderType, Clear, Widget as _};
 
+use crate::texts::escape::is_unprintable;
+
 use super::app::Focus;
 use super::model::{Block, Page, Role, Text, Tier};
 use super::screen::{Panel, Screen, of_width, tier};
@@ -78,6 +80,10 @@ pub fn draw(screen: &Screen, theme: &Theme, buffer: &mut Buffer) -> Vec<Hit> {
         brush.whole(area);
     }
     let hits = brush.hits;
+    // Ratatui drops C0 and C1 only; a cell has no room for an escape.
+    for cell in buffer.content.iter_mut().filter(|cell| cell.symbol().contains(is_unprintable)) {
+        cell.set_char(char::REPLACEMENT_CHARACTER);
+    }
     if screen.ascii {
         ascii::rewrite(buffer);
     }

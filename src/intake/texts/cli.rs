@@ -233,8 +233,8 @@ crate::texts! {
         UnknownArgument { tr: "`{word}` diye bir seçenek yok", en: "there is no option `{word}`" },
         UnknownCommand { tr: "`{word}` diye bir komut yok", en: "there is no command `{word}`" },
         RunFile {
-            tr: "bir dosyayı oynatmak için: prova run {word}",
-            en: "to play a file: prova run {word}",
+            tr: "bir dosyayı oynatmak için: prova run {shell_word}",
+            en: "to play a file: prova run {shell_word}",
         },
         BadValue { tr: "{option} için `{word}` değeri olmaz", en: "`{word}` is no value for {option}" },
         Missing { tr: "eksik: {word}", en: "missing: {word}" },
@@ -248,13 +248,13 @@ crate::texts! {
         NoFolderAbove { tr: "üst klasöre (..) yazılmaz; bulunduğunuz klasörde bir ad verin", en: "nothing is written above (..); give a name in this folder" },
         EmptyFolder { tr: "`{file}` adlı klasörde bildirim dosyası yok", en: "folder `{file}` holds no manifest" },
         Address {
-            tr: "Prova ağdan bir şey indirmez; önce siz indirin: curl -L {file} | prova run -",
-            en: "Prova downloads nothing; fetch it first: curl -L {file} | prova run -",
+            tr: "Prova ağdan bir şey indirmez; önce siz indirin: curl -L {shell_file} | prova run -",
+            en: "Prova downloads nothing; fetch it first: curl -L {shell_file} | prova run -",
         },
         KustomizeFailed { tr: "`{program}` başarısız oldu: {why}", en: "`{program}` failed: {why}" },
         NoKustomize {
-            tr: "ne kubectl ne de kustomize kurulu; birinin kurulu olduğu bir yerde: kubectl kustomize {folder} | prova run -",
-            en: "neither kubectl nor kustomize is installed; where one is: kubectl kustomize {folder} | prova run -",
+            tr: "ne kubectl ne de kustomize kurulu; birinin kurulu olduğu bir yerde: kubectl kustomize {shell_folder} | prova run -",
+            en: "neither kubectl nor kustomize is installed; where one is: kubectl kustomize {shell_folder} | prova run -",
         },
         BadSeeds {
             tr: "`{word}` bir tohum aralığı değil; örnek: 1..100",
@@ -327,7 +327,7 @@ crate::texts! {
             tr: "{file} bir küme dökümü değil: içinde kayıtlı düğüm yok",
             en: "{file} is no dump of a cluster: it holds no registered node",
         },
-        RunIt { tr: "oynatmak için: prova run {file}", en: "to play it: prova run {file}" },
+        RunIt { tr: "oynatmak için: prova run {shell_file}", en: "to play it: prova run {shell_file}" },
         PlainHow {
             tr: "Bir satır yazın: tuşlar (örnek: 3 · shift+right · {key_why}), iki noktayla bir komut (:git 60s) ya da seç 5 (5. cümlenin anlattığı). {key_help} bütün tuşları sayar, {key_quit} çıkar.",
             en: "Type a line: keys (for example 3 · shift+right · {key_why}), a command after a colon (:go 60s), or select 5 (what sentence 5 speaks of). {key_help} lists all keys, {key_quit} leaves.",

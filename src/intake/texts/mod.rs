@@ -15,8 +15,12 @@ pub mod cli;
 pub mod course;
 pub mod dashboard;
 pub mod diagnostics;
+#[doc(hidden)]
+pub mod escape;
 pub mod learn;
 pub mod narration;
+#[doc(hidden)]
+pub mod output;
 pub mod program;
 pub mod verdict;
 pub mod way;
@@ -84,7 +88,8 @@ impl Pair {
 
 /// Replaces each `{name}` of `template` by the argument `name`.
 ///
-/// Arguments are inserted as they are: braces inside an argument are not holes.
+/// Arguments are inserted as they are: braces inside an argument are not holes. A hole
+/// `{shell_name}` stands in a proposed command: it takes the argument `name`, quoted for a shell.
 pub fn fill<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> String {
     let mut out = String::with_capacity(template.len() + 32);
     let mut rest = template;
@@ -97,7 +102,9 @@ pub fn fill<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> String {
             continue;
         };
         let name = &tail[..close];
-        match args.iter().find(|(key, _)| *key == name) {
+        let word = name.strip_prefix("shell_");
+        match args.iter().find(|(key, _)| *key == word.unwrap_or(name)) {
+            Some((_, value)) if word.is_some() => out.push_str(&escape::shell_word(value.as_ref())),
             Some((_, value)) => out.push_str(value.as_ref()),
             None => {
                 // Writing to a String cannot fail.

@@ -24,10 +24,10 @@ crate::texts! {
             en: "what the program did are the steps of this scenario, which plays without it: {file}",
         },
         InTerminal {
-            tr: "bu alıştırmada bir program yazarsınız: buradan çıkıp `prova learn {id}` yazın ya da başka bir alıştırma seçin",
-            en: "in this exercise you write a program: leave this and type `prova learn {id}`, or choose another exercise",
+            tr: "bu alıştırmada bir program yazarsınız: buradan çıkıp `prova learn {shell_id}` yazın ya da başka bir alıştırma seçin",
+            en: "in this exercise you write a program: leave this and type `prova learn {shell_id}`, or choose another exercise",
         },
-        Edit { tr: "düzenleyin: {file}; sonra yeniden: prova learn {id}", en: "edit {file}; then again: prova learn {id}" },
+        Edit { tr: "düzenleyin: {file}; sonra yeniden: prova learn {shell_id}", en: "edit {file}; then again: prova learn {shell_id}" },
     }
 }
 

@@ -427,6 +427,10 @@ pub fn exercise(id: &str) -> Option<Loaded<Exercise>> {
 pub fn spoken(id: &str, lang: Lang) -> Option<Loaded<Exercise>> {
     let path = shelf::path_of(id, "exercise.ron");
     let mut loaded = parse(&path, shelf::text(&path)?);
+    // The id names the learner's folder, so a file must not choose it.
+    if let Some(exercise) = &mut loaded.value {
+        id.clone_into(&mut exercise.id);
+    }
     let english = english::english(id).and_then(|loaded| loaded.value);
     if let Some((exercise, english)) = loaded.value.as_mut().zip(english) {
         exercise.english_names.clone_from(&english.names);

@@ -72,7 +72,10 @@ fn one(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec<String> {
             wrong.push(text);
         }
     };
-    demand(exercise.id == id, Course::WrongId.fill(lang, &[("id", exercise.id.as_str())]));
+    let path = shelf::path_of(id, "exercise.ron");
+    let written = shelf::text(&path).and_then(|text| exercise::parse(&path, text).value);
+    let written = written.map(|exercise| exercise.id).unwrap_or_default();
+    demand(written == id, Course::WrongId.fill(lang, &[("id", written.as_str())]));
     demand(exercise.hints.len() == HINTS, Course::FourHints.text(lang).to_owned());
     // A teacher's own exercise needs no second language and no near-misses; what it has is tried.
     let ours = !shelf::is_own(&shelf::path_of(id, "exercise.ron"));

@@ -171,7 +171,7 @@ crate::texts! {
         HomeTitle { tr: "Başlık", en: "Title" },
         HomeDrafts { tr: "Yazılmakta olan bölümler: {chapters}", en: "Chapters still being written: {chapters}" },
         NotReached { tr: "henüz olmadı · {name}", en: "not reached yet · {name}" },
-        ExerciseHere { tr: "Alıştırma: {id} ({key_exercises} tuşu açar; kabukta prova learn {id})", en: "Exercise: {id} (key {key_exercises} opens it; in the shell prova learn {id})" },
+        ExerciseHere { tr: "Alıştırma: {id} ({key_exercises} tuşu açar; kabukta prova learn {shell_id})", en: "Exercise: {id} (key {key_exercises} opens it; in the shell prova learn {shell_id})" },
         QuizHere { tr: "Sınama: {id}", en: "Quiz: {id}" },
         LessonBegins { tr: "{key_play} başlatır.", en: "{key_play} begins." },
         LessonAfter { tr: "Dersin devamı, alıştırma çözülünce açılır.", en: "The rest of the lesson opens when the exercise is solved." },

@@ -1,0 +1,44 @@
+//! Messages about the files and the results that the program writes.
+
+crate::texts! {
+    /// What is said when output is refused, fails, or is kept under another name.
+    #[non_exhaustive]
+    pub enum Output {
+        ResultsUnwritten {
+            tr: "sonuçlar standart çıktıya yazılamadı: {reason}",
+            en: "the results cannot be written to standard output: {reason}",
+        },
+        NoRecording {
+            tr: "`{file}` bir Prova kaydı olmadığı için üstüne yazılmaz; {option} için başka bir ad verin",
+            en: "`{file}` is not a Prova recording and is not overwritten; give {option} another name",
+        },
+        LaterRecording {
+            tr: "`{file}` daha yeni bir Prova'nın kaydı (biçim sürümü {found}) olduğu için üstüne yazılmaz; {option} için başka bir ad verin",
+            en: "`{file}` is a recording of a later Prova (format version {found}) and is not overwritten; give {option} another name",
+        },
+        IsInput {
+            tr: "`{file}` bu koşunun girdilerinden biri olduğu için üstüne yazılmaz; {option} için başka bir ad verin",
+            en: "`{file}` is an input of this run and is not overwritten; give {option} another name",
+        },
+        SameFile {
+            tr: "--trace ile --record aynı yere yazamaz (`{file}`); --trace tek başına da yeniden oynatılabilir",
+            en: "--trace and --record cannot write to the same place (`{file}`); a trace alone can be replayed too",
+        },
+        NotRon {
+            tr: "senaryolar RON biçiminde yazılır, adları .ron ile biter; `{file}` yerine `{better}` yazın",
+            en: "a scenario is written in RON and its name ends in .ron; use `{better}` instead of `{file}`",
+        },
+        FormerSession {
+            tr: "Daha önceki bir oturum {file} dosyasında duruyor; senaryo yapmak için: prova new --from {shell_file} onceki.ron",
+            en: "An earlier session is kept in {file}; to make it a scenario: prova new --from {shell_file} earlier.ron",
+        },
+        SessionUnkept {
+            tr: "oturum saklanamadı: {why}",
+            en: "the session is not kept: {why}",
+        },
+        NoBook {
+            tr: "`{folder}` klasöründe kitaba ait olmayan dosyalar var; üstüne yazılmaz, önce klasörü taşıyın ya da silin",
+            en: "`{folder}` holds something other than a built book and is not overwritten; move or delete it first",
+        },
+    }
+}
