@@ -1,0 +1,5 @@
+apiVersion: v1
+kind: Pod
+metadata: {name: lone, namespace: shop}
+spec:
+  containers: [{name: web, image: "shop/web:v1"}]

@@ -1,0 +1,123 @@
+//! Every verb, flag, exit code and JSON field of 0.1.0, from `0.1.0/commands.txt`.
+//!
+//! Output may have more fields than are listed. The entries of `violations` are not listed, since
+//! only a bug of the engine makes one.
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use crate::folder::{Folder, Output, words};
+use crate::side_by_side;
+
+const COMMANDS: &str = include_str!("0.1.0/commands.txt");
+/// The Turkish name of each verb, flag and value, as `ENGLISH=TURKISH`.
+const ALIASES: &str = include_str!("0.1.0/aliases.txt");
+
+type Aliases = BTreeMap<&'static str, &'static str>;
+
+/// Every value of some lines of JSON, by its path.
+fn fields(text: &str) -> Vec<(String, Value)> {
+    fn add(path: String, value: &Value, found: &mut Vec<(String, Value)>) {
+        for (key, inner) in value.as_object().into_iter().flatten() {
+            add(format!("{path}.{key}"), inner, found);
+        }
+        for inner in value.as_array().into_iter().flatten() {
+            add(format!("{path}[]"), inner, found);
+        }
+        found.push((path, value.clone()));
+    }
+    let mut found = Vec::new();
+    for line in text.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok()) {
+        for one in line.as_array().map_or(std::slice::from_ref(&line), Vec::as_slice) {
+            add(one["what"].as_str().unwrap_or_default().to_owned(), one, &mut found);
+        }
+    }
+    found
+}
+
+fn has_type(value: &Value, name: &str) -> bool {
+    match name {
+        "any" => true,
+        "array" => value.is_array(),
+        "bool" => value.is_boolean(),
+        "number" => value.is_number(),
+        "object" => value.is_object(),
+        "string" => value.is_string(),
+        _ => panic!("no such type: {name}"),
+    }
+}
+
+/// Those of the wanted fields that the text lacks.
+fn missing(text: &str, wanted: &[&str]) -> Vec<String> {
+    let found = fields(text);
+    let is_there = |field: &str| {
+        let (path, rest) = field.split_at(field.find([':', '=']).unwrap());
+        let mut values = found.iter().filter(|(own, _)| own == path).map(|(_, value)| value);
+        match rest.strip_prefix('=') {
+            Some(json) => values.any(|value| *value == json.parse::<Value>().unwrap()),
+            None => values.any(|value| has_type(value, &rest[1..])),
+        }
+    };
+    let lacking = wanted.iter().filter(|field| !is_there(field));
+    lacking.map(|field| format!("no field {field}")).collect()
+}
+
+/// Carries out the lines of one group; gives what differs from 0.1.0.
+fn differences(group: &str, folder: &Folder, aliases: &Aliases) -> Vec<String> {
+    let (mut command, mut output, mut all) = (String::new(), Output::default(), Vec::new());
+    for line in group.lines().filter(|line| !line.starts_with('#')) {
+        let wrong = match words(line).as_slice() {
+            [code, "prova", rest @ ..] => {
+                let typed = rest.iter().map(|word| aliases.get(*word).copied().unwrap_or(word));
+                let typed: Vec<&str> = typed.collect();
+                (command, output) = (typed.join(" "), folder.run_with(&typed, ""));
+                let differs = output.code.to_string() != *code;
+                let told = || format!("exit code {}, not {code}: {}", output.code, output.stderr);
+                differs.then(told).into_iter().collect()
+            }
+            ["says", text @ ..] if output.says(&text.join(" ")) => Vec::new(),
+            ["says", text @ ..] => vec![format!("does not say {}", text.join(" "))],
+            ["json", wanted @ ..] => missing(&output.stdout, wanted),
+            ["file", name, wanted @ ..] => missing(&folder.text(name), wanted),
+            ["replace", name, old, new] => {
+                folder.replace(name, old, new);
+                Vec::new()
+            }
+            _ => panic!("not understood: {line}"),
+        };
+        all.extend(wrong.iter().map(|text| format!("prova {command}: {text}")));
+    }
+    all
+}
+
+fn assert_as_released(name: &str, aliases: &Aliases) {
+    let text = COMMANDS.replace("\r\n", "\n");
+    let groups: Vec<(usize, &str)> = text.split("\n\n").enumerate().collect();
+    let wrong = side_by_side::each(&groups, |(number, group)| {
+        differences(group, &Folder::of_release(&format!("{name}-{number}")), aliases)
+    });
+    assert!(wrong.iter().all(Vec::is_empty), "\n{}", wrong.concat().join("\n"));
+}
+
+#[test]
+fn every_verb_and_flag_keeps_its_exit_code_and_json_fields() {
+    assert_as_released("english", &Aliases::new());
+}
+
+#[test]
+fn every_turkish_alias_does_the_same() {
+    let pairs = ALIASES.split_whitespace().map(|pair| pair.split_once('=').unwrap());
+    let aliases: Aliases = pairs.collect();
+    for word in aliases.keys() {
+        assert!(COMMANDS.split_whitespace().any(|used| used == *word), "{word} is never run");
+    }
+    assert_as_released("turkish", &aliases);
+}
+
+#[test]
+fn a_lost_retyped_or_changed_field_is_noticed() {
+    let text = r#"{"schema": "a/1", "runs": [{"seed": "7"}]}"#;
+    assert!(missing(text, &[".schema=\"a/1\"", ".runs[].seed:string", ".runs:array"]).is_empty());
+    assert_eq!(missing(text, &[".schema=\"a/2\"", ".runs[].seed:number", ".gone:any"]).len(), 3);
+}

@@ -1,0 +1,120 @@
+//! A folder of one test, and the program run in it.
+
+use std::fs;
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use prova::scenario::source::{ReadError, Sources};
+use serde_json::Value;
+
+/// The files of release 0.1.0.
+pub(crate) fn release() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/compatibility/0.1.0")
+}
+
+/// The working directory of a test.
+pub(crate) struct Folder(PathBuf);
+
+/// How the program ended.
+#[derive(Debug, Default)]
+pub(crate) struct Output {
+    pub(crate) code: i32,
+    pub(crate) stdout: String,
+    pub(crate) stderr: String,
+}
+
+impl Output {
+    /// Whether stdout or stderr contains the text, wherever their lines are wrapped.
+    pub(crate) fn says(&self, text: &str) -> bool {
+        let unwrapped = |all: &String| all.split_whitespace().collect::<Vec<_>>().join(" ");
+        [&self.stdout, &self.stderr].into_iter().any(|all| unwrapped(all).contains(text))
+    }
+
+    pub(crate) fn json(&self) -> Value {
+        serde_json::from_str(&self.stdout).unwrap_or_else(|why| panic!("{why}: {self:?}"))
+    }
+}
+
+impl Folder {
+    pub(crate) fn empty(name: &str) -> Folder {
+        let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("compatibility").join(name);
+        let _ = fs::remove_dir_all(&path);
+        fs::create_dir_all(&path).unwrap();
+        Folder(path)
+    }
+
+    /// A folder as a user of 0.1.0 left it.
+    pub(crate) fn of_release(name: &str) -> Folder {
+        let folder = Folder::empty(name);
+        for part in ["inputs", "stored"] {
+            copy(&release().join(part), &folder.0);
+        }
+        folder
+    }
+
+    pub(crate) fn text(&self, name: &str) -> String {
+        fs::read_to_string(self.0.join(name)).unwrap_or_else(|why| panic!("{name}: {why}"))
+    }
+
+    pub(crate) fn write(&self, name: &str, text: &str) {
+        let path = self.0.join(name);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(path, text).unwrap();
+    }
+
+    /// Replaces the first occurrence of a text, which must be there.
+    pub(crate) fn replace(&self, name: &str, old: &str, new: &str) {
+        let text = self.text(name);
+        assert!(text.contains(old), "{old} in {name}");
+        self.write(name, &text.replacen(old, new, 1));
+    }
+
+    /// Runs the program with the words of a line.
+    pub(crate) fn run(&self, line: &str) -> Output {
+        self.run_with(&words(line), "")
+    }
+
+    /// Runs the program in English, with no other program to be found.
+    pub(crate) fn run_with(&self, words: &[&str], input: &str) -> Output {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_prova"));
+        command.args(words).current_dir(&self.0).env("PROVA_LANG", "en").env("PATH", "");
+        command.env_remove("PROVA_COURSE").env_remove("PROVA_CLASS");
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        let mut child = command.spawn().unwrap();
+        // A program that reads no input may have ended already.
+        let _ = child.stdin.take().unwrap().write_all(input.as_bytes());
+        let output = child.wait_with_output().unwrap();
+        let text = |bytes: Vec<u8>| String::from_utf8(bytes).unwrap();
+        let code = output.status.code().unwrap_or(-1);
+        Output { code, stdout: text(output.stdout), stderr: text(output.stderr) }
+    }
+}
+
+impl Sources for Folder {
+    fn read(&self, name: &str) -> Result<String, ReadError> {
+        fs::read_to_string(self.0.join(name)).map_err(|_| ReadError::NotFound)
+    }
+}
+
+/// The words of a line; single quotes hold a word together.
+pub(crate) fn words(line: &str) -> Vec<&str> {
+    let parts = line.split('\'').zip([false, true].into_iter().cycle());
+    parts
+        .flat_map(
+            |(part, quoted)| if quoted { vec![part] } else { part.split_whitespace().collect() },
+        )
+        .collect()
+}
+
+fn copy(from: &Path, to: &Path) {
+    fs::create_dir_all(to).unwrap();
+    for entry in fs::read_dir(from).unwrap() {
+        let entry = entry.unwrap();
+        if entry.path().is_dir() {
+            copy(&entry.path(), &to.join(entry.file_name()));
+        } else {
+            fs::copy(entry.path(), to.join(entry.file_name())).unwrap();
+        }
+    }
+}

@@ -1,0 +1,127 @@
+//! A sample of every stored format, as 0.1.0 left it in `0.1.0/stored`, opens with nothing lost.
+
+use prova::course::{State, answer, progress};
+use prova::dashboard::bindings::Command;
+use prova::dashboard::keyfile;
+use prova::dashboard::keys::Press;
+use prova::scenario::{Overrides, Plan, load};
+
+use crate::folder::Folder;
+
+pub(crate) const PROGRESS: &str = ".prova/ilerleme.ron";
+pub(crate) const SESSION: &str = ".prova/oturum.ron";
+pub(crate) const KEYS: &str = ".prova/tuslar.ron";
+
+fn plan(folder: &Folder, name: &str) -> Plan {
+    let loaded = load(&[name], &Overrides::default(), folder);
+    loaded.value.unwrap_or_else(|| panic!("{name}: {:?}", loaded.diagnostics))
+}
+
+fn steps(plan: &Plan) -> Vec<(u64, &str)> {
+    plan.steps.iter().map(|step| (step.at.as_nanos(), step.action.value.word())).collect()
+}
+
+#[test]
+fn a_scenario_is_read_whole_and_passes() {
+    let folder = Folder::of_release("scenario");
+    let plan = plan(&folder, "scenario.ron");
+    assert_eq!(plan.title, "Senaryonun tek satırlık adı");
+    assert_eq!((plan.until.as_secs(), plan.cluster.nodes.len(), plan.objects.len()), (600, 3, 2));
+    assert_eq!(steps(&plan), [(60_000_000_000, "crash"), (180_000_000_000, "scale")]);
+    assert_eq!((plan.traffic.len(), plan.expect.len(), plan.bookmarks.len()), (1, 2, 1));
+    assert_eq!(plan.cluster.settings["kube-scheduler.kube-api-qps"], "50");
+    assert_eq!(folder.run("run scenario.ron --quiet").code, 0);
+}
+
+#[test]
+fn a_session_becomes_a_scenario_with_the_users_action() {
+    let folder = Folder::of_release("session");
+    assert_eq!(folder.run("new mine.ron --from-session").code, 0);
+    for name in [SESSION, "mine.ron"] {
+        let plan = plan(&folder, name);
+        assert_eq!(steps(&plan), [(20_000_000_001, "cordon")], "{name}");
+        assert_eq!((plan.objects.len(), plan.expect.len(), plan.bookmarks.len()), (2, 1, 1));
+    }
+    assert_eq!(folder.run("run mine.ron --quiet").code, 0);
+}
+
+#[test]
+fn a_progress_keeps_every_record_when_another_is_added() {
+    let folder = Folder::of_release("progress");
+    let read = || progress::parse(PROGRESS, &folder.text(PROGRESS)).value.unwrap();
+    let before = read();
+    assert_eq!(before.to_text(), folder.text(PROGRESS));
+    let states: Vec<State> = before.exercises.values().map(|record| record.state).collect();
+    assert_eq!(states, [State::Done, State::New, State::Skipped, State::Tried]);
+    assert_eq!(folder.run("learn 12-a --hint").code, 0);
+    let mut after = read();
+    assert_eq!(after.exercises.remove("12-a-kim-lider-olur").map(|record| record.hint), Some(1));
+    assert_eq!(after, before);
+}
+
+#[test]
+fn a_file_of_keys_names_every_command_in_either_language() {
+    let folder = Folder::of_release("keys");
+    for name in [KEYS, "keys.en.ron"] {
+        let loaded = keyfile::parse(name, &folder.text(name));
+        let keys = loaded.value.unwrap_or_else(|| panic!("{name}: {:?}", loaded.diagnostics));
+        assert_eq!(keys.keys(Command::Play), [Press::letter('p'), Press::letter(' ')]);
+        assert_eq!(keys.command_of(Press::letter('ö')), Some(Command::NextFact));
+        assert!(keys.keys(Command::Help).is_empty());
+    }
+}
+
+#[test]
+fn a_recording_and_a_trace_play_their_inputs() {
+    // The inputs are in the header: none of the recorded files is here.
+    let (stored, folder) = (Folder::of_release("recorded"), Folder::empty("recorded-alone"));
+    for (name, checkpoints) in [("recording.jsonl", 3), ("trace.jsonl", 1)] {
+        folder.write(name, &stored.text(name));
+        let output = folder.run(&format!("replay {name} --json"));
+        let json = output.json();
+        assert_eq!(json["checkpoints"], checkpoints, "{name}");
+        // The digests belong to the engine, so either answer is right.
+        assert_eq!(output.code, if json["same"] == true { 0 } else { 4 }, "{output:?}");
+    }
+}
+
+#[test]
+fn a_trace_plays_with_the_flags_that_it_was_written_with() {
+    let folder = Folder::of_release("flags");
+    let header = |name: &str| {
+        folder.text(name).lines().next().unwrap().parse::<serde_json::Value>().unwrap()
+    };
+    folder.write("short.ron", header("trace.jsonl")["texts"]["short.ron"].as_str().unwrap());
+    let flags = "--seed 7 --nodes 1 --until 7s --set pre-vote=false --create-namespace";
+    assert_eq!(folder.run(&format!("run short.ron --quiet --trace now.jsonl {flags}")).code, 0);
+    // The old header before today's events: they agree only if all of it was understood.
+    let now = folder.text("now.jsonl");
+    let events = now.split_once('\n').unwrap().1;
+    folder.write("mixed.jsonl", &format!("{}\n{events}", header("trace.jsonl")));
+    assert_eq!(folder.run("replay mixed.jsonl --json").json()["same"], true);
+}
+
+#[test]
+fn answers_are_read_whole() {
+    let folder = Folder::of_release("answers");
+    let answers = answer::load("alistirmalar/14-a-dugum-zaman-cizgisi/answer.ron", &folder);
+    let answers = answers.value.unwrap();
+    let shown = answers.iter().map(|(name, answer)| format!("{name} {}", answer.shown()));
+    assert_eq!(shown.collect::<Vec<_>>(), ["fark_edilme 48", "hazir 352", "tahliye 348"]);
+}
+
+#[test]
+fn an_own_course_gives_its_scenario_lesson_quiz_and_exercise() {
+    let folder = Folder::of_release("course");
+    for (line, code, text) in [
+        ("run kantin --quiet", 0, "digest"),
+        ("frame kantin --lesson 21-kantin --form plain", 0, "Kantin"),
+        ("quiz", 0, "21-kantin"),
+        ("learn --list", 0, "İkinci kasa"),
+        ("learn 21-a --once", 1, "Her an hazır bir kasa vardır"),
+        ("learn --verify --seeds 2", 0, "1"),
+    ] {
+        let output = folder.run(&format!("{line} --course course"));
+        assert!(output.code == code && output.says(text), "{line}: {output:?}");
+    }
+}
