@@ -45,6 +45,7 @@ const NEIGHBOURS: &[(&str, &str)] = &[
     ("wire", "api"),
     // As upstream's, it asks the scheduler's own code where pods would fit.
     ("autoscaler", "scheduler"),
+    ("tell", "lab"),
     ("course", "lab"),
     ("course", "tell"),
     ("cli", "dashboard"),

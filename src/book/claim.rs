@@ -8,8 +8,7 @@ use crate::scenario::load;
 use crate::scenario::render;
 use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::splice::with_entries;
-use crate::tell::form;
-use crate::tell::sights;
+use crate::tell::{form, sights, verdict};
 use crate::texts::Lang;
 
 /// What became of a claim.
@@ -67,16 +66,17 @@ pub fn prove_all(file: &str, claims: &[&str], sources: &dyn Sources, lang: Lang)
         Ok(run) => run,
         Err(why) => return all(why.to_string()),
     };
-    let outcomes = run.finish().outcomes;
-    let ours = outcomes.len().saturating_sub(claims.len());
-    let proof = |outcome: &Outcome| match outcome {
-        Outcome::Held(_) => Proof::Holds,
-        Outcome::Broken(finding) => {
-            let seen = sights::sentence(&finding.seen, lang);
-            Proof::Fails(format!("{}: {seen}", form::moment(lang, finding.at)))
+    let report = run.finish();
+    let proof = |(number, outcome): (usize, &Outcome)| {
+        if let Some(why) = verdict::why_open(number, &run, &report, lang) {
+            return Proof::Fails(why);
         }
+        let Outcome::Broken(finding) = outcome else { return Proof::Holds };
+        let seen = sights::sentence(&finding.seen, lang);
+        Proof::Fails(format!("{}: {seen}", form::moment(lang, finding.at)))
     };
-    outcomes[ours..].iter().map(proof).collect()
+    let ours = report.outcomes.len().saturating_sub(claims.len());
+    report.outcomes.iter().enumerate().skip(ours).map(proof).collect()
 }
 
 #[cfg(test)]

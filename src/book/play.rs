@@ -80,7 +80,7 @@ pub fn measure(plan: Plan, numbers: &[&Number]) -> Result<Vec<Option<u64>>, Stri
     while !run.is_over() && held(&run).len() < waits {
         run.play_until(run.now() + BITE);
     }
-    let outcomes = run.report().outcomes;
+    let outcomes = run.outcomes();
     let mut moments = outcomes.iter().map(|outcome| match outcome {
         Outcome::Held(at) => *at,
         Outcome::Broken(_) => None,
@@ -204,7 +204,7 @@ pub(super) fn eventually(that: &Predicate, from: Duration) -> Expectation {
 }
 
 fn held(run: &Run) -> Vec<Outcome> {
-    run.report().outcomes.into_iter().filter(|one| !one.is_broken()).collect()
+    run.outcomes().into_iter().filter(|one| !one.is_broken()).collect()
 }
 
 #[cfg(test)]

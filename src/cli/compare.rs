@@ -1,14 +1,17 @@
 //! `prova compare`: two scenarios side by side in one table, so that one can see what a world costs.
 
+use std::sync::Arc;
+
 use serde_json::{Value, json};
 
-use crate::kernel::Span;
-use crate::lab::{Kept, Run};
+use crate::kernel::{OrderedSet, Span};
+use crate::lab::{Kept, Run, Verdict};
 use crate::scenario::Plan;
 use crate::scenario::plan::PlannedStep;
+use crate::tell::verdict as words;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::verdict::Compares;
+use crate::texts::verdict::{Compares, Results};
 
 use super::exit::Exit;
 use super::screen::{Paint, Screen};
@@ -20,7 +23,9 @@ use super::{form, report};
 struct Side {
     staged: Staged,
     kept: Kept,
-    exit: Exit,
+    verdict: Arc<Verdict>,
+    /// Why it did not pass.
+    reason: Option<String>,
 }
 
 /// Plays both and shows what each took.
@@ -35,12 +40,15 @@ pub(super) fn compare(wishes: &CompareWishes, screen: &mut Screen) -> Exit {
     let [one, two] = sides.as_slice() else { return Exit::Usage };
     let differing = differing(&one.staged.plan, &two.staged.plan);
     if wishes.json {
-        screen.line(&to_json(&sides, &differing).to_string());
+        screen.line(&to_json(&sides, &differing, screen.lang).to_string());
     } else {
         table((one, two), screen);
         told(&differing, screen);
+        reasons(&sides, screen);
     }
-    one.exit.max(two.exit)
+    let sides = [&one.verdict, &two.verdict].into_iter();
+    let worse = sides.max_by_key(|verdict| (verdict.found_a_bug(), verdict.status));
+    worse.map_or(Exit::Fine, |verdict| report::exit_of(verdict))
 }
 
 fn side(file: &String, wishes: &CompareWishes, screen: &mut Screen) -> Result<Side, Exit> {
@@ -50,8 +58,8 @@ fn side(file: &String, wishes: &CompareWishes, screen: &mut Screen) -> Result<Si
     let end = run.finish();
     let seen = run.seen().expect("a run that is begun here is observed");
     let kept = Kept::of(seen, run.now());
-    let exit = report::exit_of(&run, &end);
-    Ok(Side { staged, kept, exit })
+    let reason = words::main_reason(&run, &end, screen.lang);
+    Ok(Side { staged, kept, verdict: end.verdict, reason })
 }
 
 /// What should be the same and is not: then the table compares more than two ways of running a shop.
@@ -89,11 +97,12 @@ fn table((one, two): (&Side, &Side), screen: &mut Screen) {
         rows.retain(|(key, _)| !matches!(key, Compares::Databases | Compares::Missing));
     }
     let titles = [one, two].map(|side| side.staged.plan.title.clone());
+    let statuses = [one, two].map(|side| words::status(side.verdict.status, lang).to_owned());
     let width = |text: &str| text.chars().count();
     let first = rows.iter().map(|(key, _)| width(key.text(lang))).max().unwrap_or_default();
     let widths = [0, 1].map(|side| {
         let cells = rows.iter().map(|(_, cells)| width(&cells[side]));
-        cells.chain([width(&titles[side])]).max().unwrap_or_default()
+        cells.chain([width(&titles[side]), width(&statuses[side])]).max().unwrap_or_default()
     });
     let line = |head: &str, cells: &[String; 2]| {
         format!("{head:<first$}  {:>2$}  {:>3$}", cells[0], cells[1], widths[0], widths[1])
@@ -102,6 +111,21 @@ fn table((one, two): (&Side, &Side), screen: &mut Screen) {
     for (place, (key, cells)) in rows.iter().enumerate() {
         let paint = if place < 3 { Paint::Plain } else { Paint::Dim };
         screen.line(&screen.painted(&line(key.text(lang), cells), paint));
+    }
+    screen.line(&line(Results::Verdict.text(lang), &statuses));
+}
+
+/// Why a side did not pass, and what the verdicts assume.
+fn reasons(sides: &[Side], screen: &mut Screen) {
+    for side in sides {
+        if let Some(reason) = &side.reason {
+            screen.wrapped("", &format!("{}: {reason}", side.staged.plan.title), Paint::Plain, 2);
+        }
+    }
+    let lang = screen.lang;
+    let assumed = sides.iter().flat_map(|side| report::assumptions(&side.verdict, lang));
+    for assumption in &assumed.collect::<OrderedSet<String>>() {
+        screen.wrapped("", assumption, Paint::Dim, 2);
     }
 }
 
@@ -139,7 +163,7 @@ fn long(lang: Lang, span: Span) -> String {
     key.fill(lang, &args)
 }
 
-fn to_json(sides: &[Side], differing: &[Compares]) -> Value {
+fn to_json(sides: &[Side], differing: &[Compares], lang: Lang) -> Value {
     let one = |side: &Side| {
         let Kept { downtime, lost, served, actions, set_up, databases, most } = side.kept;
         json!({
@@ -149,6 +173,8 @@ fn to_json(sides: &[Side], differing: &[Compares]) -> Value {
             "databases": databases, "orders_in_largest_database": most,
             "nodes": side.staged.plan.cluster.nodes.len(),
             "control_planes": side.staged.plan.cluster.control_planes,
+            "status": side.verdict.status.word(), "reason": side.reason,
+            "assumptions": report::assumptions(&side.verdict, lang),
         })
     };
     let runs: Vec<Value> = sides.iter().map(one).collect();

@@ -16,7 +16,6 @@
 //! | `play` | plays a run mark by mark and lets readers look |
 //! | `narrate` | the story of a run on a screen, routine folded |
 //! | `verdict`, `report` | the end of a run, for people and for programs |
-//! | `end` | what is down at the end, where nobody wrote expectations |
 //! | `recording` | the file that `--trace` and `--record` write |
 //! | `destination` `atomic` | where it may be written; atomic writes and the lock of `.prova` |
 //! | `learn` `desk` `watch` `editor` | the exercises; the learner's files; the one that is watched and judged; its editor |
@@ -46,7 +45,6 @@ mod desk;
 mod destination;
 mod editor;
 mod effects;
-mod end;
 mod etcd;
 mod exit;
 mod explain;

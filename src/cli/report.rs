@@ -3,93 +3,40 @@
 use serde_json::{Value, json};
 
 use crate::api::{Kind, Pod};
-use crate::kernel::{OrderedSet, SimTime, Span};
-use crate::lab::{Failure, Outcome, Report, Run, failed};
+use crate::kernel::{SimTime, Span};
+use crate::lab::{Assumption, Cause, Outcome, Reason, Report, Run, Status};
 use crate::observe::Observation;
 use crate::observe::is_of_system;
-use crate::scenario::Plan;
-use crate::scenario::doubt::{Doubt, Turn};
 use crate::scenario::expect::{Demand as _, Expectation};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::Verdict;
 
+use super::demands;
 use super::exit::Exit;
 use super::stage::{Staged, again};
-use super::{demands, end, verdict};
 pub(super) use crate::tell::cause::{nearest_cause, sentence};
-use crate::tell::drain::{self, Drain};
+use crate::tell::{drain, verdict as words};
 
 /// The version of the JSON.
 const SCHEMA: &str = "prova.report/1";
 
-/// The exit code of a finished run.
-pub(super) fn exit_of(run: &Run, report: &Report) -> Exit {
-    let plan = run.plan();
-    let outcomes = || plan.expect.iter().map(|one| &one.value).zip(&report.outcomes);
-    let is_open = |(one, outcome): (&Expectation, &Outcome)| plan.is_open(one, outcome.is_broken());
-    let broken = outcomes().any(|pair| pair.1.is_broken() && !is_open(pair));
-    if !report.violations.is_empty() {
+/// The exit code of a verdict.
+pub(super) fn exit_of(verdict: &crate::lab::Verdict) -> Exit {
+    if verdict.found_a_bug() {
         Exit::Bug
-    } else if broken || failed(run).next().is_some() || is_held(run) || is_down(run, report) {
-        Exit::Failed
-    } else if plan.is_bare && doubts(run, report).next().is_some() || outcomes().any(is_open) {
+    } else if verdict.status == Status::Passed {
+        Exit::Fine
+    } else if verdict.status == Status::Inconclusive {
         Exit::Untold
     } else {
-        Exit::Fine
+        Exit::Failed
     }
 }
 
-/// Whether something holds a drain, where nobody wrote expectations. One that only lasts is no fault.
-fn is_held(run: &Run) -> bool {
-    let is_held = |one: &Drain| matches!(one.why, drain::Why::Held(_));
-    run.plan().is_bare && drains(run).iter().any(is_held)
-}
-
-/// Drains that have not ended or have failed; of a run without expectations only those that wait, since
-/// there a failure is among what was [`refused`].
-pub(super) fn drains(run: &Run) -> Vec<Drain> {
-    let mut all = run.seen().map(drain::drains).unwrap_or_default();
-    all.retain(|one| !run.plan().is_bare || !matches!(one.why, drain::Why::Failed(_)));
-    all
-}
-
-/// Whether something is down at the end that nothing could still bring up.
-fn is_down(run: &Run, report: &Report) -> bool {
-    end::all(run, report).iter().any(|one| !one.is_open(run.plan()))
-}
-
-/// What could turn the answer: all doubts about manifests that came alone, those of a scenario that
-/// some expectation depends on, and what could still bring up an object that is down.
-pub(super) fn doubts<'a>(run: &'a Run, report: &'a Report) -> impl Iterator<Item = &'a Doubt> {
-    let plan: &Plan = run.plan();
-    let outcomes = || plan.expect.iter().map(|one| &one.value).zip(&report.outcomes);
-    let down = end::all(run, report);
-    // What is down for certain no doubt about it can bring up.
-    let is_certain = |(one, outcome): &(&Expectation, &Outcome)| {
-        plan.is_bare && outcome.is_broken() && !plan.is_open(one, true)
-    };
-    let certain: Vec<&Expectation> = outcomes().filter(is_certain).map(|(one, _)| one).collect();
-    let counts = move |doubt: &&Doubt| {
-        if certain.iter().any(|one| doubt.turns(one, false)) {
-            return false;
-        }
-        plan.is_bare && doubt.turn != Turn::Brings
-            || outcomes().any(|(one, outcome)| doubt.turns(one, outcome.is_broken()))
-            || down.iter().any(|one| one.is_turned_by(doubt))
-    };
-    // One that concerns several objects is told once.
-    let mut told = OrderedSet::new();
-    let all = plan.doubts.iter().filter(counts);
-    all.filter(move |doubt| told.insert((&doubt.object, &doubt.field, doubt.turn)))
-}
-
-/// Why commands failed, in a run without expectations.
-pub(super) fn refused(run: &Run, lang: Lang) -> impl Iterator<Item = String> {
-    failed(run).filter_map(move |failure| match failure {
-        Failure::Answer(why) => Some(why),
-        Failure::Step(fact) => sentence(fact, run.seen()?, lang).map(|(_, text)| text),
-    })
+/// The assumptions of a verdict, for programs.
+pub(super) fn assumptions(verdict: &crate::lab::Verdict, lang: Lang) -> Vec<String> {
+    verdict.assumptions.iter().map(|own| words::assumption(own, lang)).collect()
 }
 
 /// Pods at the end, those of the cluster itself (`of_system`) or all others: how many there are, and
@@ -107,7 +54,7 @@ pub(super) fn leaderless(seen: &Observation, now: SimTime) -> Span {
 /// The whole report for programs.
 pub(super) fn to_json(staged: &Staged, run: &Run, report: &Report, lang: Lang) -> Value {
     let plan = run.plan();
-    let verdict = match exit_of(run, report) {
+    let verdict = match exit_of(&report.verdict) {
         Exit::Fine => "passed",
         Exit::Bug => "broken",
         Exit::Untold => "untold",
@@ -136,24 +83,24 @@ pub(super) fn to_json(staged: &Staged, run: &Run, report: &Report, lang: Lang) -
         "nodes": plan.cluster.nodes.len(),
         "end_ns": report.end.as_nanos(),
         "verdict": verdict,
+        "status": report.verdict.status.word(),
+        "assumptions": assumptions(&report.verdict, lang),
         "digest": report.digest.to_string(),
         "events_delivered": report.delivered,
-        "expectations": expectations(plan, run, report, lang),
+        "expectations": expectations(run, report, lang),
         "violations": violations,
-        "doubts": doubts(run, report).map(|doubt| json!({
-            "object": doubt.object, "field": doubt.field, "could": verdict::doubted(doubt, lang),
+        "doubts": report.verdict.caveats().map(|doubt| json!({
+            "object": doubt.object, "field": doubt.field, "could": words::caveat(doubt, lang),
         })).collect::<Vec<_>>(),
         "bookmarks": bookmarks,
-        "drains": drains(run).iter().map(|one| json!({
-            "node": one.node.as_str(), "ended": matches!(one.why, drain::Why::Failed(_)),
-            "seen": one.text(Lang::En),
-        })).collect::<Vec<_>>(),
-        "remarks": staged.remarks.iter().map(String::as_str).chain(end::assumed(run, lang)).collect::<Vec<_>>(),
+        "drains": drains(report),
+        "remarks": remarks(staged, run, report, lang),
         "again": again(&staged.names, &staged.overrides, report.seed),
     });
     if let Some(seen) = run.seen() {
-        let idle = end::idle(run, report);
-        value["idle"] = idle.iter().map(|one| one.text(&seen.model, Lang::En)).collect();
+        let remarks = report.verdict.remarks.iter();
+        let idle = remarks.filter(|own| matches!(own, Cause::Object(..) | Cause::Host(_)));
+        value["idle"] = idle.map(|own| words::sentence(own, run, report, Lang::En)).collect();
         value["counts"] = counts(seen, run.now());
         value["requests"] = requests(seen);
         value["not_ready"] = not_ready(seen);
@@ -161,14 +108,32 @@ pub(super) fn to_json(staged: &Staged, run: &Run, report: &Report, lang: Lang) -
     value
 }
 
-fn expectations(plan: &crate::scenario::Plan, run: &Run, report: &Report, lang: Lang) -> Value {
-    let one = |(expectation, outcome): (&Expectation, &Outcome)| {
+fn drains(report: &Report) -> Value {
+    let causes = report.verdict.reasons.iter().map(|own| &own.cause);
+    let drain = |cause: &Cause| {
+        let Cause::Drain(one) = cause else { return None };
+        let ended = matches!(one.why, drain::Why::Failed(_));
+        Some(json!({"node": one.node.as_str(), "ended": ended, "seen": one.text(Lang::En)}))
+    };
+    causes.chain(&report.verdict.remarks).filter_map(drain).collect()
+}
+
+fn remarks(staged: &Staged, run: &Run, report: &Report, lang: Lang) -> Value {
+    let halted = report.verdict.remarks.iter().filter(|own| matches!(own, Cause::ControlPlane(_)));
+    let dns = report.verdict.assumptions.iter().filter(|own| **own == Assumption::DnsResolves);
+    let all = staged.remarks.iter().cloned();
+    let all = all.chain(halted.map(|own| words::sentence(own, run, report, lang)));
+    all.chain(dns.map(|own| words::assumption(own, lang))).collect()
+}
+
+fn expectations(run: &Run, report: &Report, lang: Lang) -> Value {
+    let one = |(number, (expectation, outcome)): (usize, (&Expectation, &Outcome))| {
         let mut value = json!({
             "kind": expectation.word(),
             "note": expectation.note(),
             "expected": demands::sentence(expectation, lang),
             "held": !outcome.is_broken(),
-            "open": plan.is_open(expectation, outcome.is_broken()),
+            "open": report.verdict.expectation(number) == Status::Inconclusive,
         });
         match outcome {
             Outcome::Held(at) => value["at_ns"] = json!(at.map(|at| at.as_nanos())),
@@ -186,27 +151,27 @@ fn expectations(plan: &crate::scenario::Plan, run: &Run, report: &Report, lang: 
         }
         value
     };
-    plan.expect
-        .iter()
-        .map(|expectation| &expectation.value)
-        .zip(&report.outcomes)
-        .map(one)
-        .chain(refused(run, Lang::En).map(|why| {
-            let expected = Verdict::Accepted.text(lang);
-            json!({"kind": "accepted", "note": "", "expected": expected, "held": false, "seen": why})
-        }))
-        .chain(drains(run).into_iter().filter(|_| plan.is_bare).map(|one| {
-            let (expected, seen) = (Verdict::Drained.text(lang), one.text(Lang::En));
-            json!({"kind": "drained", "note": "", "expected": expected, "held": false, "seen": seen})
-        }))
-        .chain(run.seen().into_iter().flat_map(|seen| {
-            end::all(run, report).into_iter().map(|one| {
-                let (expected, open) = (Verdict::Up.text(lang), one.is_open(plan));
-                let seen = one.text(&seen.model, Lang::En);
-                json!({"kind": "up", "note": "", "expected": expected, "held": false, "open": open, "seen": seen})
-            })
-        }))
-        .collect()
+    let written = run.plan().expect.iter().map(|own| &own.value).zip(&report.outcomes);
+    let implicit = report.verdict.reasons.iter().filter_map(|own| implicit(own, run, report, lang));
+    written.enumerate().map(one).chain(implicit).collect()
+}
+
+/// A reason as the broken expectation that nobody had to write.
+fn implicit(reason: &Reason, run: &Run, report: &Report, lang: Lang) -> Option<Value> {
+    let seen = || words::sentence(&reason.cause, run, report, Lang::En);
+    let (kind, expected, seen) = if let Cause::Command(failure) = &reason.cause {
+        ("accepted", Verdict::Accepted, words::failure(failure, run, Lang::En))
+    } else if matches!(reason.cause, Cause::Drain(_)) {
+        ("drained", Verdict::Drained, seen())
+    } else if matches!(reason.cause, Cause::Object(..) | Cause::Host(_)) {
+        ("up", Verdict::Up, seen())
+    } else {
+        return None;
+    };
+    let (expected, open) = (expected.text(lang), reason.status == Status::Inconclusive);
+    Some(
+        json!({"kind": kind, "note": "", "expected": expected, "held": false, "open": open, "seen": seen}),
+    )
 }
 
 fn counts(seen: &Observation, end: SimTime) -> Value {

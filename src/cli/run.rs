@@ -57,7 +57,7 @@ pub(super) fn run(wishes: &RunWishes, screen: &mut Screen) -> Exit {
         Span::nanos(u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX)),
         screen,
     );
-    let exit = report::exit_of(&run, &end);
+    let exit = report::exit_of(&end.verdict);
     // The process ends: the system takes all memory back at once, while freeing millions of objects
     // one by one takes seconds.
     std::mem::forget(run);

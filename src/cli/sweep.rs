@@ -1,6 +1,7 @@
 //! `prova sweep`: many seeds, one distribution.
 
 use std::io::IsTerminal as _;
+use std::mem::discriminant;
 use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -9,14 +10,14 @@ use serde_json::{Value, json};
 
 use crate::kernel::SimTime;
 use crate::lab::{
-    Distribution, MEASURES, Measure, Options, Report, Run, Sample, Sweep, measure, quantiles,
-    shrink,
+    Assumption, Distribution, MEASURES, Measure, Options, Report, Run, Sample, Status, Sweep,
+    measure, quantiles, shrink,
 };
 use crate::scenario::suggest::nearest;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
-use crate::texts::verdict::{Sweeps, Verdict};
+use crate::texts::verdict::{Results, Sweeps, Verdict};
 
 use super::exit::Exit;
 use super::screen::{Paint, Screen};
@@ -81,24 +82,34 @@ pub(super) fn sweep(wishes: &SweepWishes, screen: &mut Screen) -> Exit {
         }
         Form::Csv => to_csv(&result, &measures, screen),
     }
-    if result.samples.iter().any(|sample| sample.violations > 0) {
-        Exit::Bug
-    } else if result.failed().next().is_some() {
-        Exit::Failed
-    } else {
-        objected.map_or(Exit::Fine, |(run, end)| report::exit_of(&run, &end))
-    }
+    let verdicts = result.samples.iter().map(|sample| &sample.verdict);
+    let worst = verdicts.max_by_key(|verdict| (verdict.found_a_bug(), verdict.status));
+    worst.map_or(Exit::Fine, |verdict| report::exit_of(verdict))
 }
 
-/// The first seed's run, where no seed broke anything and the answer is not yes all the same: an object was
-/// refused, or something that is not simulated could turn it.
+fn inconclusive(result: &Sweep) -> Vec<u64> {
+    let all = result.samples.iter().filter(|sample| sample.verdict.status == Status::Inconclusive);
+    all.map(|sample| sample.seed).collect()
+}
+
+/// The run of the first inconclusive seed where none failed, played again to show its reasons.
 fn objected(staged: &Staged, result: &Sweep) -> Option<(Run, Report)> {
-    let plan = &staged.plan;
-    let is_open = result.failed().next().is_none() && (plan.is_bare || !plan.doubts.is_empty());
-    let seed = result.samples.first().filter(|_| is_open)?.seed;
-    let mut run = Run::new(plan.clone(), Options { seed: Some(seed), observe: true }).ok()?;
+    let seed = *inconclusive(result).first().filter(|_| result.status() == Status::Inconclusive)?;
+    let options = Options { seed: Some(seed), observe: true };
+    let mut run = Run::new(staged.plan.clone(), options).ok()?;
     let end = run.finish();
-    (report::exit_of(&run, &end) != Exit::Fine).then_some((run, end))
+    Some((run, end))
+}
+
+/// What the verdict of any seed assumes; of each kind of assumption the first.
+fn assumptions(result: &Sweep, lang: Lang) -> Vec<String> {
+    let mut found: Vec<&Assumption> = Vec::new();
+    for assumption in result.samples.iter().flat_map(|sample| &sample.verdict.assumptions) {
+        if found.iter().all(|known| discriminant(*known) != discriminant(assumption)) {
+            found.push(assumption);
+        }
+    }
+    found.into_iter().map(|own| crate::tell::verdict::assumption(own, lang)).collect()
 }
 
 /// `1..1000`, `1..=1000`, or a single seed.
@@ -196,8 +207,10 @@ fn to_text(staged: &Staged, result: &Sweep, measures: &[&Measure], screen: &mut 
         }
     }
     screen.line("");
-    if result.samples.iter().any(|sample| sample.assumes_dns) {
-        screen.wrapped("· ", Verdict::DnsAssumed.text(lang), Paint::Warning, 2);
+    let open = inconclusive(result);
+    if !open.is_empty() {
+        let args = [("count", open.len().to_string()), ("seeds", list(&open))];
+        screen.wrapped("? ", &Results::InconclusiveSeeds.fill(lang, &args), Paint::Plain, 2);
     }
 }
 
@@ -228,6 +241,9 @@ fn shape_lines(shape: &Distribution, size: f64, screen: &mut Screen) {
 /// The seeds that broke something, and what.
 fn failures(staged: &Staged, result: &Sweep, screen: &mut Screen) {
     let lang = screen.lang;
+    for assumption in assumptions(result, lang) {
+        screen.wrapped("· ", &assumption, Paint::Dim, 2);
+    }
     let failed: Vec<&Sample> = result.failed().collect();
     if failed.is_empty() {
         let sign = screen.mark(true);
@@ -240,7 +256,7 @@ fn failures(staged: &Staged, result: &Sweep, screen: &mut Screen) {
     for (number, expectation) in staged.plan.expect.iter().enumerate() {
         let broke: Vec<u64> = failed
             .iter()
-            .filter(|sample| sample.broken.contains(&number))
+            .filter(|sample| sample.verdict.expectation(number) == Status::Failed)
             .map(|sample| sample.seed)
             .collect();
         if !broke.is_empty() {
@@ -285,7 +301,9 @@ fn counterexample(staged: &Staged, sample: &Sample, kept: &[usize], screen: &mut
     for number in kept {
         screen.line(&format!("  {},", written(staged, *number)));
     }
-    if let Some(broken) = sample.broken.first().and_then(|number| plan.expect.get(*number)) {
+    if let Some(broken) =
+        sample.failed_expectations().next().and_then(|number| plan.expect.get(number))
+    {
         let what = [("what", demands::title(&broken.value, lang))];
         screen.wrapped("  ", &Sweeps::StillBroken.fill(lang, &what), Paint::Plain, 4);
     }
@@ -360,7 +378,10 @@ fn to_json(
             "quantiles": quantiles(&values).map(|shape| shape_json(&shape)),
             "samples": values,
             "seeds": result.samples.len(),
+            "status": result.status().word(),
             "failed": failed,
+            "inconclusive": inconclusive(result),
+            "assumptions": assumptions(result, lang),
             "remarks": assumed.as_slice(),
         });
         if let Some((run, end)) = objected {

@@ -4,26 +4,26 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::api::reasons::READY;
 use crate::api::{ConditionStatus, Kind, Node, ObjectKey, OwnerReference, Pod, Resource as _};
-use crate::kernel::{SimTime, Span};
-use crate::lab::{Finding, Outcome, Report, Run};
+use crate::kernel::{OrderedMap, SimTime, Span};
+use crate::lab::{Finding, Outcome, Report, Run, Status};
 use crate::observe::{Observation, is_of_system};
 use crate::scenario::Plan;
-use crate::scenario::doubt::{Doubt, Turn};
 use crate::scenario::expect::{Demand as _, Expectation};
+use crate::tell::verdict as words;
 use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::cli::Talk;
-use crate::texts::verdict::{Compares, Verdict};
+use crate::texts::verdict::{Compares, Results, Verdict};
 
-use super::exit::Exit;
 use super::screen::{Paint, Screen};
 use super::stage::{Staged, again};
-use super::{demands, end, form, report, sights};
+use super::{demands, form, report, sights};
 
 /// Columns of the labels.
 const LABEL: usize = 20;
 /// So many pods that are not ready are named.
 const PODS_MAX: usize = 5;
+/// So many lines of one status are shown where nobody wrote them, unless `-v` asks for all.
+const LINES_MAX: usize = 12;
 
 /// What a run is about, before it begins.
 pub(super) fn opening(staged: &Staged, seed: u64, screen: &mut Screen) {
@@ -57,26 +57,8 @@ pub(super) fn opening(staged: &Staged, seed: u64, screen: &mut Screen) {
 pub(super) fn closing(staged: &Staged, run: &Run, end: &Report, screen: &mut Screen) {
     let plan = run.plan();
     headline(run, end, screen);
-    let expectations = plan.expect.iter().map(|expectation| &expectation.value);
-    for (expectation, outcome) in expectations.zip(&end.outcomes) {
-        judged(expectation, outcome, (staged, run), screen);
-    }
-    for violation in &end.violations {
-        let text = format!("{}: {}", violation.law, violation.seen);
-        let sign = screen.mark(false);
-        screen.wrapped(&format!("  {sign} "), &text, Paint::Bad, 4);
-    }
-    for why in report::refused(run, screen.lang) {
-        let text = Verdict::Refused.fill(screen.lang, &[("why", why)]);
-        let sign = screen.mark(false);
-        screen.wrapped(&format!("  {sign} "), &text, Paint::Bad, 4);
-    }
-    drains(run, screen);
-    down(run, end, screen);
-    for doubt in report::doubts(run, end) {
-        let text = doubted(doubt, screen.lang);
-        screen.wrapped("  ? ", &text, Paint::Plain, 4);
-    }
+    expectations(run, end, screen);
+    findings(run, end, screen);
     if screen.look.quiet {
         row(screen, Verdict::Digest.text(screen.lang), &end.digest.to_string());
         return;
@@ -90,122 +72,106 @@ pub(super) fn closing(staged: &Staged, run: &Run, end: &Report, screen: &mut Scr
     screen.line("");
     row(screen, Verdict::Digest.text(screen.lang), &end.digest.to_string());
     row(screen, Verdict::Again.text(screen.lang), &command);
-    if report::exit_of(run, end) == Exit::Bug {
+    if end.verdict.found_a_bug() {
         let hint = Talk::BugHint.fill(screen.lang, &[("command", command)]);
         screen.complain(&format!("{}\n{hint}", Talk::BugTitle.text(screen.lang)));
     }
 }
 
-/// Drains that have not ended well: a fault where nobody wrote expectations, else worth a word.
-fn drains(run: &Run, screen: &mut Screen) {
-    for one in report::drains(run) {
-        let text = one.text(screen.lang);
-        if run.plan().is_bare {
-            screen.wrapped(&format!("  {} ", screen.mark(false)), &text, Paint::Bad, 4);
-        } else {
-            screen.wrapped("  · ", &text, Paint::Warning, 4);
-        }
-    }
-}
-
-/// What is down at the end, where nobody wrote expectations.
-fn down(run: &Run, end: &Report, screen: &mut Screen) {
-    let Some(seen) = run.seen() else { return };
-    for assumed in end::assumed(run, screen.lang) {
-        screen.wrapped("  · ", assumed, Paint::Warning, 4);
-    }
-    for one in end::idle(run, end) {
-        screen.wrapped("  · ", &one.text(&seen.model, screen.lang), Paint::Warning, 4);
-    }
-    for one in end::all(run, end) {
-        let text = one.text(&seen.model, screen.lang);
-        if one.is_open(run.plan()) {
-            screen.wrapped("  ? ", &text, Paint::Plain, 4);
-        } else {
-            screen.wrapped(&format!("  {} ", screen.mark(false)), &text, Paint::Bad, 4);
-        }
-    }
-}
-
-/// What could turn the answer, and how.
-pub(super) fn doubted(doubt: &Doubt, lang: Lang) -> String {
-    let key = match doubt.turn {
-        Turn::Waits => Verdict::Waits,
-        Turn::Ends => Verdict::Ends,
-        Turn::Fails => Verdict::Fails,
-        Turn::Forbidden => Verdict::Forbidden,
-        Turn::Unready => Verdict::Unready,
-        Turn::Evicts => Verdict::Evicts,
-        Turn::Closed => Verdict::Closed,
-        Turn::Blocks => Verdict::Blocks,
-        Turn::Opens => Verdict::Opens,
-        Turn::Brings => Verdict::Brings,
-        Turn::Vetoes | Turn::Answers => Verdict::Vetoes,
-        Turn::Asks => Verdict::Asks,
-    };
-    key.fill(lang, &[("object", doubt.object.as_str()), ("field", doubt.field.as_str())])
-}
-
 fn headline(run: &Run, end: &Report, screen: &mut Screen) {
-    let lang = screen.lang;
-    let all = end.outcomes.len();
-    let held = end.outcomes.iter().filter(|outcome| !outcome.is_broken()).count();
-    // What was refused, and what is down though nobody named it, was expected, too.
-    let drains = if run.plan().is_bare { report::drains(run).len() } else { 0 };
-    let more = report::refused(run, lang).count() + drains + end::all(run, end).len();
-    let (named, all) = (all, all + more);
-    let broken = all - held;
-    let args = [
-        ("held", held.to_string()),
-        ("all", all.to_string()),
-        ("broken", broken.to_string()),
-        ("count", end.violations.len().max(report::doubts(run, end).count()).to_string()),
-        ("down", more.to_string()),
-    ];
-    let (key, paint) = if !end.violations.is_empty() {
-        (Verdict::Broken, Paint::Bad)
-    } else if report::exit_of(run, end) == Exit::Untold {
-        (Verdict::Untold, Paint::Bold)
-    } else if all == 0 {
-        let by_hand = run.plan().by_hand.is_some();
-        (if by_hand { Verdict::NothingByHand } else { Verdict::Nothing }, Paint::Bold)
-    } else if named == 0 {
-        let by_hand = run.plan().by_hand.is_some();
-        (if by_hand { Verdict::DownByHand } else { Verdict::Down }, Paint::Bad)
-    } else if broken == 0 {
-        (Verdict::Passed, Paint::Good)
+    let paint = if end.verdict.status == Status::Failed {
+        Paint::Bad
+    } else if end.verdict.status == Status::Passed && !end.outcomes.is_empty() {
+        Paint::Good
     } else {
-        (Verdict::Failed, Paint::Bad)
+        Paint::Bold
     };
     if !screen.look.quiet {
         screen.line("");
     }
-    let text = key.fill(lang, &args);
+    let text = words::headline(run, end, screen.lang);
     screen.line(&screen.painted(&text, paint));
 }
 
-fn judged(
-    expectation: &Expectation,
-    outcome: &Outcome,
-    (_, run): (&Staged, &Run),
-    screen: &mut Screen,
-) {
-    let lang = screen.lang;
-    let title = demands::title(expectation, lang);
-    if run.plan().is_open(expectation, outcome.is_broken()) {
-        return screen.wrapped("  ? ", &title, Paint::Plain, 4);
+/// Counts the lines of each status, and lets the first few through.
+struct Folding {
+    most: usize,
+    counts: OrderedMap<Status, usize>,
+}
+
+impl Folding {
+    fn new(folds: bool) -> Self {
+        Folding { most: if folds { LINES_MAX } else { usize::MAX }, counts: OrderedMap::new() }
     }
-    match outcome {
-        Outcome::Held(at) => {
-            let sign = screen.mark(true);
-            let at = at.map(|at| format!(" ({})", form::moment(lang, at))).unwrap_or_default();
-            screen.wrapped(&format!("  {sign} "), &format!("{title}{at}"), Paint::Plain, 4);
+
+    fn shows(&mut self, status: Status) -> bool {
+        let count = self.counts.entry(status).or_default();
+        *count += 1;
+        *count <= self.most
+    }
+
+    /// Says how many lines were left out.
+    fn finish(self, screen: &mut Screen) {
+        for (status, count) in self.counts.into_iter().filter(|(_, count)| *count > self.most) {
+            let count = [("count", (count - self.most).to_string())];
+            marked(status, &Results::MoreLines.fill(screen.lang, &count), screen);
         }
-        Outcome::Broken(finding) => {
-            let sign = screen.mark(false);
-            screen.wrapped(&format!("  {sign} "), &title, Paint::Bad, 4);
-            broken(expectation, finding, run, screen);
+    }
+}
+
+/// A line behind the sign of its status.
+fn marked(status: Status, text: &str, screen: &mut Screen) {
+    if status == Status::Inconclusive {
+        return screen.wrapped("  ? ", text, Paint::Plain, 4);
+    }
+    let has_passed = status == Status::Passed;
+    let paint = if has_passed { Paint::Plain } else { Paint::Bad };
+    screen.wrapped(&format!("  {} ", screen.mark(has_passed)), text, paint, 4);
+}
+
+/// Every expectation that somebody wrote, and the first few of the implicit ones.
+fn expectations(run: &Run, end: &Report, screen: &mut Screen) {
+    let lang = screen.lang;
+    let mut folding = Folding::new(run.plan().is_bare && !screen.look.verbose);
+    for (number, (expectation, outcome)) in run.plan().expect.iter().zip(&end.outcomes).enumerate()
+    {
+        let status = end.verdict.expectation(number);
+        if !folding.shows(status) {
+            continue;
         }
+        let mut title = demands::title(&expectation.value, lang);
+        if let (Status::Passed, Outcome::Held(Some(at))) = (status, outcome) {
+            title = format!("{title} ({})", form::moment(lang, *at));
+        }
+        marked(status, &title, screen);
+        if let (Status::Failed, Outcome::Broken(finding)) = (status, outcome) {
+            broken(&expectation.value, finding, run, screen);
+        }
+    }
+    folding.finish(screen);
+}
+
+/// The other reasons, then remarks and assumptions.
+fn findings(run: &Run, end: &Report, screen: &mut Screen) {
+    let (lang, in_full) = (screen.lang, screen.look.verbose);
+    let mut folding = Folding::new(!in_full);
+    for (status, text) in words::findings(run, end, lang, in_full) {
+        if folding.shows(status) {
+            marked(status, &text, screen);
+        }
+    }
+    folding.finish(screen);
+    let remarks = &end.verdict.remarks;
+    let shown = if in_full { remarks.len() } else { remarks.len().min(LINES_MAX) };
+    for remark in &remarks[..shown] {
+        screen.wrapped("  · ", &words::sentence(remark, run, end, lang), Paint::Warning, 4);
+    }
+    if shown < remarks.len() {
+        let count = [("count", (remarks.len() - shown).to_string())];
+        screen.wrapped("  · ", &Results::MoreLines.fill(lang, &count), Paint::Warning, 4);
+    }
+    for assumption in &end.verdict.assumptions {
+        screen.wrapped("  · ", &words::assumption(assumption, lang), Paint::Dim, 4);
     }
 }
 

@@ -23,6 +23,7 @@
 //! | `way` | a client's requests from name to answer; records of DNS; an object before and after |
 //! | `etcd` | etcd: its keys as a tree, and values as they lie on the disk |
 //! | `controllers` | Denetleyici: each controller with its queue |
+//! | `verdict` | Sonuç: the verdict with its reasons and assumptions |
 //! | `metrics` | Metrik: figures, and quantities over time |
 //! | `history` | quantities over time, from the facts |
 //! | `why` | Neden?: the chain of causes |
@@ -56,6 +57,7 @@ mod raft;
 mod request;
 mod scheduler;
 mod tables;
+mod verdict;
 mod way;
 mod why;
 mod yaml;
@@ -107,6 +109,7 @@ pub const VIEWS: &[View] = &[
     metrics::VIEW,
     etcd::VIEW,
     controllers::VIEW,
+    verdict::VIEW,
 ];
 
 impl View {

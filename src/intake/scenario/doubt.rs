@@ -272,6 +272,13 @@ impl Doubt {
         }
     }
 
+    /// The object that it decides on.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn subject(&self) -> &ObjectRef {
+        &self.of
+    }
+
     /// Whether it could keep pods from being there and ready, whatever happens later.
     pub(super) fn holds_pods_back(&self) -> bool {
         self.turn != Turn::Blocks

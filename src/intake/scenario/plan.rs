@@ -248,6 +248,16 @@ impl Plan {
         }
     }
 
+    /// The same run, judged by these expectations instead of its own or by its end.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn judged_by(mut self, expectations: impl IntoIterator<Item = Expectation>) -> Plan {
+        self.expect = expectations.into_iter().map(Spanned::bare).collect();
+        self.is_bare = false;
+        self.doubts.retain(Doubt::is_asked);
+        self
+    }
+
     /// Whether something that is not simulated could turn the outcome of an expectation that was
     /// `broken` or held. Manifests that came alone are judged as a whole: of them only what could
     /// still come up is open.

@@ -29,7 +29,7 @@ crate::texts! {
                  prova run leader-election --seed 7         plays a built-in scenario with another seed\n\n\
                  Built-in scenarios: {scenarios}\n\
                  Exit codes: 0 fine · 1 an expectation failed · 2 usage · 3 invalid scenario ·\n  \
-                 4 replay differs · 5 a bug of Prova's own · 6 file trouble · 7 cannot be told · 130 interrupted",
+                 4 replay differs · 5 a bug of Prova's own · 6 file trouble · 7 inconclusive · 130 interrupted",
         },
         Run { tr: "Senaryoyu ya da bildirim dosyalarını oynatır", en: "Plays a scenario or manifests" },
         Replay {

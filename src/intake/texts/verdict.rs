@@ -40,8 +40,8 @@ crate::texts! {
             en: "{client}: {lost} of the last {all} request(s) got no answer",
         },
         Untold {
-            tr: "Sonuç: söylenemez; benzetilmeyen {count} şey yanıtı değiştirebilir",
-            en: "Verdict: cannot be told; {count} thing(s) that are not simulated could turn the answer",
+            tr: "Sonuç: belirsiz; benzetilmeyen {count} şey yanıtı değiştirebilir",
+            en: "Verdict: inconclusive; {count} thing(s) that are not simulated could change the result",
         },
         Waits { tr: "{object}: {field} konteynerlerin başlamasını engelleyebilir", en: "{object}: {field} could keep containers from starting" },
         Ends { tr: "{object}: {field} içindeki program kendiliğinden bitebilir; bu, çalıştırılmadan bilinemez", en: "{object}: the program in {field} could end by itself; nobody can tell without running it" },
@@ -153,6 +153,33 @@ crate::texts! {
         Digest { tr: "damga", en: "digest" },
         Again { tr: "aynı koşu", en: "same run" },
         NotReady { tr: "Sonda hazır olmayan podlar", en: "Pods that are not ready at the end" },
+    }
+}
+
+crate::texts! {
+    /// The status of a verdict, its assumptions, and how its repeats are folded.
+    #[doc(hidden)]
+    #[non_exhaustive]
+    pub enum Results {
+        Verdict { tr: "Sonuç", en: "Verdict" },
+        Passed { tr: "geçti", en: "passed" },
+        Failed { tr: "kaldı", en: "failed" },
+        Inconclusive { tr: "belirsiz", en: "inconclusive" },
+        NotMet { tr: "{what} (görülen: {seen})", en: "{what} (seen: {seen})" },
+        Open { tr: "belirsiz: {why}", en: "inconclusive: {why}" },
+        NotObserved { tr: "koşu gözlenmedi", en: "the run was not observed" },
+        ImagesAssumed {
+            tr: "İmajların var olduğu ve çekilebildiği varsayıldı: {names}",
+            en: "It is assumed that the images exist and can be pulled: {names}",
+        },
+        AndMore { tr: "{names} ve {count} tane daha", en: "{names} and {count} more" },
+        Likewise { tr: "{error} (aynı türden {count} hata daha)", en: "{error} (and {count} more like it)" },
+        DefinitionsFirst {
+            tr: "{error}. Önce tanımları (CRD) ayrı bir dosyadan uygulayın: prova run crds.yaml app.yaml",
+            en: "{error}. Apply the definitions first, from a file of their own: prova run crds.yaml app.yaml",
+        },
+        MoreLines { tr: "… ve {count} tane daha (tümü için -v)", en: "… and {count} more (-v shows all)" },
+        InconclusiveSeeds { tr: "{count} tohumda sonuç belirsiz: {seeds}", en: "inconclusive with {count} of the seeds: {seeds}" },
     }
 }
 
@@ -393,6 +420,7 @@ mod tests {
     #[test]
     fn both_languages_are_complete() {
         assert_complete::<Verdict>();
+        assert_complete::<Results>();
         assert_complete::<Demands>();
         assert_complete::<Sights>();
         assert_complete::<Replays>();

@@ -10,9 +10,8 @@ use crate::scenario::expect::{Demand as _, Expectation};
 use crate::scenario::file::{Scenario, Step};
 use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::source::Sources;
-use crate::scenario::tree::spanned::Spanned;
 use crate::scenario::{Loaded, Overrides, load};
-use crate::tell::{cause, demands, form, sentence, sights};
+use crate::tell::{cause, demands, form, sentence, sights, verdict};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::course::Course;
@@ -207,9 +206,8 @@ fn same(part: Part, a: &Scenario, b: &Scenario) -> bool {
 
 /// The plan of a case: the learner's with the steps of the case and the checks of the exercise.
 pub(super) fn staged(exercise: &Exercise, plan: &Plan, case: Option<&str>) -> Plan {
-    let mut plan = plan.clone();
     let wanted = exercise.checks.iter().filter(|check| check.case.as_deref() == case);
-    plan.expect = wanted.map(|check| Spanned::bare(check.that.clone())).collect();
+    let mut plan = plan.clone().judged_by(wanted.map(|check| check.that.clone()));
     let more = exercise.cases.iter().filter(|one| Some(one.name.as_str()) == case);
     for step in more.flat_map(|one| &one.steps) {
         plan.steps.push(PlannedStep {
@@ -242,9 +240,12 @@ pub(super) fn checked(
         }
         let mut run = begin(Arc::new(staged(exercise, plan, case)), seed)?;
         let report = run.finish();
-        for (number, outcome) in numbers.into_iter().zip(&report.outcomes) {
+        for (place, (number, outcome)) in numbers.into_iter().zip(&report.outcomes).enumerate() {
             let check = &exercise.checks[number];
-            let line = line(exercise.check_name(number), &check.that, (outcome, &run), lang);
+            let mut line = line(exercise.check_name(number), &check.that, (outcome, &run), lang);
+            if let Some(why) = verdict::why_open(place, &run, &report, lang) {
+                (line.held, line.seen) = (false, why);
+            }
             lines.insert(number, Line { case: case.map(str::to_owned), ..line });
         }
     }

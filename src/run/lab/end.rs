@@ -5,6 +5,7 @@
 
 mod claims;
 mod commands;
+mod index;
 mod routes;
 mod unnoticed;
 
@@ -22,12 +23,12 @@ use crate::observe::Model;
 use crate::runtime::shell;
 use crate::scenario::Plan;
 use crate::scenario::bare::{is_well, wants_pods};
-use crate::scenario::manifest::selects;
 use crate::scenario::steps::Action;
 use crate::wire::cri::ContainerIndex;
 
 use super::Run;
 pub use commands::{Failure, failed};
+use index::Index;
 pub use unnoticed::{Halt, halt};
 
 /// So long after it should have been gone an object is stuck.
@@ -148,7 +149,10 @@ pub fn down(run: &Run) -> OrderedMap<(Kind, ObjectKey), Why> {
     let Some(seen) = run.seen() else { return OrderedMap::new() };
     let (plan, model, now) = (run.plan(), &seen.model, run.now());
     let is_harmless = |step: &Action| matches!(step, Action::CreateJob(_) | Action::Apply(_));
-    let harms = plan.steps.iter().any(|step| !is_harmless(&step.action.value));
+    let by_hand = run.actions().iter().map(|(_, done)| &done.action);
+    let mut steps = plan.steps.iter().map(|step| &step.action.value).chain(by_hand);
+    let harms = steps.any(|step| !is_harmless(step));
+    let index = Index::of(model);
     let ends = if harms { 2 } else { 1 };
     let mut found = OrderedMap::new();
     for pod in model.of::<Pod>() {
@@ -161,7 +165,8 @@ pub fn down(run: &Run) -> OrderedMap<(Kind, ObjectKey), Why> {
     for object in model.everything() {
         let place = (object.kind(), object.key());
         let counted = || is_unattended.then(|| unnoticed::unattended(object, model)).flatten();
-        if let Some(why) = stuck(object, now).or_else(|| whole(object, model, now)).or_else(counted)
+        if let Some(why) =
+            stuck(object, now).or_else(|| whole(object, &index, now)).or_else(counted)
         {
             found.entry(place).or_insert(why);
         }
@@ -260,7 +265,8 @@ fn stuck(object: &Object, now: SimTime) -> Option<Why> {
 }
 
 /// What is wrong with a workload or a Service as a whole.
-fn whole(object: &Object, model: &Model, now: SimTime) -> Option<Why> {
+fn whole<'m>(object: &'m Object, index: &Index<'m>, now: SimTime) -> Option<Why> {
+    let model = index.model;
     // Nobody here can say how a custom resource stands, so what an operator has made speaks for it.
     let is_part =
         object.meta().controller().is_some_and(|own| !matches!(own.kind, Kind::Custom(_)));
@@ -268,23 +274,23 @@ fn whole(object: &Object, model: &Model, now: SimTime) -> Option<Why> {
         return None;
     }
     if let Object::Service(service) = object {
-        let nobody = nobody(service, model).then_some(Why::Nobody);
-        return nobody.or_else(|| closed(service, model).map(Why::Closed));
+        let nobody = nobody(service, index).then_some(Why::Nobody);
+        return nobody.or_else(|| closed(service, index).map(Why::Closed));
     }
     if let Object::Job(job) = object {
         return judged(job, model, now)?.err();
     }
     if let Object::PersistentVolumeClaim(claim) = object {
-        return claims::unbound(claim, model, now);
+        return claims::unbound(claim, index, now);
     }
     if object.kind() == Kind::CronJob {
-        return last_job(object, model, now);
+        return last_job(object, index, now);
     }
     if let Object::HorizontalPodAutoscaler(scaler) = object {
         return not_scaling(scaler, object, model);
     }
     if monitoring::KINDS.contains(&object.kind()) {
-        return unmade(object, model);
+        return unmade(object, index);
     }
     if object.kind() == Kind::Ingress {
         return routes::no_backend(object, model);
@@ -313,8 +319,8 @@ fn whole(object: &Object, model: &Model, now: SimTime) -> Option<Why> {
 }
 
 /// A Prometheus or an Alertmanager whose operator is installed, and has not made a StatefulSet of that size.
-fn unmade(object: &Object, model: &Model) -> Option<Why> {
-    let operator = model.all(Kind::Deployment).find_map(operator_in)?;
+fn unmade(object: &Object, index: &Index<'_>) -> Option<Why> {
+    let (model, operator) = (index.model, operator_in(index.operator?)?);
     let wanted = stateful_set(object, operator)?.spec.replicas;
     let set = model.get(Kind::StatefulSet, &set_of(object));
     let made = set.and_then(Object::replicas).unwrap_or(0);
@@ -350,22 +356,19 @@ fn not_scaling(scaler: &HorizontalPodAutoscaler, object: &Object, model: &Model)
 
 /// Whether nobody answers for a Service that has or should have pods. One whose pods are all switched
 /// off is no fault.
-fn nobody(service: &Service, model: &Model) -> bool {
+fn nobody<'m>(service: &'m Service, index: &Index<'m>) -> bool {
+    let model = index.model;
     if service.spec.selector.is_empty() || model.ready_endpoints(&service.metadata.key()) > 0 {
         return false;
     }
-    let mut behind = model.everything().filter(|it| selects(service, it)).peekable();
+    let mut behind = index.behind(service).peekable();
     behind.peek().is_none() || behind.any(wants_pods)
 }
 
 /// A port of a Service's pods that none of them opens, as far as image and command tell.
-fn closed(service: &Service, model: &Model) -> Option<i32> {
-    let mut pods = model.of::<Pod>().filter(|pod| {
-        pod.metadata.namespace == service.metadata.namespace
-            && !service.spec.selector.is_empty()
-            && pod.metadata.labels.contains_all(&service.spec.selector)
-            && pod.is_ready()
-    });
+fn closed<'m>(service: &'m Service, index: &Index<'m>) -> Option<i32> {
+    let pods = index.behind(service).filter_map(Pod::of).map(AsRef::as_ref);
+    let mut pods = pods.filter(|pod: &&Pod| pod.is_ready());
     let first = pods.next()?;
     let pods: Vec<&Pod> = std::iter::once(first).chain(pods).collect();
     let targets = service.spec.ports.iter().filter(|own| own.protocol != "UDP");
@@ -424,11 +427,8 @@ fn judged(job: &Job, model: &Model, now: SimTime) -> Option<Result<(), Why>> {
 }
 
 /// A CronJob stands as the newest of its Jobs of which something can be told.
-fn last_job(object: &Object, model: &Model, now: SimTime) -> Option<Why> {
-    let uid = object.meta().uid;
-    let all = model.in_namespace(Kind::Job, &object.meta().namespace).filter_map(Job::of);
-    let own = all.filter(|job| job.metadata.controller().is_some_and(|owner| owner.uid == uid));
-    let mut jobs: Vec<_> = own.collect();
+fn last_job(object: &Object, index: &Index<'_>, now: SimTime) -> Option<Why> {
+    let (model, mut jobs) = (index.model, index.jobs.get(&object.meta().uid)?.clone());
     jobs.sort_by_key(|job| std::cmp::Reverse(job.metadata.creation_timestamp));
     jobs.into_iter().find_map(|job| judged(job, model, now))?.err()
 }

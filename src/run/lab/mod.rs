@@ -4,7 +4,9 @@
 //! |---|---|
 //! | `stage` | from a checked plan to a cluster's specification |
 //! | `run` | one run: the plan's agenda against the kernel's queue |
-//! | `judge` | expectations over time, and the verdict |
+//! | `judge` | expectations over time |
+//! | `verdict` | passed, failed or inconclusive, with reasons and assumptions |
+//! | `drains` | drains that have not finished |
 //! | `end` `fallen` | what is down at the end, where nobody wrote expectations; the same without Kubernetes |
 //! | `predicate` `linearizable` | whether something holds now; whether etcd's answers fit into one order |
 //! | `record` | what a recording holds, and comparing two runs |
@@ -25,6 +27,7 @@ mod actions;
 mod by_seed;
 mod checkpoints;
 mod compare;
+pub(crate) mod drains;
 mod end;
 mod fallen;
 mod fork;
@@ -43,6 +46,7 @@ mod stage;
 mod sweep;
 mod threads;
 mod timeline;
+pub(crate) mod verdict;
 
 pub use actions::{UserAction, UserActions};
 pub use by_seed::{RunsBySeed, SeedLine};
@@ -64,3 +68,4 @@ pub use stage::stage;
 pub use sweep::{Distribution, Sample, Sweep, quantiles, sweep};
 pub use threads::each;
 pub use timeline::{Mark, MarkKind, Moment, Timeline};
+pub use verdict::{Assumption, Cause, Reason, Status, Verdict, standing_caveat};

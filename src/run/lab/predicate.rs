@@ -1,4 +1,9 @@
-//! Whether something holds now, over the committed truth and what was seen.
+//! Evaluates a predicate on the present state.
+//!
+//! A name pattern (`replicaset/web-*`) needs at least one match, and every match must fit.
+
+mod label;
+pub(super) mod tally;
 
 use crate::api::Deployment;
 use crate::api::Kind;
@@ -8,11 +13,9 @@ use crate::api::ObjectKey;
 use crate::api::Pod;
 use crate::api::PodPhase;
 use crate::api::Progress;
-use crate::api::ReplicaSet;
-use crate::api::Resource;
 use crate::api::Str;
 use crate::api::rbac::{Caller, Policy, Target};
-use crate::kernel::OrderedSet;
+use crate::kernel::{OrderedSet, SimTime};
 use crate::observe::Model;
 use crate::observe::Observation;
 use crate::observe::is_of_system;
@@ -26,6 +29,11 @@ use crate::scenario::values::ObjectRef;
 use crate::wire::audit::AuditEvent;
 
 use super::stage::service_key;
+use label::label;
+use tally::Tally;
+
+/// Whether a predicate holds, and what was seen.
+pub(super) type Evaluation = (bool, String);
 
 /// Whether `predicate` holds, and what was seen (short, for people and programs).
 #[must_use]
@@ -34,9 +42,11 @@ pub fn holds(predicate: &Predicate, seen: &Observation) -> (bool, String) {
     match predicate {
         Predicate::Ready(what) => replicas(what, model, false),
         Predicate::Available(what) => replicas(what, model, true),
-        Predicate::RolledOut(what) => rolled_out(&what.of.value, model),
+        Predicate::RolledOut(what) => every_match(&what.of.value, model, rolled_out),
         Predicate::Pods(what) => pods(what, model),
-        Predicate::Condition(what) => condition(what, model),
+        Predicate::Condition(what) => {
+            every_match(&what.of.value, model, |object| condition(what, object))
+        }
         Predicate::Exists(what) => {
             let found = matching(&what.of.value, model).next().is_some();
             (found, if found { "exists".into() } else { "missing".into() })
@@ -60,34 +70,62 @@ pub fn holds(predicate: &Predicate, seen: &Observation) -> (bool, String) {
         Predicate::Can(what) => can(what, model),
         Predicate::WhoCan(what) => who_can(what, model),
         Predicate::Event(filter) => {
-            let found = model.of::<crate::api::Event>().any(|event| event_fits(filter, event));
-            (found, if found { "seen".into() } else { "not seen".into() })
+            let fits = |event: &crate::api::Event| event_fits(filter, event);
+            // An Event that has expired was seen all the same.
+            let written = seen.metrics.event_beyond(0, (SimTime::ZERO, SimTime::MAX), fits);
+            event_seen(written.is_some() || model.of::<crate::api::Event>().any(fits))
         }
-        Predicate::Field(what) => field(what, model),
+        Predicate::Field(what) => every_match(&what.of.value, model, |object| field(what, object)),
         Predicate::Data(what) => data(what, seen),
         Predicate::Answer(what) => answer(what, seen),
         Predicate::Linearizable(what) => {
             super::linearizable::linearizable(what, seen.history.operations())
         }
         Predicate::Audited(what) => audited(what, seen),
-        Predicate::All(parts) => {
-            let failed = parts.iter().map(|part| holds(part, seen)).find(|(held, _)| !held);
-            failed.unwrap_or((true, "all hold".into()))
-        }
-        Predicate::Any(parts) => {
-            let all: Vec<(bool, String)> = parts.iter().map(|part| holds(part, seen)).collect();
-            match all.iter().find(|(held, _)| *held) {
-                Some((_, text)) => (true, text.clone()),
-                None => {
-                    (false, all.into_iter().map(|(_, text)| text).collect::<Vec<_>>().join("; "))
-                }
-            }
-        }
-        Predicate::Not(part) => {
-            let (held, text) = holds(part, seen);
-            (!held, text)
+        Predicate::All(_) | Predicate::Any(_) | Predicate::Not(_) => {
+            combine(predicate, &mut |leaf| holds(leaf, seen))
         }
     }
+}
+
+/// Evaluates `all`, `any` and `not`, and names the parts that decide. `leaf` is called once for every
+/// other predicate, from left to right.
+pub(super) fn combine(
+    predicate: &Predicate,
+    leaf: &mut dyn FnMut(&Predicate) -> Evaluation,
+) -> Evaluation {
+    if let Predicate::Not(part) = predicate {
+        let (held, text) = combine(part, leaf);
+        return (!held, text);
+    }
+    let (Predicate::All(parts) | Predicate::Any(parts)) = predicate else { return leaf(predicate) };
+    let results: Vec<Evaluation> = parts.iter().map(|part| combine(part, leaf)).collect();
+    let named = |(part, (_, text)): (&Predicate, &Evaluation)| match label(part) {
+        Some(label) => format!("`{label}`: {text}"),
+        None => text.clone(),
+    };
+    let is_any = matches!(predicate, Predicate::Any(_));
+    match parts.iter().zip(&results).find(|(_, (held, _))| *held == is_any) {
+        Some(deciding) => (is_any, named(deciding)),
+        None if is_any => {
+            (false, parts.iter().zip(&results).map(named).collect::<Vec<_>>().join("; "))
+        }
+        None => (true, "all hold".into()),
+    }
+}
+
+/// The result of an `event` predicate.
+pub(super) fn event_seen(found: bool) -> Evaluation {
+    (found, if found { "seen".into() } else { "not seen".into() })
+}
+
+/// Evaluates `check` on every object that a reference means; the first that fails decides.
+fn every_match(of: &ObjectRef, model: &Model, check: impl Fn(&Object) -> Evaluation) -> Evaluation {
+    let mut results = matching(of, model).map(|object| (object, check(object)));
+    let Some(first) = results.next() else { return (false, "missing".into()) };
+    let (object, (held, text)) =
+        if first.1.0 { results.find(|(_, (held, _))| !held).unwrap_or(first) } else { first };
+    (held, if of.is_pattern() { format!("`{}`: {text}", object.meta().name) } else { text })
 }
 
 /// How objects lie in etcd: `k8s:enc:…` or in plain text, which is what counts when one of them does.
@@ -181,12 +219,9 @@ pub fn event_fits(filter: &EventFilter, event: &crate::api::Event) -> bool {
 /// The objects that a reference means.
 fn matching<'a>(of: &'a ObjectRef, model: &'a Model) -> impl Iterator<Item = &'a Object> {
     let named = if of.is_pattern() { None } else { one(of, model) };
-    let all = of.is_pattern().then(|| model.all(of.kind)).into_iter().flatten();
-    let fits = |object: &&Object| {
-        let meta = object.meta();
-        of.matches(of.kind, &meta.namespace, &meta.name)
-    };
-    named.into_iter().chain(all.filter(fits))
+    let namespace = if of.kind.is_namespaced() { of.namespace.as_str() } else { "" };
+    let all = of.name.strip_suffix('*').map(|start| model.with_prefix(of.kind, (namespace, start)));
+    named.into_iter().chain(all.into_iter().flatten())
 }
 
 fn one<'a>(of: &ObjectRef, model: &'a Model) -> Option<&'a Object> {
@@ -201,34 +236,30 @@ fn node<'a>(name: &str, model: &'a Model) -> Option<&'a Node> {
     }
 }
 
-/// Ready or available replicas against the wanted number.
-fn replicas(what: &Replicas, model: &Model, available: bool) -> (bool, String) {
+/// Ready or available replicas against the wanted number. Those of a pattern's matches are added up.
+fn replicas(what: &Replicas, model: &Model, available: bool) -> Evaluation {
     let of = &what.of.value;
     if matches!(of.kind, Kind::Pod | Kind::Node) {
-        let all: Vec<bool> = matching(of, model).map(is_ready).collect();
-        let ready = all.iter().filter(|ready| **ready).count();
-        let wanted = what.replicas.map_or(all.len().max(1), |number| number as usize);
-        return (ready >= wanted, format!("ready {ready}/{wanted}"));
+        return Tally::of(matching(of, model), is_ready).ready(what);
     }
-    let (have, wants) = match one(of, model) {
-        Some(Object::Deployment(deployment)) => {
-            let Deployment { spec, status, .. } = deployment.as_ref();
-            let have = if available { status.available_replicas } else { status.ready_replicas };
-            (have, spec.replicas)
-        }
-        Some(Object::ReplicaSet(set)) => {
-            let ReplicaSet { spec, status, .. } = set.as_ref();
-            let have = if available { status.available_replicas } else { status.ready_replicas };
-            (have, spec.replicas)
-        }
-        other => match other.and_then(Object::progress) {
-            Some(it) => (if available { it.available } else { it.ready }, it.wanted),
-            None => return (false, "missing".into()),
-        },
+    let counts = |object: &Object| {
+        let (ready, of_age, wanted) = if let Object::Deployment(it) = object {
+            (it.status.ready_replicas, it.status.available_replicas, it.spec.replicas)
+        } else if let Object::ReplicaSet(it) = object {
+            (it.status.ready_replicas, it.status.available_replicas, it.spec.replicas)
+        } else {
+            object.progress().map(|it| (it.ready, it.available, it.wanted))?
+        };
+        Some((i64::from(if available { of_age } else { ready }), i64::from(wanted)))
     };
-    let wanted = what.replicas.map_or(i64::from(wants), i64::from);
+    let all: Vec<(i64, i64)> = matching(of, model).filter_map(counts).collect();
+    let (have, wanted) = match (all.first(), what.replicas) {
+        (None, _) => return (false, "missing".into()),
+        (Some(_), Some(wanted)) => (all.iter().map(|(have, _)| have).sum(), i64::from(wanted)),
+        (Some(first), None) => *all.iter().find(|(have, wanted)| have < wanted).unwrap_or(first),
+    };
     let word = if available { "available" } else { "ready" };
-    (i64::from(have) >= wanted, format!("{word} {have}/{wanted}"))
+    (have >= wanted, format!("{word} {have}/{wanted}"))
 }
 
 fn is_ready(object: &Object) -> bool {
@@ -241,14 +272,13 @@ fn is_ready(object: &Object) -> bool {
 
 /// As `kubectl rollout status` decides.
 /// Source: kubernetes/kubectl:pkg/polymorphichelpers/rollout_status.go.
-fn rolled_out(of: &ObjectRef, model: &Model) -> (bool, String) {
-    let found = one(of, model);
-    if let Some(it) = found.and_then(Object::progress) {
+fn rolled_out(object: &Object) -> Evaluation {
+    if let Some(it) = object.progress() {
         let Progress { wanted, have, updated, available, .. } = it;
         let text = format!("updated {updated}/{wanted}, available {available}, total {have}");
         return (it.rolled_out, text);
     }
-    let Some(Object::Deployment(deployment)) = found else { return (false, "missing".into()) };
+    let Object::Deployment(deployment) = object else { return (false, "missing".into()) };
     let Deployment { metadata, spec, status } = deployment.as_ref();
     let done = status.observed_generation >= metadata.generation
         && status.updated_replicas >= spec.replicas
@@ -269,28 +299,25 @@ fn within(count: u64, (least, most, exactly): (Option<u64>, Option<u64>, Option<
         && (!nothing_said || count > 0)
 }
 
-fn pods(what: &Pods, model: &Model) -> (bool, String) {
-    let fits = |pod: &Pod| {
-        what.phase.is_none_or(|phase| pod.status.phase == phase)
-            && what.ready.is_none_or(|ready| pod.is_ready() == ready)
-            && what.on.as_ref().is_none_or(|node| pod.spec.node_name == node.value)
+fn pods(what: &Pods, model: &Model) -> Evaluation {
+    let fits = |pod: &&Pod| pod_fits(what, pod);
+    let count = match (&what.of, what.phase) {
+        (None, Some(phase)) if what.ready.is_none() && what.on.is_none() => model.in_phase(phase),
+        (None, _) => model.of::<Pod>().filter(|pod| !is_of_system(pod)).filter(fits).count() as u64,
+        (Some(of), _) => controlled(what, &of.value, model)
+            .unwrap_or_else(|| pods_of(&of.value, model).into_iter().filter(fits).count() as u64),
     };
-    let every_pod = what.of.is_none() && what.ready.is_none() && what.on.is_none();
-    if let (true, Some(phase)) = (every_pod, what.phase) {
-        let count = model.in_phase(phase);
-        let held = within(count, (what.at_least, what.at_most, what.exactly));
-        return (held, format!("{count} pods"));
-    }
-    let count = match &what.of {
-        None => {
-            let own = model.of::<Pod>().filter(|pod| !is_of_system(pod));
-            own.filter(|pod| fits(pod)).count() as u64
-        }
-        Some(of) => match controlled(what, &of.value, model) {
-            Some(count) => count,
-            None => pods_of(&of.value, model).into_iter().filter(|pod| fits(pod)).count() as u64,
-        },
-    };
+    pod_count(what, count)
+}
+
+/// Whether a pod has the phase, the readiness and the node that are asked for.
+fn pod_fits(what: &Pods, pod: &Pod) -> bool {
+    what.phase.is_none_or(|phase| pod.status.phase == phase)
+        && what.ready.is_none_or(|ready| pod.is_ready() == ready)
+        && what.on.as_ref().is_none_or(|node| pod.spec.node_name == node.value)
+}
+
+fn pod_count(what: &Pods, count: u64) -> Evaluation {
     (within(count, (what.at_least, what.at_most, what.exactly)), format!("{count} pods"))
 }
 
@@ -309,27 +336,37 @@ fn controlled(what: &Pods, of: &ObjectRef, model: &Model) -> Option<u64> {
 /// The pods that a reference means: pods by name, or those of every object it names.
 fn pods_of<'a>(of: &ObjectRef, model: &'a Model) -> Vec<&'a Pod> {
     if of.kind == Kind::Namespace {
-        let namespace = Str::from(of.name.as_str());
-        return model
-            .in_namespace(Kind::Pod, &namespace)
-            .filter_map(|pod| Pod::of(pod).map(AsRef::as_ref))
-            .collect();
+        let is_inside = |pod: &&Pod| of.matches(Kind::Namespace, "", &pod.metadata.namespace);
+        return model.of::<Pod>().filter(is_inside).collect();
     }
     let keys: Vec<ObjectKey> = matching(of, model).map(Object::key).collect();
-    keys.iter().flat_map(|key| model.pods_of(of.kind, key)).collect()
+    let mut pods: Vec<&Pod> = keys.iter().flat_map(|key| model.pods_of(of.kind, key)).collect();
+    // Two Services may select one pod.
+    let mut known = OrderedSet::new();
+    pods.retain(|pod| of.kind != Kind::Service || known.insert(&pod.metadata.name));
+    pods
 }
 
-fn condition(what: &HasCondition, model: &Model) -> (bool, String) {
-    let Some(object) = one(&what.of.value, model) else { return (false, "missing".into()) };
-    let Some(conditions) = object.conditions() else { return (false, "no conditions".into()) };
-    match conditions.get(&what.kind) {
-        None => (false, format!("{} unset", what.kind)),
-        Some(found) => {
-            let fits = found.status == what.is
-                && what.reason.as_ref().is_none_or(|reason| found.reason == reason.as_str());
-            (fits, format!("{}={:?} ({})", what.kind, found.status, found.reason))
-        }
-    }
+fn condition(what: &HasCondition, object: &Object) -> Evaluation {
+    let found = match object.conditions() {
+        Some(conditions) => conditions
+            .get(&what.kind)
+            .map(|found| (format!("{:?}", found.status), found.reason.to_string())),
+        None => untyped_condition(&what.kind, object),
+    };
+    let Some((status, reason)) = found else { return (false, format!("{} unset", what.kind)) };
+    let fits = status == format!("{:?}", what.is)
+        && what.reason.as_ref().is_none_or(|wanted| reason == *wanted);
+    (fits, format!("{}={status} ({reason})", what.kind))
+}
+
+/// Status and reason of a condition of a kind that is kept as JSON, such as a Gateway.
+fn untyped_condition(kind: &str, object: &Object) -> Option<(String, String)> {
+    let json = object.to_json();
+    let all = json.pointer("/status/conditions")?.as_array()?;
+    let found = all.iter().find(|condition| condition["type"] == kind)?;
+    let text = |field: &str| found[field].as_str().unwrap_or_default().to_owned();
+    Some((text("status"), text("reason")))
 }
 
 fn endpoints(what: &Endpoints, model: &Model) -> (bool, String) {
@@ -350,20 +387,21 @@ fn leader(election: Election, seen: &Observation) -> (bool, String) {
 }
 
 /// Whether such an entry stands in the audit trail.
-fn audited(what: &Audited, seen: &Observation) -> (bool, String) {
+fn audited(what: &Audited, seen: &Observation) -> Evaluation {
+    let found = seen.trail.iter().find_map(|(_, event)| audit_match(what, event));
+    found.unwrap_or_else(|| (false, "no such entry".into()))
+}
+
+/// The result of an `audited` predicate, if this event makes it true.
+pub(super) fn audit_match(what: &Audited, event: &AuditEvent) -> Option<Evaluation> {
     let is = |wanted: &Option<String>, found: &str| wanted.as_ref().is_none_or(|own| own == found);
-    let fits = |event: &AuditEvent| {
-        let who = is(&what.user, &event.user) || what.user.as_deref() == event.acts_as.as_deref();
-        let (namespace, name) = (&event.key.namespace, &event.key.name);
-        let of = what.of.as_ref();
-        who && is(&what.verb, event.verb)
-            && of.is_none_or(|of| of.value.matches(event.kind, namespace, name))
-            && what.code.is_none_or(|code| code == event.code)
-    };
-    match seen.trail.iter().find(|(_, event)| fits(event)) {
-        Some((_, event)) => (true, format!("{} {} {}", event.user, event.verb, event.key.name)),
-        None => (false, "no such entry".into()),
-    }
+    let who = is(&what.user, &event.user) || what.user.as_deref() == event.acts_as.as_deref();
+    let (namespace, name) = (&event.key.namespace, &event.key.name);
+    let fits = who
+        && is(&what.verb, event.verb)
+        && what.of.as_ref().is_none_or(|of| of.value.matches(event.kind, namespace, name))
+        && what.code.is_none_or(|code| code == event.code);
+    fits.then(|| (true, format!("{} {} {name}", event.user, event.verb)))
 }
 
 /// Whether a command was answered so; otherwise what it was answered last.
@@ -400,8 +438,7 @@ fn data(what: &Data, seen: &Observation) -> (bool, String) {
     if first.0 { all.find(|(held, _)| !held).unwrap_or(first) } else { first }
 }
 
-fn field(what: &Field, model: &Model) -> (bool, String) {
-    let Some(object) = one(&what.of.value, model) else { return (false, "missing".into()) };
+fn field(what: &Field, object: &Object) -> Evaluation {
     let json = object.to_json();
     let at = what.path.value.find(&json);
     let text = at.as_str().map_or_else(|| at.to_string(), str::to_owned);

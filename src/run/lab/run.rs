@@ -5,8 +5,9 @@
 
 mod agenda;
 mod applies;
+mod bookmarks;
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use crate::api::Object;
 use crate::cluster::BuildError;
@@ -26,16 +27,16 @@ use crate::observe::Observation;
 use crate::observe::Violation;
 use crate::scenario::hands::{ActiveFaults, Hands};
 use crate::scenario::plan::Plan;
-use crate::wire::Note;
 use crate::wire::proxy::ProxyIn;
 
 use super::actions::{UserAction, UserActions};
 use super::judge::{Judge, Outcome};
-use super::predicate::holds;
 use super::stage::{
     has, is_flow_control, is_gateway, is_ingress, is_network_policy, is_registration, stage,
 };
+use super::verdict::{Status, Verdict};
 use agenda::{Due, Rank};
+use bookmarks::Waiting;
 
 /// From so many nodes on only what a verdict needs is observed: the story of 150,000 pods is for
 /// nobody to read, and it would fill the memory.
@@ -71,7 +72,9 @@ pub struct Run {
     seen: Option<Box<Observation>>,
     judge: Judge,
     bookmarks: OrderedMap<usize, SimTime>,
-    judged: u64,
+    waiting: Waiting,
+    /// The report at the plan's end, once somebody has asked for it.
+    final_report: OnceLock<Arc<Report>>,
     /// Agenda entries and deliveries so far: the address of this state.
     steps: u64,
 }
@@ -93,13 +96,15 @@ pub struct Report {
     pub violations: Vec<Violation>,
     /// Bookmarks that were reached, by their number.
     pub bookmarks: OrderedMap<usize, SimTime>,
+    /// Passed, failed or inconclusive, with the reasons and assumptions.
+    pub verdict: Arc<Verdict>,
 }
 
 impl Report {
-    /// Whether every expectation held.
+    /// Whether the verdict is [`Status::Passed`].
     #[must_use]
     pub fn passed(&self) -> bool {
-        self.outcomes.iter().all(|outcome| matches!(outcome, Outcome::Held(_)))
+        self.verdict.status == Status::Passed
     }
 }
 
@@ -121,10 +126,16 @@ impl Run {
         sim.observe(detail);
         let directory = sim.world().directory().clone();
         let mut seen = options.observe.then(|| Box::new(Observation::new(directory, detail)));
+        let judge = Judge::new(plan.expect.iter().map(|expectation| expectation.value.clone()));
+        let waiting = Waiting::of(&plan);
+        if let Some(seen) =
+            seen.as_mut().filter(|_| judge.needs_details() || waiting.needs_details())
+        {
+            seen.keep_details();
+        }
         if let Some(seen) = seen.as_mut().filter(|_| spec.etcd_members > 0) {
             seen.know(&sim.world().everything());
         }
-        let judge = Judge::new(plan.expect.iter().map(|expectation| expectation.value.clone()));
         sim.boot();
         if let Some(snapshot) = &spec.snapshot {
             let machines =
@@ -145,7 +156,8 @@ impl Run {
             seen,
             judge,
             bookmarks: OrderedMap::new(),
-            judged: 0,
+            waiting,
+            final_report: OnceLock::new(),
             steps: 0,
         };
         run.fill_agenda();
@@ -224,16 +236,15 @@ impl Run {
     pub fn play_until(&mut self, until: SimTime) {
         let until = until.min(self.plan.until);
         while self.step_until(until) {}
-        self.sim.advance_to(until);
+        self.wait_until(until);
         self.flush();
-        self.look();
     }
 
     /// Plays `span` beyond the plan's end, for what comes after a settled run.
     pub fn play_on(&mut self, span: Span) {
         let until = self.sim.now() + span;
         while self.step_until(until) {}
-        self.sim.advance_to(until);
+        self.wait_until(until);
         self.flush();
     }
 
@@ -246,14 +257,33 @@ impl Run {
     /// The verdict as it would be if the run ended now.
     #[must_use]
     pub fn report(&self) -> Report {
-        let outcomes = match &self.seen {
-            Some(seen) => self.judge.verdict(self.sim.now(), seen),
-            None => Vec::new(),
-        };
+        if !self.is_over() {
+            return self.make_report();
+        }
+        Report::clone(self.final_report.get_or_init(|| Arc::new(self.make_report())))
+    }
+
+    /// What would become of each expectation if the run ended now; cheaper than a whole report.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn outcomes(&self) -> Vec<Outcome> {
+        self.seen().map(|seen| self.judge.verdict(self.sim.now(), seen)).unwrap_or_default()
+    }
+
+    /// How often an expectation was evaluated so far.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn evaluations(&self) -> u64 {
+        self.judge.evaluations()
+    }
+
+    fn make_report(&self) -> Report {
+        let outcomes = self.outcomes();
         let violations = self.seen.as_ref().map(|seen| seen.invariants.violations().to_vec());
         let mut violations = violations.unwrap_or_default();
         violations.extend(self.sim.standstill().map(|found| self.time_stands_still(found)));
         Report {
+            verdict: Arc::new(Verdict::of(self, &outcomes, &violations)),
             digest: self.sim.digest(),
             delivered: self.sim.delivered(),
             end: self.sim.now(),
@@ -310,13 +340,20 @@ impl Run {
 
     /// Lets time pass in which nothing is due.
     pub(super) fn wait_until(&mut self, at: SimTime) {
+        if at != self.sim.now() {
+            self.final_report.take();
+        }
+        self.pass_edges(self.sim.next_at().map_or(at, |next| next.min(at)));
         self.sim.advance_to(at);
     }
 
     /// One step that is due at `until` or before; false when there is none.
     pub(super) fn step_until(&mut self, until: SimTime) -> bool {
         let moved = self.one_step(until);
-        self.steps += u64::from(moved);
+        if moved {
+            self.steps += 1;
+            self.final_report.take();
+        }
         moved
     }
 
@@ -326,19 +363,16 @@ impl Run {
         let due_first = next_due.is_some_and(|due| next_event.is_none_or(|event| due <= event));
         if due_first {
             let Some(at) = next_due.filter(|at| *at <= until) else { return false };
-            self.sim.advance_to(at);
+            self.wait_until(at);
             self.carry_out();
             return true;
         }
-        if next_event.is_none_or(|at| at > until) {
-            return false;
-        }
+        let Some(at) = next_event.filter(|at| *at <= until) else { return false };
+        self.pass_edges(at);
         match &mut self.seen {
             Some(seen) => {
                 let moved = seen.watch_step(&mut self.sim);
-                if seen.changes() != self.judged {
-                    self.look();
-                }
+                self.look();
                 moved
             }
             None => self.sim.step(&mut Quiet),
@@ -371,48 +405,36 @@ impl Run {
         Hands::new(&mut self.sim, &mut self.active, objects)
     }
 
-    /// A bookmark is reached.
-    fn reach(&mut self, number: usize) {
-        let name = self.plan.bookmarks[number].name.value.as_str().into();
-        // The last event is named, not a new one: a bookmark is no part of the run.
-        let event = self.sim.last_event();
-        self.sim.note(event, Note::Bookmark(name));
-        self.bookmarks.insert(number, self.sim.now());
-    }
-
     fn flush(&mut self) {
         match &mut self.seen {
             Some(seen) => self.sim.flush(seen.as_mut()),
             None => self.sim.flush(&mut Quiet),
         }
+        self.look();
     }
 
-    /// Lets the judge and the waiting bookmarks look.
+    /// Opens and closes the windows that are due before anything happens at `next`.
+    fn pass_edges(&mut self, next: SimTime) {
+        let Some(seen) = &self.seen else { return };
+        self.judge.advance(next, seen);
+        let reached = self.waiting.advance(next, seen);
+        reached.into_iter().for_each(|number| self.reach(number));
+    }
+
+    /// Lets the judge and the waiting bookmarks evaluate what has changed.
     fn look(&mut self) {
         let Some(seen) = &self.seen else { return };
-        self.judged = seen.changes();
         let now = self.sim.now();
-        if !self.judge.is_due(now, seen) {
-            return;
+        if self.judge.is_due(now, seen) {
+            self.judge.look(now, seen);
         }
-        self.judge.look(now, seen);
-        let reached: Vec<usize> = self
-            .plan
-            .bookmarks
-            .iter()
-            .enumerate()
-            .filter(|(number, _)| !self.bookmarks.contains_key(number))
-            .filter_map(|(number, bookmark)| Some((number, bookmark.first.as_ref()?)))
-            .filter(|(_, first)| holds(&first.value, seen).0)
-            .map(|(number, _)| number)
-            .collect();
-        for number in reached {
-            self.reach(number);
-        }
+        let reached = self.waiting.look(now, seen);
+        reached.into_iter().for_each(|number| self.reach(number));
     }
 
     /// Numbers an intervention that changes nothing, for tests that a digest notices it.
     pub fn disturb(&mut self) {
+        self.final_report.take();
         self.sim.intervene(Slot::OUTSIDE, 99);
     }
 }

@@ -17,8 +17,8 @@ use super::sweep::{Sample, sweep};
 ///
 /// Errors: the plan's cluster cannot be built (a checked plan's can).
 pub fn shrink(plan: &Plan, sample: &Sample) -> Result<Vec<usize>, BuildError> {
-    let same = |other: &Sample| match sample.broken.first() {
-        Some(number) => other.broken.contains(number),
+    let same = |other: &Sample| match sample.failed_expectations().next() {
+        Some(number) => other.broken.contains(&number),
         None if sample.violations > 0 => other.violations > 0,
         None => other.down > 0,
     };

@@ -245,6 +245,7 @@ fn headers(said: &Traffic) -> Vec<(Str, Str)> {
 
 /// `frontend` or `shop/frontend`.
 pub(super) fn service_key(text: &str) -> ObjectKey {
+    let text = text.strip_prefix("service/").unwrap_or(text);
     let (namespace, name) = text.split_once('/').unwrap_or(("default", text));
     ObjectKey::new(namespace, name)
 }

@@ -10,11 +10,10 @@ use crate::cluster::BuildError;
 use crate::kernel::Digest;
 use crate::scenario::plan::Plan;
 
-use super::end::{down, failed};
-use super::fallen::fallen;
 use super::measure::Measure;
 use super::run::{Options, Run};
 use super::threads::each;
+use super::verdict::{Assumption, Cause, Status, Verdict};
 
 /// What one seed gave.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,6 +32,8 @@ pub struct Sample {
     pub assumes_dns: bool,
     /// The values of each measure, in the order asked for.
     pub values: Vec<Vec<u64>>,
+    /// The verdict of this seed's run.
+    pub verdict: Arc<Verdict>,
 }
 
 /// What all seeds gave, in their order.
@@ -85,14 +86,11 @@ pub fn sweep(
             seed,
             digest: report.digest,
             broken: broken.collect(),
-            down: if plan.is_bare {
-                down(&run).len() + fallen(&run).len() + failed(&run).count()
-            } else {
-                0
-            },
+            down: down(&report.verdict),
             violations: report.violations.len(),
-            assumes_dns: run.sim().world().assumes_dns(),
+            assumes_dns: report.verdict.assumptions.contains(&Assumption::DnsResolves),
             values: measures.iter().map(|measure| measure.of(&run)).collect(),
+            verdict: report.verdict,
         };
         progress(&sample);
         Ok(sample)
@@ -101,11 +99,24 @@ pub fn sweep(
     Ok(Sweep { samples: samples? })
 }
 
+/// How many things fail a run although no expectation names them.
+fn down(verdict: &Verdict) -> usize {
+    let failed = verdict.reasons.iter().filter(|own| own.status == Status::Failed);
+    failed.filter(|own| !matches!(own.cause, Cause::Expectation(_) | Cause::Invariant(_))).count()
+}
+
 impl Sample {
-    /// Whether an expectation or a law was broken, or something is down that should be up.
+    /// The numbers of the expectations that failed for certain; some of [`Sample::broken`].
+    #[doc(hidden)]
+    pub fn failed_expectations(&self) -> impl Iterator<Item = usize> {
+        let all = self.broken.iter().copied();
+        all.filter(|number| self.verdict.expectation(*number) == Status::Failed)
+    }
+
+    /// Whether the verdict is [`Status::Failed`].
     #[must_use]
     pub fn failed(&self) -> bool {
-        !self.broken.is_empty() || self.down > 0 || self.violations > 0
+        self.verdict.status == Status::Failed
     }
 }
 
@@ -117,7 +128,17 @@ impl Sweep {
         self.samples.iter().flat_map(of).collect()
     }
 
-    /// Seeds with a broken expectation or law.
+    /// The worst status of any seed.
+    #[must_use]
+    pub fn status(&self) -> Status {
+        self.samples
+            .iter()
+            .map(|sample| sample.verdict.status)
+            .max()
+            .unwrap_or(Status::Inconclusive)
+    }
+
+    /// The seeds that failed.
     pub fn failed(&self) -> impl Iterator<Item = &Sample> {
         self.samples.iter().filter(|sample| sample.failed())
     }

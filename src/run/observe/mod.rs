@@ -20,7 +20,8 @@
 //! | `tape` `chore` | the last messages and API calls, one by one; what timers are for |
 //! | `trace` | facts as JSON lines |
 //! | `trail` | the audit trail as JSON |
-//! | `metrics` | counts and durations: requests, leaderless time, recovery |
+//! | `metrics` `latency` | counts and durations: requests, leaderless time, recovery |
+//! | `journal` | the latest changes, for readers that evaluate incrementally |
 //! | `history` | what clients asked etcd and were told |
 //! | `upkeep` | commands that people typed, and how long the shop was closed |
 //! | `invariants` `terms` | laws of Raft and of the cluster, checked at every step |
@@ -50,6 +51,9 @@ mod folders;
 mod harm;
 mod history;
 mod invariants;
+#[doc(hidden)]
+pub mod journal;
+mod latency;
 mod metrics;
 mod model;
 mod notable;
@@ -73,7 +77,8 @@ pub use flow::{Answers, Flow};
 pub use folders::{Folder, Folders};
 pub use history::{History, Operation};
 pub use invariants::{Invariants, Violation};
-pub use metrics::{Latency, Metrics, RequestCounts};
+pub use latency::Latency;
+pub use metrics::{Metrics, RequestCounts};
 pub use model::{Change, Model, is_of_system};
 pub use story::{Told, columns, lost_name, role_name, tell, used};
 pub use tally::{Alike, Asked, Health, PodState, Tally};
@@ -103,6 +108,7 @@ use crate::wire::Msg;
 use crate::wire::Note;
 use crate::wire::audit::AuditEvent;
 use crate::wire::note::{AppliedRevision, RaftNote};
+use journal::{Entry, Journal};
 
 /// Everything that is observed of one run; a value, like the run itself.
 #[derive(Clone, Debug)]
@@ -137,6 +143,7 @@ pub struct Observation {
     pub trail: Chunks<(SimTime, Arc<AuditEvent>)>,
     /// Notes that may have changed the answer to a question.
     changes: u64,
+    journal: Journal,
 }
 
 impl Observation {
@@ -161,7 +168,23 @@ impl Observation {
             history: History::default(),
             trail: Chunks::default(),
             changes: 0,
+            journal: Journal::default(),
         }
+    }
+
+    /// Keeps Events, Leases and the pods that answered requests, also without full detail. It must be
+    /// called before anything is observed.
+    #[doc(hidden)]
+    pub fn keep_details(&mut self) {
+        (self.model, self.metrics) = (Model::new(false), Metrics::new(false));
+    }
+
+    /// The latest changes.
+    #[doc(hidden)]
+    #[inline]
+    #[must_use]
+    pub fn journal(&self) -> &Journal {
+        &self.journal
     }
 
     /// Takes in what was there before the run: it is true, and no news.
@@ -170,6 +193,7 @@ impl Observation {
             self.invariants.know(&change);
             self.metrics.know(&change);
         }
+        self.journal.invalidate();
     }
 
     /// From now on etcd's keys are counted by folder; `standing` is what is there so far.
@@ -238,15 +262,24 @@ impl Observation {
         }
         if let Note::Wrote { pod, container, path, text } = &noted.note {
             self.disks.write(&self.model, (pod, container), (path, text));
+            self.journal.push(Entry::File);
         }
         if let Note::Kubectl { command, outcome: Some(outcome) } = &noted.note {
             self.answers.push((command.clone(), outcome.clone()));
         }
+        if matches!(noted.note, Note::Kubectl { .. }) {
+            self.journal.push(Entry::Command);
+        }
+        if matches!(noted.note, Note::Leading { .. } | Note::Raft(RaftNote::Role { .. })) {
+            self.journal.push(Entry::Leaders);
+        }
         if let Note::Audited(event) = &noted.note {
+            self.journal.push(Entry::Audit(event.clone()));
             self.trail.push((noted.at, event.clone()));
         }
         if let Note::Kernel(KernelNote::Crashed(slot)) = &noted.note {
             self.crashed(noted.at, *slot);
+            self.journal.push(Entry::Leaders);
         }
         if let Note::Restored(restored) = &noted.note {
             let changes = self.model.restore(noted.at, restored);
@@ -254,6 +287,7 @@ impl Observation {
                 self.invariants.change(noted.at, change, &self.model);
                 self.metrics.count_unready(noted.at, change);
             }
+            self.journal.invalidate();
             self.facts.restored(noted, restored.revision, &changes);
             self.folders.iter_mut().for_each(|folders| folders.restore(restored));
         } else if let Note::Applied(applied) = &noted.note {
@@ -262,6 +296,7 @@ impl Observation {
                 self.invariants.change(noted.at, &change, &self.model);
                 self.metrics.change(noted.at, &change);
                 self.facts.change(noted, &change, &self.directory);
+                self.journal.push(Entry::Object(change));
             }
         } else {
             self.facts.note(noted, &self.directory);
@@ -276,6 +311,7 @@ impl Observer<Cluster> for Observation {
     }
 
     fn after(&mut self, _world: &Cluster, notes: &mut Vec<Noted<Note>>) {
+        self.journal.trim();
         for noted in notes.iter() {
             self.take(noted);
         }

@@ -264,6 +264,21 @@ impl Model {
             .filter_map(|place| self.kept(place))
     }
 
+    /// All objects of one kind and namespace whose names begin with `prefix`, sorted by name.
+    #[doc(hidden)]
+    pub fn with_prefix<'m>(
+        &'m self,
+        kind: Kind,
+        (namespace, prefix): (&'m str, &'m str),
+    ) -> impl Iterator<Item = &'m Object> {
+        let all = self.order.from(&(kind, ObjectKey::new(namespace, prefix)));
+        all.map(|(place, ())| place)
+            .take_while(move |(found, key)| {
+                *found == kind && key.namespace == namespace && key.name.starts_with(prefix)
+            })
+            .filter_map(|place| self.kept(place))
+    }
+
     /// All objects of one kind, typed.
     pub fn of<R: Resource>(&self) -> impl Iterator<Item = &R> {
         self.all(R::KIND).filter_map(|object| R::of(object).map(AsRef::as_ref))

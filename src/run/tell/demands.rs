@@ -9,12 +9,13 @@ use crate::scenario::expect::predicate::{
 use crate::scenario::expect::requests::Requests;
 use crate::scenario::expect::upkeep::Upkeep;
 use crate::scenario::expect::{Demand as _, Expectation};
-use crate::scenario::values::{Duration, ObjectRef, Ratio};
+use crate::scenario::values::{Duration, Ratio};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::{Demands, Verdict};
 
 use super::form;
+pub use crate::lab::verdict::subject::{object_of, service_of};
 
 /// What people call it: its note, or the demand itself.
 pub fn title(expectation: &Expectation, lang: Lang) -> String {
@@ -74,27 +75,6 @@ pub fn sentence(expectation: &Expectation, lang: Lang) -> String {
     }
 }
 
-/// The object that a predicate is about, if it is about one.
-pub fn object_of(expectation: &Expectation) -> Option<&ObjectRef> {
-    match expectation {
-        Expectation::Always(it) => of(&it.that),
-        Expectation::Never(it) => of(&it.that),
-        Expectation::Eventually(it) => of(&it.that),
-        Expectation::Settles(it) => of(&it.that),
-        Expectation::Before(it) => of(&it.first),
-        Expectation::Count(_) | Expectation::Requests(_) | Expectation::Upkeep(_) => None,
-    }
-}
-
-/// The Service whose addresses an expectation is about: `("shop", "web")`.
-#[must_use]
-pub fn service_of(expectation: &Expectation) -> Option<(&str, &str)> {
-    let Expectation::Settles(settles) = expectation else { return None };
-    let Predicate::Endpoints(what) = &settles.that else { return None };
-    let name = what.service.value.as_str();
-    Some(name.split_once('/').unwrap_or(("default", name)))
-}
-
 /// The machine that a predicate speaks of, if it names one.
 pub(super) fn node_of(expectation: &Expectation) -> Option<&str> {
     match expectation {
@@ -122,31 +102,6 @@ fn on(predicate: &Predicate) -> Option<&str> {
         | Predicate::Data(_)
         | Predicate::Event(_)
         | Predicate::Endpoints(_)
-        | Predicate::Leader(_)
-        | Predicate::Tainted(_)
-        | Predicate::Cordoned(_)
-        | Predicate::Can(_)
-        | Predicate::WhoCan(_)
-        | Predicate::Answer(_)
-        | Predicate::Linearizable(_)
-        | Predicate::Audited(_) => None,
-    }
-}
-
-fn of(predicate: &Predicate) -> Option<&ObjectRef> {
-    match predicate {
-        Predicate::Ready(what) | Predicate::Available(what) => Some(&what.of.value),
-        Predicate::RolledOut(what) | Predicate::Exists(what) | Predicate::Encrypted(what) => {
-            Some(&what.of.value)
-        }
-        Predicate::Pods(pods) => pods.of.as_ref().map(|of| &of.value),
-        Predicate::Condition(condition) => Some(&condition.of.value),
-        Predicate::Field(field) => Some(&field.of.value),
-        Predicate::Data(data) => Some(&data.of.value),
-        Predicate::Event(filter) => filter.about.as_ref().map(|about| &about.value),
-        Predicate::All(parts) | Predicate::Any(parts) => parts.iter().find_map(of),
-        Predicate::Not(part) => of(part),
-        Predicate::Endpoints(_)
         | Predicate::Leader(_)
         | Predicate::Tainted(_)
         | Predicate::Cordoned(_)

@@ -1,79 +1,10 @@
-//! Drains that have not done what they should: those that still wait, and those that failed.
+//! Sentences for drains that wait or have failed.
 
-use crate::api::{Kind, ObjectKey, Pod, PodDisruptionBudget, Resource as _, Str};
-use crate::kernel::OrderedSet;
-use crate::observe::{Observation, What};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::Verdict;
-use crate::wire::Note;
 
-/// How the command begins; the node follows.
-const COMMAND: &str = "kubectl drain ";
-
-/// A drain that has not ended well.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Drain {
-    /// The node.
-    pub node: Str,
-    /// What keeps it.
-    pub why: Why,
-}
-
-/// What keeps a drain.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Why {
-    /// This disruption budget lets no pod go; kubectl asks again and again.
-    Held(Str),
-    /// It is not over yet.
-    Waits,
-    /// kubectl gave up and said so.
-    Failed(Str),
-}
-
-/// Drains that wait or have failed so far, one for each node: the last word counts.
-#[must_use]
-pub fn drains(seen: &Observation) -> Vec<Drain> {
-    let mut drains: Vec<Drain> = Vec::new();
-    let mut refused: OrderedSet<&ObjectKey> = OrderedSet::new();
-    for (_, fact) in seen.facts.iter() {
-        match &fact.what {
-            What::Noted(Note::EvictionRefused { pod, .. }) => {
-                refused.insert(pod);
-            }
-            What::Noted(Note::Kubectl { command, outcome }) => {
-                let Some(rest) = command.strip_prefix(COMMAND) else { continue };
-                let node = Str::from(rest.split(' ').next().unwrap_or_default());
-                let why = match outcome {
-                    None => Some(Why::Waits),
-                    Some(Ok(_)) => None,
-                    Some(Err(why)) => Some(Why::Failed(why.clone())),
-                };
-                drains.retain(|known| known.node != node);
-                drains.extend(why.map(|why| Drain { node, why }));
-            }
-            What::Noted(_) | What::Changed(_) => {}
-        }
-    }
-    for drain in drains.iter_mut().filter(|drain| drain.why == Why::Waits) {
-        if let Some(budget) = holder(&drain.node, &refused, seen) {
-            drain.why = Why::Held(budget);
-        }
-    }
-    drains
-}
-
-/// The budget that now holds a pod on `node` that was told to go.
-fn holder(node: &Str, refused: &OrderedSet<&ObjectKey>, seen: &Observation) -> Option<Str> {
-    let held = |pod: &&Pod| !pod.metadata.is_terminating() && refused.contains(&pod.metadata.key());
-    let budget = |pod: &Pod| {
-        let all = seen.model.in_namespace(Kind::PodDisruptionBudget, &pod.metadata.namespace);
-        let mut all = all.filter_map(PodDisruptionBudget::of);
-        let own = all.find(|own| own.status.disruptions_allowed == 0 && own.selects(pod));
-        own.map(|own| own.metadata.name.clone())
-    };
-    seen.model.pods_on(node).filter(held).find_map(budget)
-}
+pub use crate::lab::drains::{Drain, Why, drains};
 
 impl Drain {
     /// `drain n1 has not ended: the budget web allows no disruption`.

@@ -13,6 +13,7 @@
 //! | `state` | how an object stands |
 //! | `storage` | what a pod's storage waits for |
 //! | `demands` | an expectation as a sentence |
+//! | `verdict` | a verdict, its reasons and assumptions |
 //! | `drain` | drains that wait or have failed |
 //! | `cause` | what most likely stands behind a broken expectation |
 //! | `sights` | what was seen instead, as a sentence |
@@ -21,7 +22,7 @@
 //! | `form` | times and numbers as a language writes them |
 //!
 //! Floor: 6
-//! Imports: kernel, api, wire, scenario, observe, texts
+//! Imports: kernel, api, wire, scenario, observe, lab, texts
 
 pub mod cause;
 pub mod demands;
@@ -35,6 +36,8 @@ pub mod sights;
 pub mod state;
 mod storage;
 mod tone;
+#[doc(hidden)]
+pub mod verdict;
 pub mod way;
 
 pub use tone::Tone;

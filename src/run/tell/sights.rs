@@ -12,6 +12,9 @@ use super::form;
 
 /// The sentence for what was seen.
 pub fn sentence(seen: &str, lang: Lang) -> String {
+    if let Some(parts) = seen.strip_prefix('`') {
+        return labelled(parts, lang);
+    }
     let whole = match seen {
         "seen" => Some(Sights::Seen),
         "not seen" => Some(Sights::NotSeen),
@@ -27,6 +30,15 @@ pub fn sentence(seen: &str, lang: Lang) -> String {
     }
     let found = counted(seen, lang).or_else(|| order(seen, lang)).or_else(|| requests(seen, lang));
     found.unwrap_or_else(|| seen.to_owned())
+}
+
+/// The parts of an `all` or an `any`, each behind its label in backticks; the first backtick is gone.
+fn labelled(parts: &str, lang: Lang) -> String {
+    let part = |part: &str| match part.split_once("`: ") {
+        Some((label, seen)) => format!("{label}: {}", sentence(seen, lang)),
+        None => part.to_owned(),
+    };
+    parts.split("; `").map(part).collect::<Vec<_>>().join("; ")
 }
 
 /// `ready 2/3`, `0 ready endpoints`, `4 pods`, `taints [a, b]`, a bare number of Events.
@@ -109,6 +121,11 @@ mod tests {
                 "2 istek yanıtlandı, 0 istek kayboldu; yanıtların yüzde 99'u en geç -; aynı düğümden gelen yanıt: 1",
             ),
             ("12", "12 olay"),
+            ("`event(Killing)`: not seen", "event(Killing): görülmedi"),
+            (
+                "`pods()`: 2 pods; `leader(etcd)`: no leader",
+                "pods(): 2 pod; leader(etcd): lider yok",
+            ),
             ("Ready=True (KubeletReady)", "Ready=True (KubeletReady)"),
         ];
         for (seen, said) in rows {

@@ -62,11 +62,12 @@ fn inside(scene: &Scene<'_>, target: &Target) -> Option<Page> {
 }
 
 fn page(scene: &Scene<'_>) -> Page {
-    let cluster = match &scene.run.plan().by_hand {
+    let mut cluster = match &scene.run.plan().by_hand {
         None => cluster(scene),
         Some(plan) if scene.run.plan().cluster.nodes.len() <= CARDS_MAX => shop::shop(scene, plan),
         Some(_) => return by_hand::page(scene),
     };
+    super::verdict::show_in(&mut cluster.head, scene);
     let title = Text::plain(cluster.head.says.as_str());
     Page { title, blocks: vec![Block::Picture(Picture::Cluster(Box::new(cluster)))] }
 }

@@ -7,6 +7,7 @@ mod by_hand;
 mod etcd;
 mod live;
 mod names;
+mod predicates;
 mod sides;
 mod timeline;
 mod webhooks;

@@ -128,7 +128,7 @@ const REASONS: &[&str] = &[
 ];
 
 /// A pod, and what makes pods.
-const POD_OWNERS: &[Kind] = &[
+pub(super) const POD_OWNERS: &[Kind] = &[
     Kind::Pod,
     Kind::Deployment,
     Kind::ReplicaSet,
@@ -306,7 +306,7 @@ impl Check<'_> {
         }
     }
 
-    fn of_kind(&mut self, of: &Spanned<ObjectRef>, kinds: &[Kind]) -> bool {
+    pub(super) fn of_kind(&mut self, of: &Spanned<ObjectRef>, kinds: &[Kind]) -> bool {
         if kinds.contains(&of.value.kind) {
             return true;
         }

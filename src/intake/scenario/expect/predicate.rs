@@ -1,7 +1,7 @@
 //! What can be true of a cluster at a moment.
 //!
 //! A predicate here is data; `observe` answers it over the objects of the API server and over what
-//! it has seen. Predicates about the past (`event`) become true once and stay true.
+//! it has seen. A name pattern needs at least one match, and every match must fit. Predicates about the past (`event`) become true once and stay true.
 
 use serde::Deserialize;
 
@@ -258,19 +258,19 @@ impl Predicate {
     /// Checks every name in it.
     pub(in crate::scenario) fn check(&self, check: &mut Check<'_>) {
         match self {
-            Predicate::Ready(what) | Predicate::Available(what) => check.object(&what.of),
+            Predicate::Ready(what) | Predicate::Available(what) => check.readiness(&what.of),
             Predicate::RolledOut(what) => check.rolling(&what.of),
             Predicate::Exists(what) | Predicate::Encrypted(what) => check.object(&what.of),
             Predicate::Pods(pods) => {
                 if let Some(of) = &pods.of {
-                    check.object(of);
+                    check.pod_source(of);
                 }
                 if let Some(node) = &pods.on {
                     check.node(node);
                 }
                 check.bounds([pods.at_least, pods.at_most, pods.exactly]);
             }
-            Predicate::Condition(condition) => check.object(&condition.of),
+            Predicate::Condition(condition) => check.conditions(&condition.of),
             Predicate::Endpoints(endpoints) => {
                 check.service(&endpoints.service);
                 check.bounds([endpoints.at_least, endpoints.at_most, endpoints.exactly]);

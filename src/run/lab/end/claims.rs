@@ -1,14 +1,11 @@
 //! Claims that get no volume and that no pod tells of.
 
 use crate::api::storage_class::DEFAULT_STORAGE_CLASS;
-use crate::api::{
-    Event, Kind, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, Resource as _,
-    StorageClass, Str,
-};
+use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Resource as _, StorageClass, Str};
 use crate::kernel::{SimTime, Span};
-use crate::observe::Model;
 
 use super::Why;
+use super::index::Index;
 
 /// After this time a claim should have its volume: whoever makes one has made it.
 const BOUND_WITHIN: Span = Span::secs(60);
@@ -18,14 +15,17 @@ const PROGRESS: [&str; 2] = ["Provisioning", "ProvisioningSucceeded"];
 
 /// Why a claim stays without a volume. None where a pod uses it, since the pod tells it, and none where its
 /// class waits for a pod (`WaitForFirstConsumer`).
-pub(super) fn unbound(claim: &PersistentVolumeClaim, model: &Model, now: SimTime) -> Option<Why> {
-    let meta = &claim.metadata;
+pub(super) fn unbound(
+    claim: &PersistentVolumeClaim,
+    index: &Index<'_>,
+    now: SimTime,
+) -> Option<Why> {
+    let (model, meta) = (index.model, &claim.metadata);
     let is_young = meta.creation_timestamp.is_none_or(|at| now.since(at.0) <= BOUND_WITHIN);
     if claim.is_bound() || is_young {
         return None;
     }
-    let mut pods = model.in_namespace(Kind::Pod, &meta.namespace).filter_map(Pod::of);
-    if pods.any(|pod| pod.claim_names().any(|own| own == meta.name)) {
+    if index.used_claims.contains(&(&meta.namespace, meta.name.clone())) {
         return None;
     }
     let key = ObjectKey::new("", claim.class());
@@ -38,19 +38,15 @@ pub(super) fn unbound(claim: &PersistentVolumeClaim, model: &Model, now: SimTime
     let has_others = classes.any(|own| *own != DEFAULT_STORAGE_CLASS);
     let is_made = class.is_some_and(|own| own.provisions());
     // A free volume was most probably meant for the claim, and does not fit.
-    let is_near =
-        |own: &PersistentVolume| own.spec.claim_ref.is_none() || own.class() == claim.class();
-    let alone = !is_made && !has_others && !model.of::<PersistentVolume>().any(is_near);
-    Some(Why::Unbound { why: told(claim, model), alone })
+    let is_near = index.has_free_volume || index.volume_classes.contains(&claim.class());
+    let alone = !is_made && !has_others && !is_near;
+    Some(Why::Unbound { why: told(claim, index), alone })
 }
 
 /// What was last said against a claim.
-fn told(claim: &PersistentVolumeClaim, model: &Model) -> Str {
-    let meta = &claim.metadata;
-    let all = model.in_namespace(Kind::Event, &meta.namespace).filter_map(Event::of);
-    let own = all.filter(|told| {
-        told.involved_object.uid == meta.uid && !PROGRESS.contains(&told.reason.as_str())
-    });
+fn told(claim: &PersistentVolumeClaim, index: &Index<'_>) -> Str {
+    let all = index.claim_events.get(&claim.metadata.uid).into_iter().flatten();
+    let own = all.filter(|told| !PROGRESS.contains(&told.reason.as_str()));
     let last = own.max_by_key(|told| told.last_timestamp);
     last.map_or_else(|| claim.status.phase.clone(), |told| told.message.clone())
 }
@@ -59,6 +55,7 @@ fn told(claim: &PersistentVolumeClaim, model: &Model) -> Str {
 mod tests {
     use super::*;
     use crate::api::Object;
+    use crate::observe::Model;
     use crate::wire::etcd::Value;
     use crate::wire::note::AppliedRevision;
     use serde_json::json;
@@ -72,11 +69,11 @@ mod tests {
         let rows = ["ExternalProvisioning", "Provisioning", "ProvisioningSucceeded"];
         for (revision, reason) in (1..).zip(rows) {
             let event = json!({"metadata": {"name": reason, "namespace": "default"}, "reason": reason,
-                "message": reason});
+                "message": reason, "involvedObject": {"kind": "PersistentVolumeClaim"}});
             let event = Object::from_json(Kind::Event, event).expect("an event");
             let changes = vec![(Str::from(reason), Some(Value::Object(event)))];
             let _ = model.apply(SimTime::ZERO, &AppliedRevision { member: 1, revision, changes });
         }
-        assert_eq!(told(claim, &model), "ExternalProvisioning");
+        assert_eq!(told(claim, &Index::of(&model)), "ExternalProvisioning");
     }
 }

@@ -1,6 +1,7 @@
 //! Commands that did not do what they were given for.
 
 use crate::api::{Kind, Object};
+use crate::kernel::OrderedSet;
 use crate::lab::Run;
 use crate::observe::{FactId, What};
 use crate::wire::{FaultEffect, Note};
@@ -27,6 +28,8 @@ pub fn failed(run: &Run) -> impl Iterator<Item = Failure> {
         seen.is_some_and(|seen| seen.model.get(object.kind(), &object.key()).is_some())
     };
     let some_came = run.plan().objects.iter().any(is_there);
+    let namespaces = run.plan().objects.iter().filter(|it| it.kind() == Kind::Namespace);
+    let in_files: OrderedSet<&str> = namespaces.map(|it| it.meta().name.as_str()).collect();
     seen.into_iter().flat_map(|seen| seen.facts.iter()).filter_map(move |(id, fact)| {
         if let What::Noted(Note::Fault { effect: FaultEffect::Fails, name, .. }) = &fact.what {
             // A restore is done when the machines that it lacked come back.
@@ -36,14 +39,10 @@ pub fn failed(run: &Run) -> impl Iterator<Item = Failure> {
         let What::Noted(Note::Kubectl { outcome: Some(Err(why)), .. }) = &fact.what else {
             return None;
         };
-        let is_in_files = |namespace: &str| {
-            let mut objects = run.plan().objects.iter();
-            objects.any(|it| it.kind() == Kind::Namespace && it.meta().name == namespace)
-        };
         let foretold = |line: &&str| {
             let namespace = line.strip_prefix("namespaces \"");
             let namespace = namespace.and_then(|rest| rest.strip_suffix("\" not found"));
-            some_came && namespace.is_some_and(|namespace| !is_in_files(namespace))
+            some_came && namespace.is_some_and(|namespace| !in_files.contains(namespace))
         };
         let lines: Vec<&str> = why.lines().filter(|line| !foretold(line)).collect();
         (!lines.is_empty()).then(|| Failure::Answer(lines.join("; ")))

@@ -16,6 +16,8 @@ pub mod raft;
 pub mod request;
 pub mod scheduler;
 pub mod step;
+#[doc(hidden)]
+pub mod verdict;
 pub mod why;
 
 #[cfg(test)]
@@ -54,6 +56,7 @@ mod tests {
         assert_complete::<scheduler::SchedulerWords>();
         assert_complete::<step::Step>();
         assert_complete::<step::Who>();
+        assert_complete::<verdict::VerdictWords>();
         assert_complete::<why::WhyWords>();
     }
 }

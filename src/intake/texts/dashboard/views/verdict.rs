@@ -1,0 +1,23 @@
+//! The texts of the verdict view.
+
+use crate::texts::Pair;
+
+/// The view's name.
+pub const NAME: Pair = Pair { tr: "Sonuç", en: "Verdict" };
+
+/// What it shows, and what to try there.
+pub const HINT: Pair = Pair {
+    tr: "Koşu geçti mi, kaldı mı, belirsiz mi: nedenleri ve varsayımlarıyla. Sonuç, koşunun sonunda verilir.",
+    en: "Whether the run passed, failed or is inconclusive, with reasons and assumptions. It is given at the end of the run.",
+};
+
+crate::texts! {
+    /// The verdict on the map and in its view.
+    #[non_exhaustive]
+    pub enum VerdictWords {
+        NotYet { tr: "Sonuç, koşunun sonunda verilir. End tuşu oraya götürür.", en: "The verdict is given at the end of the run. The End key goes there." },
+        Short { tr: "Sonuç: {status}.", en: "Verdict: {status}." },
+        NoFaultSeen { tr: "Görünen bir sorun yok, ama sonuç belirsiz.", en: "No fault is seen, but the result is inconclusive." },
+        ImagesAssumed { tr: "İmajların çekilebildiği varsayıldı.", en: "Images are assumed to be pullable." },
+    }
+}

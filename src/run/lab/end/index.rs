@@ -1,0 +1,93 @@
+//! Indexes over the final state, so that no check walks all objects for each object.
+
+use crate::api::{Event, Job, Labels, Object, PersistentVolume, Pod, Service, Str, Uid};
+use crate::controllers::prometheus_operator::operator_in;
+use crate::kernel::{OrderedMap, OrderedSet};
+use crate::observe::Model;
+
+/// A namespace, and the key and value of a label.
+type Label<'m> = (&'m Str, &'m Str, &'m Str);
+
+/// The final state with its indexes, each built in one pass.
+pub(super) struct Index<'m> {
+    pub(super) model: &'m Model,
+    /// Pods, and objects with a pod template, by each label that some Service selects.
+    labelled: OrderedMap<Label<'m>, Vec<&'m Object>>,
+    /// Jobs by their controller.
+    pub(super) jobs: OrderedMap<Uid, Vec<&'m Job>>,
+    /// Namespace and name of the claims that pods use.
+    pub(super) used_claims: OrderedSet<(&'m Str, Str)>,
+    /// The Events about each PersistentVolumeClaim.
+    pub(super) claim_events: OrderedMap<Uid, Vec<&'m Event>>,
+    pub(super) volume_classes: OrderedSet<&'m str>,
+    pub(super) has_free_volume: bool,
+    /// The Deployment of the Prometheus operator.
+    pub(super) operator: Option<&'m Object>,
+}
+
+impl<'m> Index<'m> {
+    pub(super) fn of(model: &'m Model) -> Self {
+        let mut jobs: OrderedMap<Uid, Vec<&Job>> = OrderedMap::new();
+        for job in model.of::<Job>() {
+            if let Some(owner) = job.metadata.controller() {
+                jobs.entry(owner.uid).or_default().push(job);
+            }
+        }
+        let mut claim_events: OrderedMap<Uid, Vec<&Event>> = OrderedMap::new();
+        for event in model.of::<Event>() {
+            if event.involved_object.kind == crate::api::Kind::PersistentVolumeClaim {
+                claim_events.entry(event.involved_object.uid).or_default().push(event);
+            }
+        }
+        let claims_of =
+            |pod: &'m Pod| pod.claim_names().map(|name| (&pod.metadata.namespace, name));
+        Index {
+            model,
+            labelled: labelled(model),
+            jobs,
+            used_claims: model.of::<Pod>().flat_map(claims_of).collect(),
+            claim_events,
+            volume_classes: model.of::<PersistentVolume>().map(PersistentVolume::class).collect(),
+            has_free_volume: model.of::<PersistentVolume>().any(|own| own.spec.claim_ref.is_none()),
+            operator: model
+                .all(crate::api::Kind::Deployment)
+                .find(|own| operator_in(own).is_some()),
+        }
+    }
+
+    /// The pods that a Service selects, and the objects whose pods it would.
+    pub(super) fn behind(&self, service: &'m Service) -> impl Iterator<Item = &'m Object> {
+        let selector = &service.spec.selector;
+        let candidates =
+            |(key, value)| self.labelled.get(&(&service.metadata.namespace, key, value));
+        let fewest = selector.iter().filter_map(candidates).min_by_key(|all| all.len());
+        let is_selected =
+            |own: &&Object| pod_labels(own).is_some_and(|all| all.contains_all(selector));
+        fewest.into_iter().flatten().copied().filter(is_selected)
+    }
+}
+
+fn labelled(model: &Model) -> OrderedMap<Label<'_>, Vec<&Object>> {
+    let mut labelled: OrderedMap<Label<'_>, Vec<&Object>> = OrderedMap::new();
+    for service in model.of::<Service>() {
+        for (key, value) in service.spec.selector.iter() {
+            labelled.insert((&service.metadata.namespace, key, value), Vec::new());
+        }
+    }
+    for object in model.everything() {
+        for (key, value) in pod_labels(object).into_iter().flat_map(Labels::iter) {
+            if let Some(all) = labelled.get_mut(&(&object.meta().namespace, key, value)) {
+                all.push(object);
+            }
+        }
+    }
+    labelled
+}
+
+/// The labels of the pods that an object is or creates.
+fn pod_labels(object: &Object) -> Option<&Labels> {
+    match object.as_kind::<Pod>() {
+        Some(pod) => Some(&pod.metadata.labels),
+        None => Some(&object.template()?.metadata.labels),
+    }
+}

@@ -1,0 +1,189 @@
+//! The verdict of a run: passed, failed or inconclusive, with its reasons and assumptions.
+//!
+//! It is computed here and nowhere else; every front end shows this value. A run with expectations is
+//! judged by them. A run without any is judged by its end: every command must be accepted, and
+//! everything that was applied must be up.
+
+mod assumptions;
+mod caveats;
+pub(crate) mod subject;
+
+use crate::api::{Kind, ObjectKey};
+use crate::kernel::OrderedSet;
+use crate::observe::Violation;
+use crate::scenario::doubt::Doubt;
+use crate::scenario::expect::Expectation;
+
+use super::drains::{self, Drain};
+use super::end::{Failure, Halt, Why, down, failed, halt};
+use super::fallen::{Fallen, fallen, unanswered};
+use super::judge::Outcome;
+use super::run::Run;
+pub use assumptions::Assumption;
+use caveats::Caveats;
+pub use caveats::standing_caveat;
+
+/// The result of a run, or of one expectation. A later variant outweighs an earlier one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Status {
+    /// It holds, under the stated assumptions.
+    Passed,
+    /// Something that is not simulated could change the result.
+    Inconclusive,
+    /// It does not hold.
+    Failed,
+}
+
+impl Status {
+    /// `passed`, `inconclusive` or `failed`.
+    #[must_use]
+    pub const fn word(self) -> &'static str {
+        match self {
+            Status::Passed => "passed",
+            Status::Inconclusive => "inconclusive",
+            Status::Failed => "failed",
+        }
+    }
+}
+
+/// Something that a verdict reports.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Cause {
+    /// The expectation of this number, in the plan's order.
+    Expectation(usize),
+    /// An invariant of the engine was violated: a bug in Prova.
+    Invariant(Violation),
+    /// A command failed.
+    Command(Failure),
+    /// A drain has not finished.
+    Drain(Drain),
+    /// An object is not up at the end.
+    Object(Kind, ObjectKey, Why),
+    /// Containers that were started by hand do not run, or a client gets no answers.
+    Host(Fallen),
+    /// The control plane does not work at the end, so a status may be out of date.
+    ControlPlane(Halt),
+    /// Something that is not simulated.
+    Caveat(Doubt),
+    /// The run was not observed ([`Options::observe`](super::Options::observe)).
+    NotObserved,
+}
+
+/// Why a run did not pass.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Reason {
+    /// What it makes of the run: [`Status::Failed`] or [`Status::Inconclusive`].
+    pub status: Status,
+    /// What was found.
+    pub cause: Cause,
+}
+
+/// The verdict of a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Verdict {
+    /// The worst status among the reasons; passed if there are none.
+    pub status: Status,
+    /// Why it did not pass: first the expectations, in their order.
+    pub reasons: Vec<Reason>,
+    /// What is worth knowing and decides nothing.
+    pub remarks: Vec<Cause>,
+    /// What the result takes for granted.
+    pub assumptions: Vec<Assumption>,
+}
+
+impl Verdict {
+    /// The status of the expectation of this number.
+    #[must_use]
+    pub fn expectation(&self, number: usize) -> Status {
+        let is_earlier = |own: &Reason| matches!(own.cause, Cause::Expectation(n) if n < number);
+        let found = self.reasons.get(self.reasons.partition_point(is_earlier));
+        let found = found.filter(|own| own.cause == Cause::Expectation(number));
+        found.map_or(Status::Passed, |own| own.status)
+    }
+
+    /// What is not simulated and could change the result.
+    pub fn caveats(&self) -> impl Iterator<Item = &Doubt> {
+        self.reasons.iter().filter_map(|own| {
+            let Cause::Caveat(caveat) = &own.cause else { return None };
+            Some(caveat)
+        })
+    }
+
+    /// Whether an invariant of the engine was violated.
+    #[must_use]
+    pub fn found_a_bug(&self) -> bool {
+        self.reasons.iter().any(|own| matches!(own.cause, Cause::Invariant(_)))
+    }
+
+    /// The verdict if the run ended now.
+    pub(super) fn of(run: &Run, outcomes: &[Outcome], violations: &[Violation]) -> Verdict {
+        let (reasons, remarks) = (Vec::new(), Vec::new());
+        let assumptions = assumptions::of(run);
+        let mut verdict = Verdict { status: Status::Passed, reasons, remarks, assumptions };
+        let mut caveats = Caveats::new(run.plan());
+        for (number, (expected, outcome)) in run.plan().expect.iter().zip(outcomes).enumerate() {
+            let status = caveats.status(&expected.value, outcome.is_broken());
+            verdict.add(status, Cause::Expectation(number));
+        }
+        for violation in violations {
+            verdict.add(Status::Failed, Cause::Invariant(violation.clone()));
+        }
+        if run.seen().is_none() {
+            verdict.add(Status::Inconclusive, Cause::NotObserved);
+        }
+        verdict.remarks.extend(halt(run).map(Cause::ControlPlane));
+        failed(run).for_each(|failure| verdict.add(Status::Failed, Cause::Command(failure)));
+        verdict.judge_drains(run);
+        if run.plan().is_bare {
+            verdict.judge_the_end(run, outcomes, &mut caveats);
+        }
+        for caveat in caveats.finish(run, verdict.status) {
+            verdict.add(Status::Inconclusive, Cause::Caveat(caveat.clone()));
+        }
+        verdict
+    }
+
+    fn add(&mut self, status: Status, cause: Cause) {
+        if status != Status::Passed {
+            self.status = self.status.max(status);
+            self.reasons.push(Reason { status, cause });
+        }
+    }
+
+    /// Without expectations a blocked drain fails the run; one that only takes long does not.
+    fn judge_drains(&mut self, run: &Run) {
+        for drain in run.seen().map(drains::drains).unwrap_or_default() {
+            match (run.plan().is_bare, &drain.why) {
+                (true, drains::Why::Held(_)) => self.add(Status::Failed, Cause::Drain(drain)),
+                // It is among the failed commands.
+                (true, drains::Why::Failed(_)) => {}
+                (true, drains::Why::Waits) | (false, _) => self.remarks.push(Cause::Drain(drain)),
+            }
+        }
+    }
+
+    /// Adds what is down at the end and is not the subject of a broken expectation already.
+    fn judge_the_end(&mut self, run: &Run, outcomes: &[Outcome], caveats: &mut Caveats<'_>) {
+        let all = run.plan().expect.iter().zip(outcomes);
+        let broken = all.filter(|(_, outcome)| outcome.is_broken());
+        let reported: OrderedSet<(Kind, ObjectKey)> =
+            broken.filter_map(|(expected, _)| subject::of(&expected.value)).collect();
+        for (about, why) in down(run).into_iter().filter(|(about, _)| !reported.contains(about)) {
+            let is_up: Expectation = subject::is_up(&about);
+            let (is_fault, cause) = (why.is_fault(), Cause::Object(about.0, about.1, why));
+            if is_fault {
+                self.add(caveats.status_of_down(&is_up), cause);
+            } else {
+                self.remarks.push(cause);
+            }
+        }
+        fallen(run).into_iter().for_each(|host| self.add(Status::Failed, Cause::Host(host)));
+        if run.plan().by_hand.is_none() {
+            self.remarks.extend(unanswered(run).map(Cause::Host));
+        }
+    }
+}

@@ -1,0 +1,63 @@
+//! What a verdict takes for granted.
+
+use crate::api::pod_status::ContainerStatus;
+use crate::api::{Object, Pod, PodSpec, Str};
+use crate::kernel::OrderedSet;
+use crate::lab::run::Run;
+use crate::observe::is_of_system;
+
+/// So many images are named.
+const NAMED_MAX: usize = 3;
+
+/// The reasons for which a container waits when its image cannot be pulled.
+/// Source: kubernetes/kubernetes:pkg/kubelet/images/types.go.
+const PULL_ERRORS: [&str; 4] =
+    ["ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName"];
+
+/// Something that the simulation cannot check and the result depends on.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Assumption {
+    /// The images exist, and the nodes may pull them. No registry is asked.
+    ImagesCanBePulled {
+        /// The first few of them, sorted.
+        named: Vec<Str>,
+        /// How many there are.
+        count: usize,
+    },
+    /// Names resolved while the control plane, where CoreDNS may run, was unreachable.
+    DnsResolves,
+}
+
+pub(super) fn of(run: &Run) -> Vec<Assumption> {
+    let dns = run.sim().world().assumes_dns().then_some(Assumption::DnsResolves);
+    dns.into_iter().chain(images(run)).collect()
+}
+
+/// The images of the manifests and of the pods, but for those whose pull is seen to fail.
+fn images(run: &Run) -> Option<Assumption> {
+    let plan = run.plan();
+    let applied = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
+    let mut all: OrderedSet<&Str> =
+        applied.filter_map(Object::pod_spec).flat_map(images_of).collect();
+    let mut failing = OrderedSet::new();
+    for pod in run.seen()?.model.of::<Pod>().filter(|pod| !is_of_system(pod)) {
+        all.extend(images_of(&pod.spec));
+        let statuses = pod.status.init_container_statuses.iter();
+        let waiting = statuses.chain(&pod.status.container_statuses).filter(|own| cannot_pull(own));
+        let containers = || pod.spec.init_containers.iter().chain(&*pod.spec.containers);
+        let container = |status: &ContainerStatus| containers().find(|own| own.name == status.name);
+        failing.extend(waiting.filter_map(container).map(|own| &own.image));
+    }
+    all.retain(|image| !failing.contains(image));
+    let named = all.iter().take(NAMED_MAX).map(|image| Str::clone(image)).collect();
+    (!all.is_empty()).then_some(Assumption::ImagesCanBePulled { named, count: all.len() })
+}
+
+fn images_of(spec: &PodSpec) -> impl Iterator<Item = &Str> {
+    spec.init_containers.iter().chain(&*spec.containers).map(|container| &container.image)
+}
+
+fn cannot_pull(status: &ContainerStatus) -> bool {
+    status.state.waiting.as_ref().is_some_and(|own| PULL_ERRORS.contains(&own.reason.as_str()))
+}

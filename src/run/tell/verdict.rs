@@ -1,0 +1,183 @@
+//! A verdict in sentences, the same for every front end.
+
+mod fold;
+mod object;
+
+use crate::lab::{Assumption, Cause, Failure, Halt, Outcome, Report, Run, Status, Verdict};
+use crate::scenario::doubt::{Doubt, Turn};
+use crate::texts::Key as _;
+use crate::texts::Lang;
+use crate::texts::verdict::{Results, Verdict as W};
+
+use super::{cause, demands, sights};
+
+/// The first line of a verdict.
+#[must_use]
+pub fn headline(run: &Run, report: &Report, lang: Lang) -> String {
+    let verdict = &report.verdict;
+    let is_unnamed = |cause: &Cause| {
+        matches!(cause, Cause::Command(_) | Cause::Drain(_) | Cause::Object(..) | Cause::Host(_))
+    };
+    // What was refused, and what is down though no expectation names it, was expected too.
+    let unnamed = verdict.reasons.iter().filter(|own| is_unnamed(&own.cause)).count();
+    let held = report.outcomes.iter().filter(|outcome| !outcome.is_broken()).count();
+    let all = report.outcomes.len() + unnamed;
+    let by_hand = run.plan().by_hand.is_some();
+    let (key, count) = match verdict.status {
+        _ if verdict.found_a_bug() => (W::Broken, report.violations.len()),
+        Status::Inconclusive => (W::Untold, verdict.caveats().count()),
+        Status::Passed if all > 0 => (W::Passed, 0),
+        Status::Passed => (if by_hand { W::NothingByHand } else { W::Nothing }, 0),
+        Status::Failed if !report.outcomes.is_empty() => (W::Failed, 0),
+        Status::Failed => (if by_hand { W::DownByHand } else { W::Down }, 0),
+    };
+    let args =
+        [("held", held), ("all", all), ("broken", all - held), ("count", count), ("down", unnamed)];
+    key.fill(lang, &args.map(|(name, number)| (name, number.to_string())))
+}
+
+/// A status as a word.
+#[must_use]
+pub fn status(status: Status, lang: Lang) -> &'static str {
+    match status {
+        Status::Passed => Results::Passed,
+        Status::Inconclusive => Results::Inconclusive,
+        Status::Failed => Results::Failed,
+    }
+    .text(lang)
+}
+
+/// The reasons other than expectations, a line each. Repeats are folded unless all are wanted.
+#[must_use]
+pub fn findings(run: &Run, report: &Report, lang: Lang, in_full: bool) -> Vec<(Status, String)> {
+    let mut lines = Vec::new();
+    for reason in &report.verdict.reasons {
+        match &reason.cause {
+            Cause::Command(Failure::Answer(errors)) if !in_full => {
+                let refused = |why: String| (reason.status, W::Refused.fill(lang, &[("why", why)]));
+                lines.extend(fold::errors(errors, lang).into_iter().map(refused));
+            }
+            Cause::Expectation(_) => {}
+            Cause::Caveat(_) if !in_full => {}
+            other @ (Cause::Invariant(_)
+            | Cause::Command(_)
+            | Cause::Drain(_)
+            | Cause::Object(..)
+            | Cause::Host(_)
+            | Cause::ControlPlane(_)
+            | Cause::Caveat(_)
+            | Cause::NotObserved) => {
+                lines.push((reason.status, sentence(other, run, report, lang)))
+            }
+        }
+    }
+    if !in_full {
+        let caveats = fold::caveats(&report.verdict, lang);
+        lines.extend(caveats.into_iter().map(|text| (Status::Inconclusive, text)));
+    }
+    lines
+}
+
+/// The one reason that tells most: the first that has the verdict's status.
+#[must_use]
+pub fn main_reason(run: &Run, report: &Report, lang: Lang) -> Option<String> {
+    let verdict = &report.verdict;
+    if verdict.status == Status::Inconclusive
+        && let Some(first) = verdict.caveats().next()
+    {
+        return Some(caveat(first, lang));
+    }
+    let first = verdict.reasons.iter().find(|own| own.status == verdict.status)?;
+    Some(sentence(&first.cause, run, report, lang))
+}
+
+/// A reason or a remark as a sentence.
+#[must_use]
+pub fn sentence(cause: &Cause, run: &Run, report: &Report, lang: Lang) -> String {
+    match cause {
+        Cause::Expectation(number) => {
+            let title = run.plan().expect.get(*number).map(|own| demands::title(&own.value, lang));
+            let title = title.unwrap_or_default();
+            let Some(Outcome::Broken(finding)) = report.outcomes.get(*number) else { return title };
+            let args = [("what", title), ("seen", sights::sentence(&finding.seen, lang))];
+            Results::NotMet.fill(lang, &args)
+        }
+        Cause::Invariant(violation) => format!("{}: {}", violation.law, violation.seen),
+        Cause::Command(failed) => W::Refused.fill(lang, &[("why", failure(failed, run, lang))]),
+        Cause::Drain(drain) => drain.text(lang),
+        Cause::Object(kind, key, why) => {
+            let text =
+                run.seen().map(|seen| object::sentence((*kind, key), why, &seen.model, lang));
+            text.unwrap_or_default()
+        }
+        Cause::Host(fallen) => object::by_hand(fallen, lang),
+        Cause::ControlPlane(halt) => match halt {
+            Halt::Writes => W::Stale,
+            Halt::Controllers => W::NoControllers,
+            Halt::Scheduler => W::NoScheduler,
+        }
+        .text(lang)
+        .to_owned(),
+        Cause::Caveat(doubt) => caveat(doubt, lang),
+        Cause::NotObserved => Results::NotObserved.text(lang).to_owned(),
+    }
+}
+
+/// Why a command failed.
+#[must_use]
+pub fn failure(failure: &Failure, run: &Run, lang: Lang) -> String {
+    match failure {
+        Failure::Answer(why) => why.clone(),
+        Failure::Step(fact) => {
+            let told = run.seen().and_then(|seen| cause::sentence(*fact, seen, lang));
+            told.map(|(_, text)| text).unwrap_or_default()
+        }
+    }
+}
+
+/// An assumption as a sentence.
+#[must_use]
+pub fn assumption(assumption: &Assumption, lang: Lang) -> String {
+    match assumption {
+        Assumption::DnsResolves => W::DnsAssumed.text(lang).to_owned(),
+        Assumption::ImagesCanBePulled { named, count } => {
+            let names = fold::listed(named.iter().map(|name| name.as_str()), *count, lang);
+            Results::ImagesAssumed.fill(lang, &[("names", names)])
+        }
+    }
+}
+
+/// What could change the result, and how.
+#[must_use]
+pub fn caveat(caveat: &Doubt, lang: Lang) -> String {
+    caveat_about(&caveat.object, caveat, lang)
+}
+
+/// Why the expectation of this number is inconclusive; none if it is not.
+#[must_use]
+pub fn why_open(number: usize, run: &Run, report: &Report, lang: Lang) -> Option<String> {
+    let verdict: &Verdict = &report.verdict;
+    let expected = run.plan().expect.get(number);
+    let expected = expected.filter(|_| verdict.expectation(number) == Status::Inconclusive)?;
+    let is_broken = report.outcomes.get(number).is_some_and(Outcome::is_broken);
+    let found = run.plan().doubts.iter().find(|own| own.turns(&expected.value, is_broken))?;
+    Some(Results::Open.fill(lang, &[("why", caveat(found, lang))]))
+}
+
+fn caveat_about(objects: &str, caveat: &Doubt, lang: Lang) -> String {
+    let key = match caveat.turn {
+        Turn::Waits => W::Waits,
+        Turn::Ends => W::Ends,
+        Turn::Fails => W::Fails,
+        Turn::Forbidden => W::Forbidden,
+        Turn::Unready => W::Unready,
+        Turn::Evicts => W::Evicts,
+        Turn::Closed => W::Closed,
+        Turn::Blocks => W::Blocks,
+        Turn::Opens => W::Opens,
+        Turn::Brings => W::Brings,
+        Turn::Vetoes | Turn::Answers => W::Vetoes,
+        Turn::Asks => W::Asks,
+    };
+    key.fill(lang, &[("object", objects), ("field", caveat.field.as_str())])
+}
