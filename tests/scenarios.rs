@@ -3,6 +3,8 @@
 mod common;
 #[path = "scenarios/dumps.rs"]
 mod dumps;
+#[path = "scenarios/judge.rs"]
+mod judge;
 #[path = "scenarios/rows.rs"]
 mod rows;
 

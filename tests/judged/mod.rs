@@ -10,6 +10,7 @@ mod operators;
 mod outages;
 mod programs;
 mod storage;
+mod verdict;
 mod workloads;
 
 /// It all comes up.

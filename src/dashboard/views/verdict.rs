@@ -51,13 +51,10 @@ fn page(scene: &Scene<'_>) -> Page {
     let assumed = report.verdict.assumptions.iter().map(|own| verdict::assumption(own, lang));
     let notes = remarks.chain(assumed).map(|text| Text::new(Role::Faint, text));
     let status = report.verdict.status;
-    Page {
-        title: Text::new(role(status), verdict::status(status, lang)),
-        blocks: vec![
-            Block::Heading(Text::new(role(status), verdict::headline(run, &report, lang))),
-            Block::Prose(lines.into_iter().map(line).chain(notes).collect()),
-        ],
-    }
+    let headline = Text::new(role(status), verdict::headline(run, &report, lang));
+    let all = std::iter::once(headline).chain(lines.into_iter().map(line)).chain(notes);
+    let title = Text::new(role(status), verdict::status(status, lang));
+    Page { title, blocks: vec![Block::Prose(all.collect())] }
 }
 
 /// Puts the verdict into the map's headline at the end of a run. Before that, a calm cluster is not

@@ -163,7 +163,7 @@ crate::texts! {
     pub enum Results {
         Verdict { tr: "Sonuç", en: "Verdict" },
         Passed { tr: "geçti", en: "passed" },
-        Failed { tr: "kaldı", en: "failed" },
+        Failed { tr: "başarısız", en: "failed" },
         Inconclusive { tr: "belirsiz", en: "inconclusive" },
         NotMet { tr: "{what} (görülen: {seen})", en: "{what} (seen: {seen})" },
         Open { tr: "belirsiz: {why}", en: "inconclusive: {why}" },

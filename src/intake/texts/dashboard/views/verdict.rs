@@ -7,7 +7,7 @@ pub const NAME: Pair = Pair { tr: "Sonuç", en: "Verdict" };
 
 /// What it shows, and what to try there.
 pub const HINT: Pair = Pair {
-    tr: "Koşu geçti mi, kaldı mı, belirsiz mi: nedenleri ve varsayımlarıyla. Sonuç, koşunun sonunda verilir.",
+    tr: "Koşunun sonucu (geçti, başarısız ya da belirsiz), nedenleri ve varsayımları. Sonuç, koşunun sonunda verilir.",
     en: "Whether the run passed, failed or is inconclusive, with reasons and assumptions. It is given at the end of the run.",
 };
 

@@ -1,0 +1,178 @@
+//! One verdict in every front end, with its reasons and assumptions.
+
+use std::sync::Arc;
+
+use prova::lab::{Assumption, Options, Run, Status, sweep};
+use prova::scenario::source::Texts;
+use prova::scenario::{Overrides, load};
+use serde_json::Value;
+
+use super::{DOWN, UNTOLD, UP, code, mounts, out, pod, prova, with};
+
+/// A manifest for each status, with its exit code.
+fn manifests() -> [(Status, i32, String); 3] {
+    [
+        (Status::Passed, UP, pod("", "")),
+        (Status::Failed, DOWN, pod("nodeSelector: {disk: none},", "")),
+        (Status::Inconclusive, UNTOLD, mounts("nfs: {server: 10.0.0.9, path: /}")),
+    ]
+}
+
+/// The exit code and the output of `prova run` on one file.
+fn run(folder: &str, file: &str, text: &str, more: &[&str]) -> (i32, String) {
+    let words = [&["run", file, "-q", "--plain", "--lang", "en"], more].concat();
+    let output = prova(&words, &with(folder, file, text));
+    let all = format!("{} {}", out(&output), String::from_utf8_lossy(&output.stderr));
+    (code(&output), all.split_whitespace().collect::<Vec<_>>().join(" "))
+}
+
+fn scenario(cluster: &str, expect: &str) -> String {
+    let manifest = pod("", "");
+    format!(
+        r##"(title: "t", until: "50s", cluster: ({cluster}), apply: [inline(r#"{manifest}"#)],
+        expect: [{expect}])"##
+    )
+}
+
+#[test]
+fn every_front_end_shows_the_same_status() {
+    for (status, exit, manifest) in manifests() {
+        let (place, word) = (with("verdict-same", "m.yaml", &manifest), status.word());
+        let ask =
+            |words: &[&str]| prova(&[words, &["--until", "40s", "--lang", "en"]].concat(), &place);
+        let commands: [(&[&str], &str); 3] = [
+            (&["run", "m.yaml"], "/status"),
+            (&["sweep", "m.yaml", "--seeds", "1..2", "--measure", "elections"], "/status"),
+            (&["compare", "m.yaml", "m.yaml"], "/runs/0/status"),
+        ];
+        for (words, field) in commands {
+            let output = ask(&[words, &["--json"]].concat());
+            let json: Value = serde_json::from_str(out(&output).lines().last().unwrap()).unwrap();
+            assert_eq!(
+                (code(&output), json.pointer(field)),
+                (exit, Some(&word.into())),
+                "{words:?}"
+            );
+        }
+        let map = out(&ask(&["frame", "m.yaml", "--keys", "end"]));
+        assert!(map.contains(&format!("Verdict: {word}.")), "{map}");
+        let view = out(&ask(&["frame", "m.yaml", "--keys", "end : verdict enter"]));
+        assert!(view.contains(&format!("Verdict  {word}")), "{view}");
+        let before_the_end = out(&ask(&["frame", "m.yaml", "--at", "30s"]));
+        assert_eq!(before_the_end.contains("All is well"), status == Status::Passed);
+    }
+}
+
+#[test]
+fn the_library_has_the_status_and_the_assumptions() {
+    for (status, _, manifest) in manifests() {
+        let overrides = Overrides { until: Some("40s".to_owned()), ..Overrides::default() };
+        let plan = load(&["m.yaml"], &overrides, &Texts::new().with("m.yaml", manifest)).value;
+        let plan = Arc::new(plan.unwrap());
+        let report = Run::new(plan.clone(), Options::default()).unwrap().finish();
+        assert_eq!((report.verdict.status, report.passed()), (status, status == Status::Passed));
+        let images = Assumption::ImagesCanBePulled { named: vec!["nginx".into()], count: 1 };
+        assert_eq!(report.verdict.assumptions, [images]);
+        assert_eq!(sweep(&plan, 1..=1, &[], &|_| {}).unwrap().samples[0].verdict, report.verdict);
+        let unobserved = Run::new(plan, Options { seed: None, observe: false }).unwrap().finish();
+        assert!(!unobserved.passed());
+    }
+}
+
+#[test]
+fn a_failure_outweighs_an_inconclusive_side_of_a_comparison() {
+    let [_, (_, _, failing), (_, _, open)] = manifests();
+    with("verdict-compare", "a.yaml", &open);
+    let place = with("verdict-compare", "b.yaml", &failing);
+    assert_eq!(code(&prova(&["compare", "a.yaml", "b.yaml", "--until", "40s"], &place)), DOWN);
+}
+
+#[test]
+fn a_verdict_says_that_it_assumes_the_images() {
+    let manifest = pod("", "").replace("nginx", "registry.example.com/shop/wbe");
+    let (exit, text) = run("verdict-images", "m.yaml", &manifest, &["--until", "40s"]);
+    assert_eq!(exit, UP);
+    assert!(
+        text.contains("images exist and can be pulled: registry.example.com/shop/wbe"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_window_without_any_event_is_judged() {
+    let window = |word| {
+        scenario("", &format!(r#"{word}(that: cordoned("n1"), from: "44001ms", until: "44002ms")"#))
+    };
+    assert_eq!(run("verdict-quiet", "s.ron", &window("always"), &[]).0, DOWN);
+    assert_eq!(run("verdict-quiet", "s.ron", &window("never"), &[]).0, UP);
+}
+
+#[test]
+fn a_failed_all_names_the_part_that_failed() {
+    let both = r#"eventually(that: all([event(reason: "Scheduled"), event(reason: "Killing")]))"#;
+    let (exit, text) = run("verdict-all", "s.ron", &scenario("", both), &[]);
+    assert_eq!(exit, DOWN);
+    assert!(text.contains("event(Killing): not seen"), "{text}");
+}
+
+#[test]
+fn patterns_are_read_by_every_predicate() {
+    let expect = r#"
+        eventually(that: field(of: "pod/p*", path: "spec.containers[0].image", is: "nginx")),
+        eventually(that: condition(of: "node/n*", kind: "Ready", is: True)),
+        eventually(that: rolled_out("daemonset/kube-system/kube-*")),
+        eventually(that: ready("deployment/kube-system/core*")),
+        never(that: field(of: "node/n*", path: "metadata.name", is: "n1"), from: "10s")"#;
+    let (exit, text) = run("verdict-patterns", "s.ron", &scenario("", expect), &[]);
+    assert_eq!(exit, UP, "{text}");
+}
+
+#[test]
+fn a_predicate_that_can_never_hold_is_refused() {
+    let predicates = [
+        r#"ready("serviceaccount/default")"#,
+        r#"pods(of: "configmap/kube-root-ca.crt")"#,
+        r#"condition(of: "configmap/kube-root-ca.crt", kind: "Ready", is: True)"#,
+    ];
+    for that in predicates {
+        let text = scenario("", &format!("never(that: {that})"));
+        assert_eq!(run("verdict-refused", "s.ron", &text, &[]).0, 3, "{that}");
+    }
+}
+
+#[test]
+fn events_are_seen_in_a_large_cluster_too() {
+    let cluster = r#"nodes: [(name: "n", count: 501)], settings: {"system-pods": "false"}"#;
+    let text = scenario(cluster, r#"never(that: event(reason: "Scheduled"))"#);
+    assert_eq!(run("verdict-large", "s.ron", &text, &["--until", "15s"]).0, DOWN);
+}
+
+#[test]
+fn repeats_are_folded_unless_all_are_asked_for() {
+    let numbered = |manifest: String| -> String {
+        let copy = |number| manifest.replace("name: p,", &format!("name: p{number},")) + "---\n";
+        (0..30).map(copy).collect()
+    };
+    let [_, (_, _, failing), (_, _, open)] = manifests();
+    let (exit, text) = run("verdict-folded", "m.yaml", &numbered(open), &["--until", "40s"]);
+    assert_eq!((exit, text.matches("needs storage").count()), (UNTOLD, 1), "{text}");
+    assert!(text.contains("and 27 more"), "{text}");
+    let failing = numbered(failing);
+    let (_, text) = run("verdict-folded", "m.yaml", &failing, &["--until", "40s"]);
+    assert!(text.contains("and 18 more") && !text.contains("pod/p29 ready"), "{text}");
+    let place = with("verdict-folded", "m.yaml", &failing);
+    let all = out(&prova(&["run", "m.yaml", "--until", "40s", "-v", "--lang", "en"], &place));
+    assert!(all.contains("pod/p29 ready"), "{all}");
+}
+
+#[test]
+fn objects_that_were_never_created_get_one_line_and_no_caveat() {
+    let copy = |number| {
+        let name = format!("name: p{number}, namespace: shop,");
+        mounts("nfs: {server: 10.0.0.9, path: /}").replace("name: p,", &name) + "---\n"
+    };
+    let manifest: String = (0..3).map(copy).collect();
+    let (exit, text) = run("verdict-uncreated", "m.yaml", &manifest, &["--until", "40s"]);
+    assert_eq!((exit, text.matches("the command failed").count()), (DOWN, 1), "{text}");
+    assert!(text.contains("2 more like it") && !text.contains("needs storage"), "{text}");
+}

@@ -1,0 +1,273 @@
+//! The incremental judge against a naive one, which evaluates every predicate after every event.
+
+use std::sync::Arc;
+
+use proptest::prelude::*;
+use proptest::strategy::ValueTree as _;
+use proptest::test_runner::TestRunner;
+use prova::kernel::{SimTime, Span};
+use prova::lab::{Options, Outcome, Run, holds};
+use prova::scenario::expect::Expectation;
+use prova::scenario::source::Texts;
+use prova::scenario::{Overrides, Plan, load};
+
+const MANIFEST: &str = r#"
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  replicas: 2
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec: {terminationGracePeriodSeconds: 1, containers: [{name: c, image: "web:1"}]}
+---
+{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {name: work}
+spec:
+  completions: 3
+  template:
+    spec: {restartPolicy: Never, containers: [{name: c, image: busybox, command: [sleep, "3"]}]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: look}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view}
+subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: ada}]
+"#;
+
+/// Each changes the truth of some of the [`LEAVES`].
+const STEPS: &str = r#"
+    (at: "12s", do: write(of: "deployment/web", path: "/tmp/a", text: "x")),
+    (at: "14s", do: snapshot_save("a")),
+    (at: "15s", do: scale("deployment/web", 4)),
+    (at: "18s", do: etcdctl("put k 1")),
+    (at: "20s", do: cordon("n1")),
+    (at: "22s", do: set_image("deployment/web", "web:2")),
+    (at: "25s", do: uncordon("n1")),
+    (at: "27s", do: delete("rolebinding/look")),
+    (at: "30s", do: crash(leader(etcd), for: "3s")),
+    (at: "38s", do: delete("service/web")),
+    (at: "40s", do: snapshot_restore(name: "a", bump_revision: 1000000)),
+"#;
+
+const UNTIL_MS: u64 = 50_000;
+
+const LEAVES: [&str; 24] = [
+    r#"ready("deployment/web")"#,
+    r#"available("replicaset/web-*", 3)"#,
+    r#"ready("pod/web-*")"#,
+    r#"ready("node/*", 3)"#,
+    r#"rolled_out("deployment/web")"#,
+    r#"pods(of: "deployment/web", ready: true, exactly: 2)"#,
+    r#"pods(of: "deployment/w*", at_least: 5)"#,
+    r#"pods(of: "deployment/web", on: "n2", at_least: 2)"#,
+    r#"pods(of: "service/web", ready: true, at_least: 3)"#,
+    r#"pods(of: "job/work", phase: Running)"#,
+    r#"pods(of: "namespace/def*", phase: Pending)"#,
+    r#"pods(of: "node/n1", at_least: 4)"#,
+    r#"pods(ready: false, at_least: 2)"#,
+    r#"condition(of: "job/work", kind: "Complete", is: True)"#,
+    r#"field(of: "replicaset/web-*", path: "spec.replicas", is: 2)"#,
+    r#"exists("service/web")"#,
+    r#"endpoints(service: "web", exactly: 2)"#,
+    r#"cordoned("n1")"#,
+    r#"leader(etcd)"#,
+    r#"event(reason: "Killing", about: "pod/web-*")"#,
+    r#"event(reason: "Completed", about: "job/work")"#,
+    r#"can(user: "ada", verb: "get", resource: "pods")"#,
+    r#"answer(to: "etcdctl put")"#,
+    r#"data(of: "deployment/web", path: "/tmp/a")"#,
+];
+
+fn plan(steps: &str, traffic: &str, expectations: &[String]) -> Arc<Plan> {
+    let text = format!(
+        r##"(title: "t", until: "{UNTIL_MS}ms", apply: [inline(r#"{MANIFEST}"#)], steps: [{steps}],
+        cluster: (etcd: 3, nodes: [(name: "n", count: 2)]), traffic: [{traffic}], expect: [{}])"##,
+        expectations.join(",\n")
+    );
+    let loaded = load(&["t.ron"], &Overrides::default(), &Texts::new().with("t.ron", text));
+    Arc::new(loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics)))
+}
+
+fn begin(plan: Arc<Plan>, seed: u64) -> Run {
+    Run::new(plan, Options { seed: Some(seed), observe: true }).expect("a checked plan is built")
+}
+
+#[derive(Clone, Debug)]
+enum Formula {
+    Leaf(usize),
+    Not(Box<Formula>),
+    All(Vec<Formula>),
+    Any(Vec<Formula>),
+}
+
+impl Formula {
+    fn text(&self) -> String {
+        let list =
+            |parts: &[Formula]| parts.iter().map(Formula::text).collect::<Vec<_>>().join(", ");
+        match self {
+            Formula::Leaf(number) => LEAVES[*number].to_owned(),
+            Formula::Not(part) => format!("not({})", part.text()),
+            Formula::All(parts) => format!("all([{}])", list(parts)),
+            Formula::Any(parts) => format!("any([{}])", list(parts)),
+        }
+    }
+
+    fn holds(&self, leaves: &[bool]) -> bool {
+        match self {
+            Formula::Leaf(number) => leaves[*number],
+            Formula::Not(part) => !part.holds(leaves),
+            Formula::All(parts) => parts.iter().all(|part| part.holds(leaves)),
+            Formula::Any(parts) => parts.iter().any(|part| part.holds(leaves)),
+        }
+    }
+}
+
+#[derive(Clone, Debug)]
+struct Case {
+    word: &'static str,
+    that: Formula,
+    then: Formula,
+    from_ms: u64,
+    length_ms: u64,
+}
+
+fn cases() -> impl Strategy<Value = Vec<Case>> {
+    let formula = (0..LEAVES.len()).prop_map(Formula::Leaf).prop_recursive(2, 5, 3, |inner| {
+        prop_oneof![
+            inner.clone().prop_map(|part| Formula::Not(Box::new(part))),
+            prop::collection::vec(inner.clone(), 1..4).prop_map(Formula::All),
+            prop::collection::vec(inner, 1..4).prop_map(Formula::Any),
+        ]
+    });
+    let word = prop::sample::select(vec!["always", "never", "eventually", "settles", "before"]);
+    // Whole seconds meet the steps; a few milliseconds see no event at all.
+    let from = prop_oneof![(0..49u64).prop_map(|secs| secs * 1_000), 0..49_000u64];
+    let length = prop_oneof![1..5u64, (1..20u64).prop_map(|secs| secs * 1_000), 1..UNTIL_MS];
+    let case = (word, formula.clone(), formula, from, length);
+    let case = case.prop_map(|(word, that, then, from_ms, length_ms)| Case {
+        word,
+        that,
+        then,
+        from_ms,
+        length_ms: length_ms.min(UNTIL_MS - from_ms),
+    });
+    prop::collection::vec(case, 600)
+}
+
+/// The truth of every leaf: at the beginning, and after each event that altered one.
+type History = Vec<(SimTime, Vec<bool>)>;
+
+impl Case {
+    fn text(&self) -> String {
+        let Case { word, that, then, from_ms, length_ms } = self;
+        let end = match *word {
+            "before" => return format!("before(first: {}, then: {})", that.text(), then.text()),
+            "always" | "never" => format!(r#"until: "{}ms""#, from_ms + length_ms),
+            _ => format!(r#"within: "{length_ms}ms""#),
+        };
+        format!(r#"{word}(that: {}, from: "{from_ms}ms", {end})"#, that.text())
+    }
+
+    /// The moment of `Held`, or the moment of a broken `always` or `never`, from the definitions.
+    fn naive(&self, history: &History) -> Result<Option<SimTime>, Option<SimTime>> {
+        let start =
+            SimTime::ZERO + Span::millis(if self.word == "before" { 0 } else { self.from_ms });
+        let end = start + Span::millis(self.length_ms);
+        let opening = history.iter().rposition(|(at, _)| *at <= start).expect("a first state");
+        let states = history[opening..].iter().map(|(at, leaves)| (start.max(*at), leaves));
+        let first = |formula: &Formula, wanted: bool| {
+            states.clone().find(|(_, leaves)| formula.holds(leaves) == wanted).map(|(at, _)| at)
+        };
+        let held = match self.word {
+            "always" | "never" => {
+                let broken = first(&self.that, self.word == "never").filter(|at| *at < end);
+                return broken.map_or(Ok(None), |at| Err(Some(at)));
+            }
+            "eventually" => first(&self.that, true).filter(|at| *at <= end),
+            "settles" => {
+                let stretch =
+                    states.clone().rev().take_while(|(_, leaves)| self.that.holds(leaves));
+                stretch.last().map(|(at, _)| at).filter(|at| *at <= end)
+            }
+            _ => first(&self.that, true).filter(|at| first(&self.then, true) >= Some(*at)),
+        };
+        held.map(Some).ok_or(None)
+    }
+}
+
+fn history(seed: u64) -> History {
+    let plan = plan(STEPS, "", &LEAVES.map(|leaf| format!("eventually(that: {leaf})")));
+    let mut run = begin(plan.clone(), seed);
+    let mut history = History::new();
+    loop {
+        let seen = run.seen().expect("the run is observed");
+        let truth = |one: &Expectation| matches!(one, Expectation::Eventually(it) if holds(&it.that, seen).0);
+        let leaves: Vec<bool> = plan.expect.iter().map(|one| truth(&one.value)).collect();
+        if history.last().is_none_or(|(_, last)| *last != leaves) {
+            history.push((run.now(), leaves));
+        }
+        if !run.step() {
+            return history;
+        }
+    }
+}
+
+#[test]
+fn the_judge_agrees_with_one_that_evaluates_after_every_event() {
+    let mut runner = TestRunner::deterministic();
+    for seed in 1..=3 {
+        let history = history(seed);
+        for (number, leaf) in LEAVES.iter().enumerate() {
+            let changes = history.windows(2).any(|pair| pair[0].1[number] != pair[1].1[number]);
+            assert!(changes, "{leaf} never changes, so it tests nothing");
+        }
+        let cases = cases().new_tree(&mut runner).expect("a strategy without filters").current();
+        let texts: Vec<String> = cases.iter().map(Case::text).collect();
+        let outcomes = begin(plan(STEPS, "", &texts), seed).finish().outcomes;
+        assert_eq!(outcomes.len(), cases.len());
+        for (case, outcome) in cases.iter().zip(outcomes) {
+            let found = match outcome {
+                Outcome::Held(at) => Ok(at),
+                Outcome::Broken(finding) => {
+                    Err(["always", "never"].contains(&case.word).then_some(finding.at))
+                }
+            };
+            assert_eq!(found, case.naive(&history), "seed {seed}: {}", case.text());
+        }
+    }
+}
+
+#[test]
+fn an_expectation_is_not_evaluated_while_nothing_that_it_reads_changes() {
+    let expectations = [
+        r#"always(that: ready("deployment/web"), from: "20s", until: "45s")"#,
+        r#"never(that: any([event(reason: "Killing"), cordoned("n2")]), from: "20s", until: "45s")"#,
+        r#"requests(lost_at_most: 0, from: "20s", until: "45s")"#,
+    ];
+    let traffic = r#"(name: "c", service: "web", rate: constant(20), start: "15s")"#;
+    let steps = r#"(at: "30s", do: cordon("n1"))"#;
+    let mut run = begin(plan(steps, traffic, &expectations.map(str::to_owned)), 1);
+    assert!(run.finish().passed());
+    assert_eq!(
+        run.evaluations(),
+        2 * expectations.len() as u64,
+        "only at both ends of each window"
+    );
+}
+
+#[test]
+fn a_latency_bound_is_about_the_requests_of_its_window() {
+    let expectations = [("15s", "25s"), ("30s", "35s"), ("42s", "50s")].map(|(from, until)| {
+        format!(r#"requests(p99_at_most: "200ms", from: "{from}", until: "{until}")"#)
+    });
+    let traffic = r#"(name: "c", service: "web", rate: constant(20), start: "15s")"#;
+    let steps = r#"(at: "28s", do: slow_app(of: "deployment/web", by: "500ms", for: "10s"))"#;
+    let report = begin(plan(steps, traffic, &expectations), 1).finish();
+    let broken: Vec<bool> = report.outcomes.iter().map(Outcome::is_broken).collect();
+    assert_eq!(broken, [false, true, false]);
+}
