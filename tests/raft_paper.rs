@@ -440,7 +440,7 @@ fn a_read_waits_for_the_first_commit_and_for_a_majority() {
     node.step(from(2, 1, Body::AppendAccepted { index: 1 }));
     let ready = node.ready();
     assert!(ready.reads.is_empty(), "leadership is not proved yet");
-    node.step(from(3, 1, Body::HeartbeatResponse { context: Some(ReadContext(7)) }));
+    node.step(from(3, 1, Body::HeartbeatResponse { context: Some(ReadContext(1)) }));
     let reads = node.ready().reads;
     assert_eq!(reads.iter().map(|read| (read.context.0, read.index)).collect::<Vec<_>>(), [(7, 1)]);
 }

@@ -14,6 +14,8 @@ use prova::raft::{
 
 #[path = "raft_safety/ghost.rs"]
 mod ghost;
+#[path = "raft_safety/reads.rs"]
+mod reads;
 
 use ghost::Ghost;
 
@@ -229,6 +231,18 @@ impl World {
         let context = self.next;
         let floor = self.ghost.committed.keys().next_back().copied().unwrap_or(0);
         self.ghost.reads.insert(context, floor);
+        self.ask(at, context);
+    }
+
+    /// Asks again under the context of an earlier read, as a caller that got no answer may.
+    fn repeat_read(&mut self, at: usize, back: u8) {
+        let mut newest_first = self.ghost.reads.keys().rev().cycle();
+        if let Some(context) = newest_first.nth(usize::from(back % 4)).copied() {
+            self.ask(at, context);
+        }
+    }
+
+    fn ask(&mut self, at: usize, context: u64) {
         self.with(at, |node| {
             let _refused_without_leader = node.read_index(ReadContext(context));
         });
@@ -294,7 +308,8 @@ impl World {
             21 => self.members[at].cut = true,
             22 | 23 => self.members.iter_mut().for_each(|member| member.cut = false),
             24 => self.compact(at, Index::from(what % 3)),
-            25 => self.read(at),
+            25 if what % 2 == 0 => self.read(at),
+            25 => self.repeat_read(at, what / 2),
             26 => self.with(at, |node| node.transfer_leader(NodeId(other as u64 + 1))),
             27..=30 => self.flow_among(who, what >> 3, usize::from(what % 4)),
             _ => self.flow(usize::from(what % 6)),
@@ -405,6 +420,13 @@ proptest! {
     }
 
     #[test]
+    fn a_lone_member_stays_safe_and_comes_back(
+        script in proptest::collection::vec(any::<[u8; 3]>(), 0..200),
+    ) {
+        run(1, (true, true), &script);
+    }
+
+    #[test]
     fn five_members_stay_safe_and_come_back(
         switches in any::<(bool, bool)>(),
         script in proptest::collection::vec(any::<[u8; 3]>(), 0..900),
@@ -419,6 +441,24 @@ fn votes_asked_for_before_a_crash_do_not_count_for_a_shorter_log() {
     // again in the same term without that entry; then the old answers arrive.
     let script = [[2, 20, 55], [162, 31, 13], [114, 4, 37], [83, 0, 0], [98, 4, 0]];
     run(3, (false, false), &script);
+}
+
+#[test]
+fn a_lone_member_answers_no_read_before_it_knows_its_commit_index() {
+    // It commits entries, crashes before the commit index is on its disk, and leads again.
+    let mut world = World::new(1, Config::new(NodeId(1)));
+    world.tick(0, 10, 0);
+    world.flow(1);
+    world.propose(0);
+    world.persist(0);
+    world.crash(0, 0);
+    world.restart(0);
+    world.tick(0, 10, 0);
+    world.persist(0);
+    assert_eq!(world.members[0].role, Role::Leader);
+    assert!(world.ghost.committed.contains_key(&(world.members[0].commit + 1)));
+    world.read(0);
+    world.heal();
 }
 
 #[test]

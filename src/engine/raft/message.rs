@@ -6,7 +6,10 @@
 
 use super::entry::{Entries, Index, NodeId, Position, Snapshot, Term};
 
-/// The name a caller gives to a read request, unique among the requests under way.
+/// The name a caller gives to a read request; in heartbeats, the leader's count of requests.
+///
+/// A caller may repeat a name to ask again. It then gets an answer for each try, and any of them
+/// is as fresh as the first try requires.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ReadContext(pub u64);
 
@@ -60,7 +63,8 @@ pub enum Body<D, S> {
     Heartbeat {
         /// The commit index, at most what this follower surely has.
         commit: Index,
-        /// The latest read that waits for a confirmation of leadership.
+        /// How many read requests the leader has taken in its term, while one of them waits for a
+        /// confirmation of leadership.
         context: Option<ReadContext>,
     },
     /// The answer to a heartbeat.

@@ -2,7 +2,7 @@
 //!
 //! While one batch waits for the leader's word, the reads that come gather in the next one, so
 //! that a thousand reads cost one round of heartbeats.
-//! Source: etcd-io/etcd:server/etcdserver/v3_server.go `linearizableReadLoop`.
+//! Source: etcd-io/etcd:server/etcdserver/read/read.go `LinearizableReadLoop`.
 
 use super::requests::{Client, Wait};
 use super::{Member, timer};
@@ -21,6 +21,8 @@ pub(super) struct Reads {
 #[derive(Debug, Clone)]
 struct Batch {
     number: u64,
+    /// The context of each request to the leader so far; the answer to any of them will do.
+    tries: Vec<ReadContext>,
     /// What must be applied here before they are answered, once the leader has said so.
     index: Option<Index>,
     reads: Vec<(Client, EtcdRequest)>,
@@ -52,14 +54,23 @@ impl Member {
         }
         let number = self.requests.number();
         let reads = std::mem::take(&mut self.reads.next);
-        self.reads.batch = Some(Batch { number, index: None, reads });
+        self.reads.batch = Some(Batch { number, tries: Vec::new(), index: None, reads });
         self.expect(cx, Wait::Read(number));
         self.ask_for_index(cx, number);
     }
 
+    /// Every try has a fresh context, so that nothing said about one is taken for another.
+    ///
+    /// Source: etcd-io/etcd:server/etcdserver/read/read.go `RequestCurrentIndex`.
     fn ask_for_index(&mut self, cx: &mut Cx<'_>, number: u64) {
+        let Some(batch) = &mut self.reads.batch else { return };
         cx.after(self.config.read_index_retry, timer(EtcdTimer::ReadRetry(number)));
-        let _asked_again_if_there_is_no_leader = self.node.read_index(ReadContext(number));
+        let is_first = batch.tries.is_empty();
+        let context = ReadContext(if is_first { number } else { self.requests.number() });
+        // Without a leader nothing is sent, and the timer tries again.
+        if self.node.read_index(context).is_ok() {
+            batch.tries.push(context);
+        }
     }
 
     /// No word of the leader yet: the question or its answer may be lost.
@@ -72,9 +83,9 @@ impl Member {
 
     pub(super) fn read_confirmed(&mut self, state: ReadState) {
         if let Some(batch) = &mut self.reads.batch
-            && batch.number == state.context.0
+            && batch.tries.contains(&state.context)
         {
-            batch.index = Some(state.index);
+            batch.index.get_or_insert(state.index);
         }
     }
 

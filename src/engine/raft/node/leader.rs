@@ -160,7 +160,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         active
     }
 
-    /// Says "I lead" to everybody, with the read that was asked for last.
+    /// Says "I lead" to everybody, with the count of read requests so far.
     pub(super) fn broadcast_heartbeat(&mut self) {
         let State::Leader(lead) = &mut self.state else { return };
         let context: Option<ReadContext> = lead.reads.latest();

@@ -3,12 +3,14 @@
 //!
 //! The proof is one round of heartbeats that a majority answers. A new leader first commits an
 //! entry of its own term, since before that it does not know what its predecessors committed.
+//!
+//! Invariant: only a heartbeat that left after a request arrived can confirm it. So heartbeats
+//! carry the leader's own count of requests, never a caller's context, which may come twice.
 //! Source: dissertation 6.4; etcd-io/raft:read_only.go (`ReadOnlySafe`).
 
 use super::{Node, ProposalDropped, State};
 use crate::raft::entry::{Data, Index, NodeId};
 use crate::raft::message::{Body, ReadContext};
-use crate::raft::quorum::{Tally, Votes};
 use crate::raft::ready::ReadState;
 
 /// The reads a leader has not answered, oldest first.
@@ -18,6 +20,10 @@ pub(super) struct ReadQueue {
     waiting: Vec<(NodeId, ReadContext)>,
     /// Those that wait for a round of heartbeats.
     confirming: Vec<Confirming>,
+    /// How many requests of this term have entered `confirming`.
+    count: u64,
+    /// The highest count that each follower has acknowledged.
+    acks: Vec<(NodeId, u64)>,
 }
 
 #[derive(Debug, Clone)]
@@ -25,13 +31,30 @@ struct Confirming {
     from: NodeId,
     context: ReadContext,
     index: Index,
-    acks: Votes,
+    /// The count with this request.
+    position: u64,
 }
 
 impl ReadQueue {
-    /// The read that the next heartbeat shall carry; confirming it confirms all before it.
+    /// The count that the next heartbeat shall carry; none while no read waits for one.
     pub(super) fn latest(&self) -> Option<ReadContext> {
-        self.confirming.last().map(|read| read.context)
+        self.confirming.last().map(|read| ReadContext(read.position))
+    }
+
+    fn push(&mut self, from: NodeId, context: ReadContext, index: Index) {
+        self.count += 1;
+        self.confirming.push(Confirming { from, context, index, position: self.count });
+    }
+
+    fn acknowledge(&mut self, from: NodeId, count: u64) {
+        match self.acks.iter_mut().find(|(id, _)| *id == from) {
+            Some((_, highest)) => *highest = count.max(*highest),
+            None => self.acks.push((from, count)),
+        }
+    }
+
+    fn acknowledged(&self, by: NodeId) -> u64 {
+        self.acks.iter().find(|(id, _)| *id == by).map_or(0, |(_, count)| *count)
     }
 }
 
@@ -58,18 +81,15 @@ impl<D: Data, S: Clone> Node<D, S> {
     pub(super) fn handle_read_index(&mut self, from: NodeId, context: ReadContext) {
         let committed = self.log.committed();
         let knows_commit = self.log.term(committed) == Some(self.term);
+        // A lone voter needs no heartbeats, but after a restart its commit index may lag.
+        let inherits_nothing = knows_commit || self.log.term(committed + 1) == Some(self.term);
         match &mut self.state {
-            State::Leader(_) if self.voters.is_only(self.config.id) => {
+            State::Leader(_) if self.voters.is_only(self.config.id) && inherits_nothing => {
                 self.answer_read(from, context, committed);
             }
             State::Leader(lead) if !knows_commit => lead.reads.waiting.push((from, context)),
             State::Leader(lead) => {
-                let queue = &mut lead.reads.confirming;
-                if !queue.iter().any(|read| read.context == context && read.from == from) {
-                    let mut acks = Votes::default();
-                    acks.record(self.config.id, true);
-                    queue.push(Confirming { from, context, index: committed, acks });
-                }
+                lead.reads.push(from, context, committed);
                 self.broadcast_heartbeat();
             }
             State::Follower { .. } | State::PreCandidate(_) | State::Candidate(_) => {}
@@ -84,17 +104,15 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
     }
 
-    /// A follower answered the heartbeat that carried `context`.
-    pub(super) fn confirm_reads(&mut self, from: NodeId, context: ReadContext) {
+    /// A follower answered the heartbeat that carried `count`.
+    pub(super) fn confirm_reads(&mut self, from: NodeId, ReadContext(count): ReadContext) {
         let State::Leader(lead) = &mut self.state else { return };
-        let queue = &mut lead.reads.confirming;
-        let Some(place) = queue.iter().position(|read| read.context == context) else { return };
-        queue[place].acks.record(from, true);
-        let acks = &queue[place].acks;
-        if self.voters.tally(|id| acks.get(id)) != Tally::Won {
-            return;
-        }
-        let confirmed: Vec<Confirming> = queue.drain(..=place).collect();
+        let (reads, own) = (&mut lead.reads, self.config.id);
+        reads.acknowledge(from, count);
+        let acknowledged = |id| if id == own { reads.count } else { reads.acknowledged(id) };
+        let reached = self.voters.committed(acknowledged);
+        let end = reads.confirming.partition_point(|read| read.position <= reached);
+        let confirmed: Vec<Confirming> = reads.confirming.drain(..end).collect();
         for read in confirmed {
             self.answer_read(read.from, read.context, read.index);
         }
