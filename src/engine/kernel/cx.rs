@@ -65,6 +65,8 @@ pub struct Cx<'a, M, N> {
     pub(super) core: &'a mut Core<M, N>,
     pub(super) me: ActorId,
     pub(super) event: EventId,
+    /// Who sent the event; the actor itself when it begins a life.
+    pub(super) sender: ActorId,
 }
 
 impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
@@ -100,14 +102,23 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
     /// Sends a datagram: it may be lost, doubled and overtaken, as the links say.
     pub fn send(&mut self, to: Slot, msg: impl Into<M>) {
         let passage = self.core.links.datagram(&mut self.core.chance, self.me.slot, to);
-        self.dispatch(to, msg.into(), passage);
+        self.dispatch(self.core.address(to), msg.into(), passage);
     }
 
     /// Sends on the ordered connection to `to`: only a partition loses it.
     pub fn stream(&mut self, to: Slot, msg: impl Into<M>) {
         let pair = (self.me.slot, to);
         let passage = self.core.links.stream(&mut self.core.chance, self.core.now, pair);
-        self.dispatch(to, msg.into(), passage);
+        self.dispatch(self.core.address(to), msg.into(), passage);
+    }
+
+    /// Like [`Self::stream`], to the process that sent the present event. If that one has died,
+    /// its successor in the same slot gets nothing.
+    #[doc(hidden)]
+    pub fn reply(&mut self, msg: impl Into<M>) {
+        let pair = (self.me.slot, self.sender.slot);
+        let passage = self.core.links.stream(&mut self.core.chance, self.core.now, pair);
+        self.dispatch(self.sender, msg.into(), passage);
     }
 
     /// Sends to oneself after `span`, without any link: a timer.
@@ -172,8 +183,8 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
         link.is_some_and(|own| own.loss_ppm == 0 && own.latency + own.jitter <= span)
     }
 
-    fn dispatch(&mut self, to: Slot, msg: M, passage: Passage) {
-        let pair = (self.me, self.core.address(to));
+    fn dispatch(&mut self, to: ActorId, msg: M, passage: Passage) {
+        let pair = (self.me, to);
         let now = self.core.now;
         match passage {
             Passage::Arrives(delay) => self.core.push(now + delay, self.event, pair, msg),

@@ -9,6 +9,8 @@
 //! (a TCP connection) keeps its order; loss only delays it, since the sender repeats itself.
 //! Simplified: neither manner has a bandwidth; a big message is as fast as a small one.
 
+mod resend;
+
 use super::{OrderedMap, OrderedSet};
 
 use petgraph::algo::astar;
@@ -241,7 +243,8 @@ impl Links {
         id
     }
 
-    /// Heals one partition or slow way; false when it was healed before.
+    /// Heals one partition or slow way; false when it was healed before. Messages that are under
+    /// way keep their times of arrival.
     pub fn heal(&mut self, id: CutId) -> bool {
         self.forget_routes();
         self.cuts.remove(&id).is_some()

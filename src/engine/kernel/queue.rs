@@ -111,6 +111,27 @@ impl<T> Queue<T> {
         self.lowest().map(|bucket| SimTime::from_nanos(self.earliest[bucket]))
     }
 
+    /// Takes out the entries later than `after` that are `wanted`; those of one instant in order.
+    pub(super) fn take_later(&mut self, after: SimTime, wanted: impl Fn(&T) -> bool) -> Vec<T> {
+        let mut taken = Vec::new();
+        for (bucket, entries) in self.buckets.iter_mut().enumerate().skip(1) {
+            entries.retain(|entry| {
+                let is_later = entry.at > after.as_nanos();
+                let item = self.items[entry.rest as usize].take_if(|item| is_later && wanted(item));
+                let Some(item) = item else { return true };
+                taken.push(item);
+                self.free.push(entry.rest);
+                false
+            });
+            self.earliest[bucket] = entries.iter().map(|entry| entry.at).min().unwrap_or(u64::MAX);
+            if entries.is_empty() {
+                self.filled[bucket / 64] &= !(1 << (bucket % 64));
+            }
+        }
+        self.len -= taken.len();
+        taken
+    }
+
     /// Lets the item rest in a free place.
     #[inline]
     fn settle(&mut self, item: T) -> u32 {

@@ -6,7 +6,7 @@ use super::actor::{ActorId, Event, EventId, KernelNote, LostWhy, Message, Noted,
 use super::chance::Chance;
 use super::cx::{Core, Cx, Detail, Living};
 use super::digest::Digest;
-use super::links::Links;
+use super::links::{CutId, Links};
 use super::queue::Queue;
 use super::standstill::{DELIVERIES_MAX, Standstill};
 use super::time::{SimTime, Span};
@@ -120,6 +120,14 @@ impl<W: World> Sim<W> {
     /// The network; faults change it.
     pub fn links_mut(&mut self) -> &mut Links {
         &mut self.core.links
+    }
+
+    /// Heals one partition or slow link, and lets the messages that it held up arrive promptly;
+    /// false when it was healed before. [`Links::heal`] alone cannot reach those messages.
+    #[doc(hidden)]
+    pub fn heal(&mut self, id: CutId) -> bool {
+        let Core { links, queue, chance, now, .. } = &mut self.core;
+        links.heal_and_resend(id, queue, chance, *now)
     }
 
     /// The network, to look at.
@@ -319,7 +327,7 @@ impl<W: World> Sim<W> {
 
     fn begin(&mut self, slot: Slot, event: EventId, start: Start) {
         let me = self.core.address(slot);
-        let mut cx = Cx { core: &mut self.core, me, event };
+        let mut cx = Cx { core: &mut self.core, me, event, sender: me };
         self.world.start(&mut cx, slot, start);
     }
 
@@ -338,7 +346,7 @@ impl<W: World> Sim<W> {
         observer.before(&event);
         let id = event.id;
         if alive {
-            let mut cx = Cx { core: &mut self.core, me: to, event: event.id };
+            let mut cx = Cx { core: &mut self.core, me: to, event: event.id, sender: event.from };
             self.world.deliver(&mut cx, event);
         } else {
             self.drop_at_the_dead(&event);
@@ -375,7 +383,7 @@ impl<W: World> Sim<W> {
             why: LostWhy::Dead,
         };
         self.core.kernel_note(event.id, lost);
-        let mut cx = Cx { core: &mut self.core, me: event.to, event: event.id };
+        let mut cx = Cx { core: &mut self.core, me: event.to, event: event.id, sender: event.from };
         self.world.refused(&mut cx, event);
     }
 

@@ -73,7 +73,7 @@ impl Ending {
                 let Some(cut) = hands.active.cuts.remove(&id) else { return };
                 hands.tell(told, cut.name.unwrap_or(cut.between), &[]);
                 hands.sim.intervene(Slot::OUTSIDE, 20);
-                hands.sim.links_mut().heal(id);
+                hands.sim.heal(id);
             }
             Ending::Disk(member, fsync) => {
                 hands.tell(told, format!("etcd({})", member + 1), &[]);

@@ -253,7 +253,7 @@ impl<'r> Hands<'r> {
         let chosen: Vec<CutId> = all.filter(|(_, cut)| named(cut)).map(|(id, _)| *id).collect();
         for cut in chosen {
             self.active.cuts.remove(&cut);
-            self.sim.links_mut().heal(cut);
+            self.sim.heal(cut);
         }
     }
 
