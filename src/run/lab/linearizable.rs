@@ -7,7 +7,8 @@
 //!
 //! Simplified: one key, which only `etcdctl` writes; `get`, `put` and `del`, and no transactions.
 
-use crate::kernel::OrderedSet;
+mod search;
+
 use crate::observe::Operation;
 use crate::scenario::expect::predicate::Linearizable;
 
@@ -27,25 +28,21 @@ struct Call<'h> {
 }
 
 /// Whether the history of a key is linearizable; if not, the first answer that cannot be.
+///
+/// A history without an answered read is linearizable: nothing contradicts any order.
 pub(super) fn linearizable(what: &Linearizable, history: &[Operation]) -> (bool, String) {
     let left_out = |one: &&Operation| {
         what.without.as_ref().is_some_and(|part| one.command.contains(part.as_str()))
     };
     let all = history.iter().filter(|one| !left_out(one));
-    let (writes, mut reads): (Vec<Call<'_>>, Vec<Call<'_>>) =
-        all.filter_map(|one| call(one, &what.key)).partition(|call| call.writes);
-    if reads.is_empty() {
-        return (false, "not seen".to_owned());
+    let calls: Vec<Call<'_>> = all.filter_map(|one| call(one, &what.key)).collect();
+    if calls.iter().all(|call| call.writes) {
+        return (true, "not seen".to_owned());
     }
-    reads.sort_by_key(|read| read.ended);
-    let mut calls = writes;
-    for read in reads {
-        calls.push(read);
-        if !can_be_ordered(&calls) {
-            return (false, format!("{} → {}", read.command, read.value.unwrap_or("-")));
-        }
+    match search::first_impossible_read(&calls) {
+        Some(read) => (false, format!("{} → {}", read.command, read.value.unwrap_or("-"))),
+        None => (true, "seen".to_owned()),
     }
-    (true, "seen".to_owned())
 }
 
 /// What a command does with the key; none if nothing, or if it is a read without an answer.
@@ -65,27 +62,6 @@ fn call<'h>(operation: &'h Operation, key: &str) -> Option<Call<'h>> {
         _ => return None,
     };
     Some(Call { command, writes, value, began: operation.began, ended: answer.map(|(at, _)| at) })
-}
-
-/// Tries every order that the beginnings and ends allow, and no state twice.
-fn can_be_ordered(calls: &[Call<'_>]) -> bool {
-    let mut tried = OrderedSet::new();
-    let mut states: Vec<(Vec<bool>, Option<&str>)> = vec![(vec![false; calls.len()], None)];
-    while let Some((done, value)) = states.pop() {
-        let open = || calls.iter().enumerate().filter(|(place, _)| !done[*place]);
-        // Whatever comes next has begun before the first of the others ended.
-        let Some(deadline) = open().filter_map(|(_, call)| call.ended).min() else { return true };
-        for (place, call) in open().filter(|(_, call)| call.began < deadline) {
-            if call.writes || call.value == value {
-                let mut done = done.clone();
-                done[place] = true;
-                if tried.insert((done.clone(), call.value)) {
-                    states.push((done, call.value));
-                }
-            }
-        }
-    }
-    false
 }
 
 #[cfg(test)]
@@ -126,9 +102,10 @@ mod tests {
     }
 
     #[test]
-    fn without_a_read_of_the_key_nothing_is_shown() {
+    fn a_history_without_a_read_of_the_key_is_linearizable() {
+        assert!(holds(&[]));
         let one = ("put k 1", 1, 2, "OK");
-        assert!(!holds(&[one, ("get k", 3, 4, "!"), ("get other", 5, 6, "0 keys")]));
+        assert!(holds(&[one, ("get k", 3, 4, "!"), ("get other", 5, 6, "0 keys")]));
         assert!(holds(&[one, ("get k --left-out", 3, 4, "0 keys"), ("get k", 5, 6, "k  1")]));
     }
 }

@@ -54,7 +54,7 @@ pub enum Predicate {
     Audited(Audited),
     /// A typed command was answered so. It becomes true once and stays true.
     Answer(Answer),
-    /// One copy of an etcd key could have given all answers so far. It does not hold before the first read
+    /// One copy of an etcd key could have given all answers so far. It also holds before the first read
     /// is answered.
     Linearizable(Linearizable),
     /// All of these hold.

@@ -1,0 +1,147 @@
+//! The search against the definition, and on histories that a search over subsets cannot finish.
+
+use crate::kernel::{OrderedSet, Purpose, Slot, Stream};
+
+use super::*;
+
+const VALUES: [Value<'static>; 4] = [None, Some("a"), Some("b"), Some("c")];
+
+fn write(value: &str, began: u64, ended: Option<u64>) -> Call<'_> {
+    Call { command: "put", writes: true, value: Some(value), began, ended }
+}
+
+fn read(value: &str, began: u64, ended: u64) -> Call<'_> {
+    Call { command: "get", writes: false, value: Some(value), began, ended: Some(ended) }
+}
+
+fn end_of_the_impossible_read(calls: &[Call<'_>]) -> Option<u64> {
+    first_impossible_read(calls).and_then(|read| read.ended)
+}
+
+/// The definition: tries every order that the beginnings and ends allow.
+fn has_an_order(calls: &[Call<'_>]) -> bool {
+    let mut tried = OrderedSet::new();
+    let mut states: Vec<(u32, Value<'_>)> = vec![(0, None)];
+    while let Some((done, value)) = states.pop() {
+        let open = || calls.iter().enumerate().filter(|(place, _)| done >> place & 1 == 0);
+        let Some(deadline) = open().filter_map(|(_, call)| call.ended).min() else { return true };
+        for (place, call) in open().filter(|(_, call)| call.began < deadline) {
+            let next = (done | 1 << place, call.value);
+            if (call.writes || call.value == value) && tried.insert(next) {
+                states.push(next);
+            }
+        }
+    }
+    false
+}
+
+/// The first end up to which the reads have no order.
+fn by_brute_force(calls: &[Call<'_>]) -> Option<u64> {
+    let fails_at = |end: &u64| {
+        let so_far = calls.iter().filter(|call| call.writes || call.ended <= Some(*end));
+        !has_an_order(&so_far.copied().collect::<Vec<_>>())
+    };
+    calls.iter().filter(|call| !call.writes).filter_map(|call| call.ended).filter(fails_at).min()
+}
+
+/// Up to 12 calls on few values, from nearly sequential to all overlapping. Some begin together.
+fn random_history(seed: u64) -> Vec<Call<'static>> {
+    let mut chance = Stream::new(seed, Slot(0), Purpose::named("history"));
+    let (values, longest) = (2 + chance.index(3), chance.between(1, 16));
+    let call = |place: u64| {
+        let (writes, began) = (chance.below(5) < 3, chance.below(16));
+        let ended = (began + chance.below(longest)) * 16 + place + 2;
+        let fails = writes && chance.below(5) < 2;
+        Call {
+            command: "",
+            writes,
+            value: VALUES[chance.index(values)],
+            began: began * 16 + 1,
+            ended: (!fails).then_some(ended),
+        }
+    };
+    (0..=seed % 12).map(call).collect()
+}
+
+#[test]
+fn the_search_agrees_with_trying_every_order() {
+    let mut impossible = 0;
+    for seed in 0..60_000 {
+        let calls = random_history(seed);
+        let found = end_of_the_impossible_read(&calls);
+        assert_eq!(found, by_brute_force(&calls), "seed {seed}: {calls:#?}");
+        impossible += u32::from(found.is_some());
+    }
+    assert!((10_000..50_000).contains(&impossible), "both answers are common: {impossible}");
+}
+
+#[test]
+fn each_of_many_failed_writes_explains_one_change_of_value() {
+    for distinct in [2, 7, 400] {
+        let values: Vec<String> = (0..400).map(|number| (number % distinct).to_string()).collect();
+        let mut calls = vec![write("old", 1, Some(2))];
+        calls.extend(values.iter().zip(3..).map(|(value, at)| write(value, at, None)));
+        let reads = values.iter().rev().zip((1_000..).step_by(2));
+        calls.extend(reads.map(|(value, at)| read(value, at, at + 1)));
+        assert_eq!(end_of_the_impossible_read(&calls), None);
+        calls.push(read("1", 5_000, 5_001));
+        assert_eq!(end_of_the_impossible_read(&calls), Some(5_001), "every 1 is used up");
+    }
+}
+
+#[test]
+fn many_failed_writes_that_nobody_read_do_not_excuse_a_stale_read() {
+    let values: Vec<String> = (0..1_000).map(|number| number.to_string()).collect();
+    let mut calls = vec![write("old", 1, Some(2)), write("new", 2_000, Some(2_001))];
+    calls.extend(values.iter().zip(3..).map(|(value, at)| write(value, at, None)));
+    calls.push(read("old", 2_002, 2_003));
+    assert_eq!(end_of_the_impossible_read(&calls), Some(2_003));
+}
+
+#[test]
+fn many_calls_may_overlap() {
+    for distinct in [3, 60] {
+        let values: Vec<String> = (0..60).map(|number| (number % distinct).to_string()).collect();
+        let mut calls = Vec::new();
+        for (value, at) in values.iter().zip(0..) {
+            calls.push(write(value, 1 + at, Some(2_000 + at * 7 % 60 * 2)));
+            calls.push(write(value, 100 + at, None));
+            calls.push(read(value, 200 + at, 2_001 + at * 2));
+        }
+        assert_eq!(end_of_the_impossible_read(&calls), None);
+        calls.push(read("never written", 3_000, 3_001));
+        assert_eq!(end_of_the_impossible_read(&calls), Some(3_001));
+    }
+}
+
+/// What a correct register answers to 600 calls, up to 12 at once. Half of the writes fail; each of
+/// those takes effect at some later time, or never.
+fn history_of_a_register(seed: u64, values: &[String]) -> Vec<Call<'_>> {
+    let mut chance = Stream::new(seed, Slot(0), Purpose::named("register"));
+    let timed = |place: u64| {
+        let (writes, began, took) = (chance.below(2) == 0, place * 10, chance.between(1, 12) * 10);
+        let fails = writes && chance.below(2) == 0;
+        let effect = began + chance.below(if fails { 3_000 } else { took });
+        let value = Some(values[chance.index(values.len())].as_str());
+        let ended = (!fails).then_some(began + took + 5);
+        (effect, Call { command: "", writes, value, began, ended })
+    };
+    let mut calls: Vec<(u64, Call<'_>)> = (1..=600).map(timed).collect();
+    calls.sort_by_key(|(effect, _)| *effect);
+    let mut stored = None;
+    for (_, call) in &mut calls {
+        if call.writes { stored = call.value } else { call.value = stored }
+    }
+    calls.into_iter().map(|(_, call)| call).collect()
+}
+
+#[test]
+fn a_long_history_of_a_correct_register_is_linearizable() {
+    for (seed, distinct) in [2, 3, 5, 10, 20, 40, 100, 1_000].into_iter().enumerate() {
+        let values: Vec<String> = (0..distinct).map(|number| number.to_string()).collect();
+        let mut calls = history_of_a_register(seed as u64, &values);
+        assert_eq!(end_of_the_impossible_read(&calls), None, "{distinct} values");
+        calls.push(read("never written", 9_000, 9_001));
+        assert_eq!(end_of_the_impossible_read(&calls), Some(9_001), "{distinct} values");
+    }
+}
