@@ -22,6 +22,7 @@
 //! | `program` | a program of the learner's, compiled and asked during a run |
 //! | `grade` `own_course` | for teachers: a grade as JSON; lessons and exercises from a folder |
 //! | `bugs` | faults that are put in on purpose |
+//! | `panics` | the panic hook; the seed and command that repeat a panic in a sweep |
 //! | `lines` `repair` | the exercises line by line; the progress put together again |
 //! | `dashboard` `terminal` `plain` | the dashboard's loop; its terminal; its sentences |
 //! | `effects` `session` `signals` | the files that it writes; its sessions; the signals that end it |
@@ -56,6 +57,7 @@ mod narrate;
 mod network;
 mod new;
 mod own_course;
+mod panics;
 mod plain;
 mod play;
 mod program;
@@ -82,9 +84,7 @@ mod wishes;
 use std::process::ExitCode;
 
 use crate::tell::{demands, form, sights, state};
-use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Talk;
 
 use exit::Exit;
 use screen::Screen;
@@ -98,24 +98,9 @@ const BUGS: &str = concat!(env!("CARGO_PKG_NAME"), " ", env!("CARGO_PKG_VERSION"
 pub fn main() -> ExitCode {
     let words: Vec<String> = args::words();
     let lang = args::language(&words);
-    announce_bugs(lang);
+    panics::install_hook(lang);
     signals::survive_file_size_limit();
     begin(&words, lang).into()
-}
-
-/// A broken invariant of ours, in whatever thread, ends the program with a request to report it, not with a
-/// bare backtrace.
-fn announce_bugs(lang: Lang) {
-    let before = std::panic::take_hook();
-    std::panic::set_hook(Box::new(move |info| {
-        // The words must be seen where the shell is, not on a screen that is about to vanish.
-        terminal::give_back();
-        before(info);
-        let hint = Talk::BugReport.fill(lang, &[("url", BUGS)]);
-        screen::whisper(&format!("{}\n{hint}", Talk::BugTitle.text(lang)));
-        // Nothing unwinds in a release build, so that its code is smaller and quicker to compile.
-        std::process::exit(i32::from(Exit::Bug.code()));
-    }));
 }
 
 fn begin(words: &[String], lang: Lang) -> Exit {

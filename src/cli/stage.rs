@@ -159,7 +159,17 @@ pub(super) fn begin(staged: &Staged, screen: &mut Screen) -> Result<Run, Exit> {
 
 /// The command that plays the same again.
 pub(super) fn again(names: &[String], overrides: &Overrides, seed: u64) -> String {
-    let mut words = vec!["prova".to_owned(), "run".to_owned()];
+    command_line("run", names, overrides, &format!("--seed {seed}"))
+}
+
+/// A command line for `verb` on the same input, with the verb's own `options`.
+pub(super) fn command_line(
+    verb: &str,
+    names: &[String],
+    overrides: &Overrides,
+    options: &str,
+) -> String {
+    let mut words = vec!["prova".to_owned(), verb.to_owned()];
     let folder_of = |name: &String| {
         let lies_there = |own: &&String| {
             !own.is_empty() && Path::new(name).parent() == Some(Path::new(own.as_str()))
@@ -175,7 +185,7 @@ pub(super) fn again(names: &[String], overrides: &Overrides, seed: u64) -> Strin
             None => quoted(name),
         }));
     }
-    words.push(format!("--seed {seed}"));
+    words.push(options.to_owned());
     words.extend(overrides.nodes.map(|nodes| format!("--nodes {nodes}")));
     words.extend(overrides.until.iter().map(|until| format!("--until {}", quoted(until))));
     words.extend(overrides.settings.iter().map(|set| format!("--set {}", quoted(set))));

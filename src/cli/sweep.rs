@@ -23,7 +23,7 @@ use super::exit::Exit;
 use super::screen::{Paint, Screen};
 use super::stage::{Staged, again, load_given};
 use super::wishes::{Form, SweepWishes};
-use super::{demands, form, report, verdict};
+use super::{demands, form, panics, report, verdict};
 
 /// Most seeds of one sweep.
 const SEEDS_MAX: u64 = 1_000_000;
@@ -49,9 +49,11 @@ pub(super) fn sweep(wishes: &SweepWishes, screen: &mut Screen) -> Exit {
         Ok(staged) => staged,
         Err(exit) => return exit,
     };
+    panics::sweep_begins(&staged.names, &staged.overrides);
     let result = play(&staged, seeds, &measures, wishes.threads, screen);
     let result = result.and_then(|result| {
         let first = result.failed().next().filter(|_| wishes.shrink);
+        panics::shrinking_begins();
         let kept = first.map(|sample| shrink(&staged.plan, sample)).transpose();
         Ok((kept.map_err(|why| why.to_string())?, result))
     });
@@ -171,12 +173,21 @@ fn play(
         }
         bar.inc(1);
     };
-    let pool = rayon::ThreadPoolBuilder::new().num_threads(threads.unwrap_or(0)).build();
+    let pool = rayon::ThreadPoolBuilder::new().num_threads(pool_size(threads, count)).build();
     let pool = pool.map_err(|why| why.to_string())?;
     let plan = &staged.plan;
     let result = pool.install(|| crate::lab::sweep(plan, seeds, measures, &progress));
     bar.finish_and_clear();
     result.map_err(|why| why.to_string())
+}
+
+/// How many threads to start; 0 means one per core. More than there are seeds, or than a few per
+/// core, would only cost memory: the result is the same.
+fn pool_size(asked: Option<usize>, seeds: u64) -> usize {
+    const PER_CORE_MAX: usize = 4;
+    let cores = std::thread::available_parallelism().map_or(1, usize::from);
+    let seeds = usize::try_from(seeds).unwrap_or(usize::MAX);
+    asked.unwrap_or(0).min(seeds).min(cores * PER_CORE_MAX)
 }
 
 fn to_text(staged: &Staged, result: &Sweep, measures: &[&Measure], screen: &mut Screen) {
@@ -434,6 +445,14 @@ mod tests {
         for bad in ["", "5..1", "a..b", "1..", "-1..3", "1..99999999999"] {
             assert!(seeds(bad, Lang::Tr).is_err(), "{bad}");
         }
+    }
+
+    #[test]
+    fn a_sweep_starts_no_more_threads_than_it_can_use() {
+        let cores = std::thread::available_parallelism().map_or(1, usize::from);
+        assert_eq!(pool_size(Some(1_000_000), SEEDS_MAX), cores * 4);
+        assert_eq!(pool_size(Some(1_000_000), 3), 3);
+        assert_eq!((pool_size(Some(2), 20), pool_size(None, 20)), (2, 0));
     }
 
     #[test]

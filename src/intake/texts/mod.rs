@@ -21,6 +21,8 @@ pub mod learn;
 pub mod narration;
 #[doc(hidden)]
 pub mod output;
+#[doc(hidden)]
+pub mod panics;
 pub mod program;
 pub mod verdict;
 pub mod way;

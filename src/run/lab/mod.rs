@@ -67,5 +67,7 @@ pub use shrink::shrink;
 pub use stage::stage;
 pub use sweep::{Distribution, Sample, Sweep, quantiles, sweep};
 pub use threads::each;
+#[doc(hidden)]
+pub use threads::running_seed;
 pub use timeline::{Mark, MarkKind, Moment, Timeline};
 pub use verdict::{Assumption, Cause, Reason, Status, Verdict, standing_caveat};

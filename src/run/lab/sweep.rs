@@ -12,7 +12,7 @@ use crate::scenario::plan::Plan;
 
 use super::measure::Measure;
 use super::run::{Options, Run};
-use super::threads::each;
+use super::threads::each_seed;
 use super::verdict::{Assumption, Cause, Status, Verdict};
 
 /// What one seed gave.
@@ -95,7 +95,8 @@ pub fn sweep(
         progress(&sample);
         Ok(sample)
     };
-    let samples: Result<Vec<Sample>, BuildError> = each(seeds.collect(), one).into_iter().collect();
+    let samples: Result<Vec<Sample>, BuildError> =
+        each_seed(seeds.collect(), one).into_iter().collect();
     Ok(Sweep { samples: samples? })
 }
 

@@ -1,0 +1,24 @@
+//! The messages about a panic during a sweep.
+
+crate::texts! {
+    /// Which seed panicked, and how to repeat it.
+    #[non_exhaustive]
+    pub enum Panics {
+        InSeed {
+            tr: "hata {seed} numaralı tohumda oluştu; yinelemek için:\n  {command}",
+            en: "it happened with seed {seed}; to repeat it:\n  {command}",
+        },
+        WhileShrinking {
+            tr: "hata {seed} numaralı tohumun adımları azaltılırken oluştu; yinelemek için:\n  {command}",
+            en: "it happened while shrinking seed {seed}; to repeat it:\n  {command}",
+        },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn both_languages_are_complete() {
+        crate::texts::assert_complete::<super::Panics>();
+    }
+}
