@@ -3,6 +3,8 @@
 //! come together: one leader, equal stores, and every acknowledged write in place.
 
 mod etcd_stage;
+#[path = "etcd_storm/schedules.rs"]
+mod schedules;
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -10,6 +10,7 @@ use crate::raft::{Index, NodeId, Role as RaftRole};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::picture::Headline as W;
+use crate::wire::etcd::member_number;
 
 use super::map::{is_cut, leader, log, standing, step};
 
@@ -79,7 +80,7 @@ fn seat(
         left * 1_000 / u64::from(timeout)
     });
     let name = |id: NodeId| {
-        let number = u32::try_from(id.0.checked_sub(1)?).ok()?;
+        let number = u32::try_from(member_number(id.0).checked_sub(1)?).ok()?;
         Some(directory.name(directory.slot(Seating::Etcd(number))))
     };
     Seat {

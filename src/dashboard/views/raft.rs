@@ -119,8 +119,9 @@ fn leader(members: &[One]) -> Option<&One> {
 }
 
 fn name_of(members: &[One], id: NodeId) -> String {
-    let found = members.iter().find(|one| one.id == id);
-    found.map_or_else(|| id.to_string(), |one| one.name.clone())
+    let number = crate::wire::etcd::member_number;
+    let found = members.iter().find(|one| number(one.id.0) == number(id.0));
+    found.map_or_else(|| number(id.0).to_string(), |one| one.name.clone())
 }
 
 fn page(scene: &Scene<'_>) -> Page {

@@ -97,7 +97,9 @@ impl Cluster {
     /// cluster has removed it.
     #[must_use]
     pub fn is_shut_out(&self, slot: Slot) -> bool {
-        self.member_at(slot).is_some_and(|(_, it)| it.disk().is_lost() || it.is_removed())
+        self.member_at(slot).is_some_and(|(place, it)| {
+            it.disk().is_lost() || it.is_removed() || self.etcd.is_replaced(place)
+        })
     }
 
     /// Gives such a member an empty data directory, if its cluster has added it again and waits for

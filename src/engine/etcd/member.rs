@@ -9,7 +9,7 @@
 //! clients included.
 //!
 //! Simplified: applying takes no time of its own; a connection that broke is noticed only by silence, so the error "possibly due to connection
-//! lost" is never given. Raft ids are 1, 2, 3 …, not hashes.
+//! lost" is never given. The founders' Raft ids are 1, 2, 3 …, not hashes.
 //!
 //! Source: etcd-io/etcd:server/etcdserver/server.go, raft.go, v3_server.go.
 
@@ -33,7 +33,8 @@ use crate::raft::{Index, Node, NodeId, Role, VoterSet};
 use crate::wire::Cx;
 use crate::wire::apiserver::ApiServerIn;
 use crate::wire::etcd::{
-    Command, EtcdIn, EtcdReply, EtcdResult, EtcdTimer, Image, MemberInfo, PeerMessage, WatchRequest,
+    Command, EtcdIn, EtcdReply, EtcdResult, EtcdTimer, Image, MemberInfo, PeerMessage,
+    WatchRequest, member_number,
 };
 
 use defragment::Defragmentation;
@@ -54,7 +55,7 @@ const PHASE: Purpose = Purpose::named("etcd.phase");
 pub struct Member {
     config: EtcdConfig,
     id: NodeId,
-    /// Where the members live; Raft id 1 comes first.
+    /// Where the members live; machine 1 comes first.
     peers: Arc<[Slot]>,
     disk: Disk,
     store: Store,
@@ -117,8 +118,7 @@ impl Member {
 
     /// The same process on the same disk, with an empty data directory.
     pub(super) fn anew(&self) -> Self {
-        let place = self.peers.iter().zip(1..).position(|(_, id)| NodeId(id) == self.id);
-        let place = place.expect("a member is one of the members");
+        let place = place_of(self.id).expect("a member is one of the members");
         let mut member = Member::new(self.config.clone(), self.peers.clone(), place);
         member.disk.set_fsync(self.disk.fsync());
         member
@@ -188,7 +188,8 @@ impl Member {
             EtcdIn::Client { id, request } => self.request(cx, (from, id), *request),
             EtcdIn::Watch(request) => self.watch(cx, from, *request),
             EtcdIn::Peer(message) => {
-                if !self.is_outsider(cx, from, message.from) {
+                // A peer that lags may still write to this machine's former member.
+                if !self.is_outsider(cx, message.from) && message.to == self.id {
                     self.connections.heard(message.from, cx.now());
                     self.node.step(*message);
                 }
@@ -279,7 +280,7 @@ impl Member {
     fn reply(&self, cx: &mut Cx<'_>, (client, id): (Slot, u64), mut result: EtcdResult) {
         if let Ok(response) = &mut result {
             let header = response.header_mut();
-            header.member_id = self.id.0;
+            header.member_id = self.number();
             header.raft_term = self.node.term();
         }
         let reply = EtcdReply::Response { id, result: Box::new(result) };
@@ -293,13 +294,17 @@ impl Member {
     /// The Raft id of the member that lives at `slot`.
     fn peer_at(&self, slot: Slot) -> Option<NodeId> {
         let place = self.peers.iter().position(|peer| *peer == slot)?;
-        Some(NodeId(place as u64 + 1))
+        Some(NodeId(self.store.id_of(place as u64 + 1)))
     }
 
     /// Where the member with a Raft id lives.
     fn slot_of(&self, id: NodeId) -> Option<Slot> {
-        let place = usize::try_from(id.0.checked_sub(1)?).ok()?;
-        self.peers.get(place).copied()
+        self.peers.get(place_of(id)?).copied()
+    }
+
+    /// The number of its machine, by which clients know it.
+    fn number(&self) -> u64 {
+        member_number(self.id.0)
     }
 }
 
@@ -364,6 +369,11 @@ fn boot(config: &EtcdConfig, id: NodeId, disk: &Disk, store: &Store) -> Node<Arc
         .expect("the settings agree and the disk was written in order");
     node.reconfigure(store.voters());
     node
+}
+
+/// The place, from 0, of the machine of the member with a Raft id.
+fn place_of(id: NodeId) -> Option<usize> {
+    usize::try_from(member_number(id.0).checked_sub(1)?).ok()
 }
 
 fn timer(timer: EtcdTimer) -> EtcdIn {

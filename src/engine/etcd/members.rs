@@ -8,8 +8,8 @@
 use crate::etcd::member::Member;
 use crate::etcd::store::Versions;
 use crate::kernel::{FixedMap, Shared};
-use crate::raft::Index;
-use crate::wire::etcd::{Revision, StoreImage};
+use crate::raft::{Index, NodeId};
+use crate::wire::etcd::{MemberInfo, Revision, StoreImage};
 
 /// So many entries lose their content at a time.
 const FORGOTTEN_AT_ONCE: Index = 64;
@@ -83,13 +83,33 @@ impl Members {
         *self = Members::new(anew).restored(image);
     }
 
-    /// Whether the others know of a new member with this number that has never started.
+    /// Whether the cluster waits for a new member with this number, which may begin with an empty
+    /// data directory.
+    ///
+    /// Invariant: an id that has voted or acknowledged anything never begins empty again, even if
+    /// its start was not published yet: it would break its promises.
+    /// Simplified: the peer that has applied most is believed, also while it is down. The real
+    /// member asks the first peer that answers, and exits until one does.
+    /// Source: etcd-io/etcd:server/etcdserver/cluster_util.go, `isMemberBootstrapped`.
     #[must_use]
     pub fn await_member(&self, number: usize) -> bool {
-        let id = number as u64 + 1;
-        let others = self.members.iter().enumerate().filter(|(other, _)| *other != number);
-        let mut known = others.filter_map(|(_, member)| member.store().member(id));
-        known.any(|member| !member.started)
+        let unused = |(listed, own): (&MemberInfo, &Member)| {
+            listed.id == own.id().0 && !listed.started && own.is_blank()
+        };
+        self.is_replaced(number) || self.listed(number).zip(self.get(number)).is_some_and(unused)
+    }
+
+    /// Whether the cluster has added a successor of the member with this number, which may not
+    /// know yet that it was removed.
+    pub(crate) fn is_replaced(&self, number: usize) -> bool {
+        let both = self.listed(number).zip(self.get(number));
+        both.is_some_and(|(listed, own)| listed.id > own.id().0)
+    }
+
+    /// Who belongs on a machine, according to the newest list of members on any disk.
+    fn listed(&self, number: usize) -> Option<&MemberInfo> {
+        let stores = self.iter().filter(|member| !member.disk().is_lost()).map(Member::store);
+        stores.max_by_key(|store| store.applied())?.member_on(number as u64 + 1)
     }
 
     /// A new member takes the place of one, with an empty data directory. The others have to know of
@@ -98,7 +118,8 @@ impl Members {
         for other in (0..self.members.len()).filter(|other| *other != number) {
             self.members[other].cut_log();
         }
-        let member = self.members[number].joining();
+        let before = &self.members[number];
+        let member = before.joining(self.listed(number).map_or(before.id(), |it| NodeId(it.id)));
         self.members[number] = Shared::new(member);
         self.apart.insert(number, ());
     }

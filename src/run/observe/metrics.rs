@@ -192,8 +192,9 @@ impl Metrics {
                 }
             }
             Note::Raft(RaftNote::Role { member, term, role, leader }) => {
-                self.roles.insert(*member, (*term, *role, *leader));
-                self.role(noted.at, *member, *role);
+                let [member, leader] = [*member, *leader].map(crate::wire::etcd::member_number);
+                self.roles.insert(member, (*term, *role, leader));
+                self.role(noted.at, member, *role);
             }
             Note::Kernel(_)
             | Note::Raft(_)

@@ -49,7 +49,7 @@ impl Member {
         let events = applied.events();
         if !events.is_empty() {
             let revision = self.store.revision();
-            let member = self.id.0;
+            let member = self.number();
             // The observers want to know what is stored, not who stores it.
             if applied.is_first() {
                 cx.note(|| {
@@ -100,7 +100,7 @@ impl Member {
     pub(super) fn raise_no_space(&mut self) {
         self.propose_own(Mutation::Alarm(AlarmRequest {
             action: AlarmAction::Activate,
-            member_id: self.id.0,
+            member_id: self.number(),
             alarm: Some(AlarmType::NoSpace),
         }));
     }

@@ -3,14 +3,14 @@
 //! Source: etcd-io/etcd:server/etcdserver/server.go (`mayAddMember`, `mayRemoveMember`,
 //! `mayPromoteMember`, `isLearnerReady`), with `--strict-reconfig-check`, which is on by default.
 
-use super::Member;
 use super::requests::Client;
-use crate::kernel::{SimTime, Slot, Span};
+use super::{Member, place_of};
+use crate::kernel::{KernelNote, SimTime, Span};
 use crate::raft::NodeId;
-use crate::wire::Cx;
 use crate::wire::etcd::{
-    Command, EtcdError, EtcdIn, EtcdRequest, MemberChange, MemberInfo, Mutation,
+    Command, EtcdError, EtcdIn, EtcdRequest, MemberChange, MemberInfo, Mutation, member_number,
 };
+use crate::wire::{Cx, FaultEffect, Note};
 
 /// For how long the others must have been heard before a voter may be added or removed.
 ///
@@ -38,7 +38,7 @@ impl Connections {
     }
 
     fn place(&mut self, id: NodeId) -> Option<&mut Option<(SimTime, SimTime)>> {
-        self.since.get_mut(usize::try_from(id.0.checked_sub(1)?).ok()?)
+        self.since.get_mut(place_of(id)?)
     }
 
     pub(super) fn heard(&mut self, id: NodeId, now: SimTime) {
@@ -57,8 +57,7 @@ impl Connections {
 
     /// Whether a member is connected, and whether it has been for long enough.
     fn of(&self, id: u64, leads: bool, now: SimTime) -> (bool, bool) {
-        let place = id.checked_sub(1).and_then(|place| usize::try_from(place).ok());
-        let found = place.and_then(|place| self.since.get(place).copied().flatten());
+        let found = place_of(NodeId(id)).and_then(|place| self.since.get(place).copied().flatten());
         let silent = |last: SimTime| leads && now.since(last) >= HEALTH_INTERVAL;
         match found {
             Some((since, last)) if !silent(last) => (true, now.since(since) >= HEALTH_INTERVAL),
@@ -76,8 +75,8 @@ impl Member {
         request: MemberChange,
     ) {
         let change = if let MemberChange::Add { id: 0, learner } = request {
-            let last = self.store.members().last().map_or(0, |member| member.id);
-            MemberChange::Add { id: last + 1, learner }
+            let last = self.store.members().map(|member| member_number(member.id)).max();
+            MemberChange::Add { id: last.unwrap_or(0) + 1, learner }
         } else {
             request
         };
@@ -96,8 +95,8 @@ impl Member {
                 let (active, voters) = self.active_voters(now);
                 if active < voters { Err(EtcdError::Unhealthy) } else { Ok(()) }
             }
-            MemberChange::Remove(id) => self.may_remove(id, now),
-            MemberChange::Promote(id) => self.may_promote(id),
+            MemberChange::Remove(number) => self.may_remove(self.store.id_of(number), now),
+            MemberChange::Promote(number) => self.may_promote(self.store.id_of(number)),
             MemberChange::Publish(_) => Ok(()),
         }
     }
@@ -183,13 +182,35 @@ impl Member {
         self.store.member(self.id.0).is_some_and(|member| member.learner)
     }
 
-    /// Who was removed and still speaks is told so.
-    pub(super) fn is_outsider(&self, cx: &mut Cx<'_>, slot: Slot, from: NodeId) -> bool {
+    /// Who was removed and still speaks is told so. The answer goes to the process that spoke: by
+    /// now a new member may run on its machine.
+    pub(super) fn is_outsider(&self, cx: &mut Cx<'_>, from: NodeId) -> bool {
         let outside = self.store.was_removed(from.0);
         if outside {
-            cx.stream(slot, EtcdIn::Removed);
+            cx.reply(EtcdIn::Removed);
         }
         outside
+    }
+
+    /// The member has learned of its removal, from the log or from a peer: its process exits.
+    pub(super) fn stop_as_removed(&mut self, cx: &mut Cx<'_>) {
+        self.crash();
+        let (slot, number) = (cx.me(), self.number());
+        cx.note(|| Note::Fault {
+            name: "member_removed",
+            effect: FaultEffect::Silences,
+            target: arcstr::format!("etcd-{number}"),
+            actors: [slot].into(),
+            machines: [].into(),
+            pods: [].into(),
+        });
+        cx.note(|| KernelNote::Crashed(slot).into());
+    }
+
+    /// Whether it has never written anything, and so has promised nobody anything.
+    pub(in crate::etcd) fn is_blank(&self) -> bool {
+        let log = self.disk.log();
+        log.hard_state().term == 0 && log.last_index() == 0
     }
 
     /// Whether the cluster has removed this member: its process ends, and starts no more.
@@ -209,9 +230,10 @@ impl Member {
     }
 
     /// A member in the place of this one, with an empty data directory, that joins a cluster which
-    /// knows of it.
-    pub(in crate::etcd) fn joining(&self) -> Self {
+    /// knows of it as `id`.
+    pub(in crate::etcd) fn joining(&self, id: NodeId) -> Self {
         let mut member = self.anew();
+        member.id = id;
         member.disk = crate::etcd::Disk::new(crate::raft::VoterSet::default(), self.disk.fsync());
         member.store.know_members([]);
         member.node = super::boot(&member.config, member.id, &member.disk, &member.store);

@@ -21,6 +21,9 @@ impl Member {
             let ready = self.node.ready();
             self.handle_ready(cx, ready);
         }
+        if self.removed {
+            self.stop_as_removed(cx);
+        }
     }
 
     fn handle_ready(&mut self, cx: &mut Cx<'_>, ready: Ready<Arc<Command>, Image>) {

@@ -3,10 +3,11 @@
 //! Source: etcd-io/etcd:server/etcdserver/api/membership/cluster.go.
 
 use super::Store;
-use crate::kernel::{OrderedMap, OrderedSet};
+use crate::kernel::OrderedMap;
 use crate::raft::{NodeId, VoterSet};
 use crate::wire::etcd::{
     EtcdError, EtcdResponse, EtcdResult, MemberChange, MemberInfo, MembersResponse, ResponseHeader,
+    admitted_after, member_id, member_number,
 };
 
 /// How many learners there may be.
@@ -14,18 +15,20 @@ use crate::wire::etcd::{
 /// Source: etcd-io/etcd:server/etcdserver/api/membership/cluster.go, `maxLearners`.
 const MAX_LEARNERS: usize = 1;
 
-/// The members, and who was one.
+/// The members, by Raft id.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Membership {
     members: OrderedMap<u64, MemberInfo>,
-    removed: OrderedSet<u64>,
+    /// The highest id of a founding member.
+    founders: u64,
 }
 
 impl Store {
     /// The members with which a cluster begins, or that another member tells of.
     pub fn know_members(&mut self, members: impl IntoIterator<Item = MemberInfo>) {
-        let members = members.into_iter().map(|member| (member.id, member)).collect();
-        self.members = Membership { members, removed: OrderedSet::new() };
+        self.members.members = members.into_iter().map(|member| (member.id, member)).collect();
+        let founders = self.members().map(|member| member.id).filter(|id| admitted_after(*id) == 0);
+        self.members.founders = founders.fold(self.members.founders, u64::max);
     }
 
     /// The members in ascending order.
@@ -39,10 +42,27 @@ impl Store {
         self.members.members.get(&id)
     }
 
-    /// Whether a member was removed and has not come again.
+    /// The member on the machine with this number.
+    pub(crate) fn member_on(&self, number: u64) -> Option<&MemberInfo> {
+        self.members().find(|member| member_number(member.id) == number)
+    }
+
+    /// The Raft id that a client means by the number of a machine; anything else stays as it is.
+    pub(crate) fn id_of(&self, number: u64) -> u64 {
+        self.member_on(number).map_or(number, |member| member.id)
+    }
+
+    /// Whether the member with this Raft id was removed, which is for good.
+    ///
+    /// An id tells when it was admitted, so a store that came from a snapshot knows this, too.
     #[must_use]
     pub fn was_removed(&self, id: u64) -> bool {
-        self.members.removed.contains(&id)
+        let was_admitted = match admitted_after(id) {
+            0 => (1..=self.members.founders).contains(&id),
+            applied => applied < self.applied,
+        };
+        // A store that waits for its first snapshot knows nobody.
+        was_admitted && !self.members.members.is_empty() && self.member(id).is_none()
     }
 
     /// The members as Raft counts them.
@@ -59,18 +79,25 @@ impl Store {
     #[must_use]
     pub fn member_list(&self) -> EtcdResponse {
         let header = ResponseHeader::at(self.revision);
-        EtcdResponse::Members(MembersResponse {
-            header,
-            members: self.members().copied().collect(),
-        })
+        let named = |member: &MemberInfo| MemberInfo { id: member_number(member.id), ..*member };
+        let mut members: Vec<MemberInfo> = self.members().map(named).collect();
+        members.sort_by_key(|member| member.id);
+        EtcdResponse::Members(MembersResponse { header, members })
     }
 
     /// Source: etcd-io/etcd:server/etcdserver/api/membership/cluster.go,
     /// `ValidateConfigurationChange`.
     pub(super) fn change_members(&mut self, change: MemberChange) -> EtcdResult {
-        let Membership { members, removed } = &mut self.members;
+        let change = match change {
+            MemberChange::Remove(number) => MemberChange::Remove(self.id_of(number)),
+            MemberChange::Promote(number) => MemberChange::Promote(self.id_of(number)),
+            MemberChange::Add { .. } | MemberChange::Publish(_) => change,
+        };
+        let members = &mut self.members.members;
         match change {
-            MemberChange::Add { id, .. } if members.contains_key(&id) => {
+            MemberChange::Add { id, .. }
+                if members.keys().any(|other| member_number(*other) == member_number(id)) =>
+            {
                 return Err(EtcdError::PeerUrlExists);
             }
             MemberChange::Add { learner: true, .. }
@@ -79,12 +106,11 @@ impl Store {
                 return Err(EtcdError::TooManyLearners);
             }
             MemberChange::Add { id, learner } => {
-                removed.remove(&id);
+                let id = member_id(id, self.applied);
                 members.insert(id, MemberInfo { id, learner, started: false });
             }
             MemberChange::Remove(id) => {
                 members.remove(&id).ok_or(EtcdError::MemberNotFound)?;
-                removed.insert(id);
             }
             MemberChange::Promote(id) => {
                 let member = members.get_mut(&id).ok_or(EtcdError::MemberNotFound)?;
@@ -105,6 +131,8 @@ impl Store {
 mod tests {
     use super::*;
     use crate::etcd::store::StoreConfig;
+    use crate::kernel::SimTime;
+    use crate::wire::etcd::Mutation;
 
     #[test]
     fn members_come_learn_vote_and_go_with_etcds_own_refusals() {
@@ -121,5 +149,25 @@ mod tests {
         assert_eq!(ask(MemberChange::Remove(2)), None);
         assert_eq!(store.voters(), VoterSet::new([1, 3, 4].map(NodeId)));
         assert!(store.was_removed(2) && !store.was_removed(3));
+    }
+
+    #[test]
+    fn a_removed_id_never_comes_back_and_a_snapshot_knows_it() {
+        let mut store = Store::new(StoreConfig::default());
+        store.know_members((1..=3).map(|id| MemberInfo { id, learner: false, started: true }));
+        let mut ids = Vec::new();
+        for _ in 0..3 {
+            ids.push(store.id_of(3));
+            for change in [MemberChange::Remove(3), MemberChange::Add { id: 3, learner: false }] {
+                assert!(store.apply(&Mutation::Member(change), SimTime::ZERO).result().is_ok());
+            }
+        }
+        let newest = store.id_of(3);
+        assert!(ids.is_sorted_by(|a, b| a < b) && !ids.contains(&newest), "{ids:?} {newest}");
+        let mut lagging = Store::new(StoreConfig::default());
+        lagging.know_members((1..=3).map(|id| MemberInfo { id, learner: false, started: true }));
+        assert!(!lagging.was_removed(newest), "an id from its future is not a removed one");
+        lagging.restore(&store.image());
+        assert!(ids.iter().all(|id| lagging.was_removed(*id)) && !lagging.was_removed(newest));
     }
 }

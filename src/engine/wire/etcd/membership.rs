@@ -2,10 +2,35 @@
 
 use super::response::ResponseHeader;
 
+/// The low bits of a Raft id hold the number of the member's machine.
+const NUMBER_BITS: u32 = 32;
+
+/// The Raft id of a member that the cluster admits on machine `number` after `applied` commands.
+///
+/// Invariant: no id is given twice, because no two commands follow the same count. A founding
+/// member's id is its number.
+/// Simplified: the real id is a hash of the peer URLs and the time.
+/// Source: etcd-io/etcd:server/etcdserver/api/membership/member.go.
+pub(crate) const fn member_id(number: u64, applied: u64) -> u64 {
+    applied << NUMBER_BITS | member_number(number)
+}
+
+/// The number of the machine, from 1, of the member with a Raft id: the 2 of `etcd-2`.
+#[doc(hidden)]
+#[must_use]
+pub const fn member_number(id: u64) -> u64 {
+    id & ((1 << NUMBER_BITS) - 1)
+}
+
+/// How many commands had been applied when the member with a Raft id was admitted.
+pub(crate) const fn admitted_after(id: u64) -> u64 {
+    id >> NUMBER_BITS
+}
+
 /// A change of the members.
 ///
-/// Simplified: a member is known by the number of its machine, and keeps it when it is removed and
-/// comes again; the real one gets a new random ID each time, and is found by its peer URL.
+/// Simplified: clients name a member by the number of its machine, in requests and in answers. The
+/// Raft id, which is new each time a member is added, stays among the members.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum MemberChange {
     /// A new one, that has no data yet.
@@ -26,7 +51,7 @@ pub enum MemberChange {
 /// A member, as the cluster knows it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MemberInfo {
-    /// Its Raft id.
+    /// Its Raft id; in an answer to a client, the number of its machine.
     pub id: u64,
     /// Whether it only learns.
     pub learner: bool,

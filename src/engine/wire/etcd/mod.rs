@@ -24,7 +24,10 @@ pub use bytes::stored_bytes;
 pub use command::{Command, Mutation};
 pub use error::{Code, EtcdError};
 pub use kv::{Key, KeyValue, LeaseId, NO_LEASE, Revision, Sealed, Value};
+#[doc(hidden)]
+pub use membership::member_number;
 pub use membership::{MemberChange, MemberInfo, MembersResponse};
+pub(crate) use membership::{admitted_after, member_id};
 pub use peer::{EtcdTimer, Image, PeerMessage, StoreImage};
 pub use range::{KeyRange, RangeEnd};
 pub use request::{

@@ -7,6 +7,8 @@ use crate::scenario::file::Step;
 use crate::scenario::source::Span;
 use crate::scenario::steps::{Action, Effect};
 use crate::texts::diagnostics::{Label, physics};
+use crate::wire::etcd::{EtcdRequest, MemberChange};
+use crate::wire::etcdctl::{Etcdctl, EtcdctlRequest};
 
 /// Something that lasts: since where in the text, and until when \[ns\].
 struct Lasting {
@@ -14,12 +16,23 @@ struct Lasting {
     ends: Option<u64>,
 }
 
+/// Whether a step leaves an etcd member that only `member add` and `recover` bring back.
+fn shuts_a_member_out(action: &Action) -> bool {
+    let Action::Etcdctl(step) = action else { return matches!(action, Action::LoseDisk(_)) };
+    step.command.value.parse::<Etcdctl>().is_ok_and(|command| {
+        matches!(
+            command.request,
+            EtcdctlRequest::Plain(EtcdRequest::Member(MemberChange::Remove(_)))
+        )
+    })
+}
+
 /// Walks through the steps in the order of time and looks for contradictions.
 pub(crate) fn contradictions(steps: &[Step], check: &mut Check<'_>) {
     let mut ordered: Vec<&Step> = steps.iter().collect();
     ordered.sort_by_key(|step| step.at.value);
     let mut open: OrderedMap<(&'static str, String), Lasting> = OrderedMap::new();
-    let loses_disk = steps.iter().any(|step| matches!(step.action.value, Action::LoseDisk(_)));
+    let shuts_out = steps.iter().any(|step| shuts_a_member_out(&step.action.value));
     for step in ordered {
         let now = step.at.value.0.as_nanos();
         let (span, word) = (step.action.span, step.action.value.word());
@@ -49,8 +62,8 @@ pub(crate) fn contradictions(steps: &[Step], check: &mut Check<'_>) {
                     open.iter().any(|(key, old)| fits(key) && old.ends.is_none_or(|end| end > now));
                 // Who led when the crash came is known only in the run.
                 let trust = open.keys().any(|key| key.0 == what && late(key));
-                // Who has lost its disk may be started in vain, and once more as a new member.
-                let trust = trust || what == "crash" && loses_disk;
+                // Who is shut out of etcd may be started in vain, and once more as a new member.
+                let trust = trust || what == "crash" && shuts_out;
                 // A name that nothing has is an error of its own.
                 let unknown =
                     what == "partition" && !whom.is_empty() && !check.world.faults.contains(&whom);

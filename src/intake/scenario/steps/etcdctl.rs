@@ -6,9 +6,10 @@ use crate::cluster::{Group, Role};
 use crate::kernel::Slot;
 use crate::scenario::check::Check;
 use crate::scenario::hands::Hands;
-use crate::scenario::steps::{Act, Chosen, Offer};
+use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::tree::spanned::Spanned;
 use crate::texts::Pair;
+use crate::wire::FaultEffect;
 use crate::wire::etcd::{CompactRequest, EtcdRequest};
 use crate::wire::etcdctl::{self, Endpoints, EtcdctlRequest};
 use crate::wire::kubectl::Command;
@@ -25,6 +26,15 @@ pub struct Etcdctl {
 
 impl Act for Etcdctl {
     const NAME: Pair = Pair { tr: "etcdctl", en: "etcdctl" };
+    // The member itself reports this, whenever it learns of `member remove`.
+    const TOLD: &'static [Telling] = &[Telling {
+        name: "member_removed",
+        effect: FaultEffect::Silences,
+        text: Pair {
+            tr: "{target} etcd kümesinden çıkarıldığını öğrendi ve durdu",
+            en: "{target} learned that it was removed from the etcd cluster and stopped",
+        },
+    }];
 
     fn check(&self, check: &mut Check<'_>) {
         check.etcdctl(&self.command);

@@ -4,6 +4,7 @@ use crate::api::{Kind, Str};
 use crate::cluster::Directory;
 use crate::kernel::KernelNote;
 use crate::wire::Note;
+use crate::wire::etcd::member_number;
 use crate::wire::hosts::Hand;
 use crate::wire::note::{Denial, RaftNote, RaftRole, RequestLost, RequestNote};
 
@@ -14,13 +15,10 @@ pub(super) fn noted(note: &Note, directory: &Directory) -> Option<Told> {
     Some(match note {
         Note::Kernel(kernel) => return kernel_note(*kernel, directory),
         Note::Raft(RaftNote::Role { member, term, role, leader }) => Told::new("raft.role")
-            .with("member", format!("etcd-{member}"))
+            .with("member", member_name(*member))
             .with("term", term)
             .with("role", role_name(*role))
-            .with(
-                "leader",
-                if *leader == 0 { Str::new() } else { format!("etcd-{leader}").into() },
-            ),
+            .with("leader", if *leader == 0 { Str::new() } else { member_name(*leader) }),
         Note::Decision(decision) => Told::of("scheduler.decision", Kind::Pod, &decision.pod)
             .with("node", decision.node.clone().unwrap_or_default())
             .with("filtered", decision.filtered.len())
@@ -75,6 +73,11 @@ pub(super) fn noted(note: &Note, directory: &Directory) -> Option<Told> {
         | Note::Wrote { .. }
         | Note::Because(_) => return None,
     })
+}
+
+/// The name of the etcd member with a Raft id.
+fn member_name(id: u64) -> Str {
+    format!("etcd-{}", member_number(id)).into()
 }
 
 /// A command, or what came of it.
