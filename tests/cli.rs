@@ -11,6 +11,7 @@ use std::process::{Command, Output, Stdio};
 use serde_json::Value;
 
 mod explained;
+mod input;
 mod judged;
 #[cfg(target_os = "linux")]
 mod output;

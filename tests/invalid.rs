@@ -76,6 +76,9 @@ fn every_broken_text_has_a_finding_and_every_finding_speaks_both_languages() {
     }
 }
 
+/// Codes whose texts are too large or not UTF-8; `tests/input` makes those.
+const INPUT_CODES: &[&str] = &["P0008", "P0009", "P0117", "P0118", "P0166", "P0542"];
+
 /// Codes that no scenario can cause: they are about files that cannot be had, about chapters and
 /// the learner's progress (the tests of `course` hold those), about a reader's own keys (those of
 /// `dashboard::keyfile` do), about what is typed during a run (`tests/dashboard.rs` does), about
@@ -95,6 +98,7 @@ fn every_code_stands_in_a_golden_file() {
     let missing: Vec<&str> = prova::texts::diagnostics::all()
         .map(|entry| entry.code)
         .filter(|code| !golden.contains(&format!("[{code}]")) && !FILE_CODES.contains(code))
+        .filter(|code| !INPUT_CODES.contains(code))
         .collect();
     assert!(missing.is_empty(), "no broken text shows {missing:?}");
 }

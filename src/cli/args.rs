@@ -195,9 +195,11 @@ fn frame_wishes(own: &ArgMatches, lang: Lang) -> Result<FrameWishes, Exit> {
 
 /// `80x24`.
 fn size_of(word: &str) -> Option<(u16, u16)> {
+    use crate::scenario::limits::{FRAME_COLUMNS, FRAME_ROWS};
     let (columns, rows) = word.split_once(['x', '×'])?;
     let (columns, rows) = (columns.parse().ok()?, rows.parse().ok()?);
-    ((20..=400).contains(&columns) && (5..=200).contains(&rows)).then_some((columns, rows))
+    ((20..=FRAME_COLUMNS).contains(&columns) && (5..=FRAME_ROWS).contains(&rows))
+        .then_some((columns, rows))
 }
 
 fn book_wishes(own: &ArgMatches) -> BookWishes {

@@ -115,7 +115,7 @@ enum Kept {
 
 /// Reads the progress as it is on the disk now.
 fn kept() -> Result<Kept, Trouble> {
-    let bytes = match std::fs::read(PROGRESS) {
+    let bytes = match super::text_file::read(PROGRESS).map(String::into_bytes) {
         Ok(bytes) => bytes,
         Err(why) if why.kind() == ErrorKind::NotFound => return Ok(Kept::Nothing),
         Err(why) => return Err(unreadable(PROGRESS, why)),
@@ -188,7 +188,7 @@ pub(super) fn asides() -> Result<Vec<String>, Trouble> {
 
 /// The bytes of a file.
 pub(super) fn bytes(name: &str) -> Result<Vec<u8>, Trouble> {
-    std::fs::read(name).map_err(|why| unreadable(name, why))
+    super::text_file::read(name).map(String::into_bytes).map_err(|why| unreadable(name, why))
 }
 
 /// Whether the learner has written something into the file of an exercise: it is there, and it is
@@ -198,7 +198,7 @@ pub(super) fn is_edited(exercise: &Exercise) -> bool {
         let spoken = spoken(&exercise.id, lang).and_then(|loaded| loaded.value);
         spoken.map(|exercise| exercise.start_text()).unwrap_or_default()
     });
-    let own = std::fs::read(exercise.desk_file()).ok();
+    let own = super::text_file::read(exercise.desk_file()).map(String::into_bytes).ok();
     own.is_some_and(|own| {
         let own = String::from_utf8_lossy(&own).replace("\r\n", "\n");
         starts.iter().all(|start| own.trim_end() != start.trim_end())
@@ -209,7 +209,7 @@ pub(super) fn is_edited(exercise: &Exercise) -> bool {
 /// whole screen only; then the keys are those of the table.
 pub(super) fn keys(screen: &mut Screen) -> (Keymap, Option<String>) {
     let lang = screen.lang;
-    let text = match std::fs::read_to_string(KEYS) {
+    let text = match super::text_file::read(KEYS) {
         Ok(text) => text,
         Err(why) if why.kind() == ErrorKind::NotFound => return (Keymap::default(), None),
         Err(why) => {

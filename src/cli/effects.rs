@@ -137,7 +137,7 @@ impl Host {
 
     /// An answer goes into the file as it is now: what was saved meanwhile stays.
     fn answer(&mut self, app: &mut App, file: &str, (name, value): (&str, &str)) {
-        let text = std::fs::read_to_string(file).ok();
+        let text = super::text_file::read(file).ok();
         let text = text.and_then(|text| with_field(&text, &[app.question_in(name, &text)], value));
         let text = text.filter(|text| reads(text));
         let Some(text) = text else {

@@ -12,6 +12,7 @@
 //! | `screen` | stdout and stderr: colour, width, closed pipes |
 //! | `refusal` | why the system refused something, in words |
 //! | `sources` | files, stdin, folders, the built-in scenarios |
+//! | `text_file` | reads a file or pipe as text: encodings, the limit of size |
 //! | `stage` | loading a plan and beginning its run |
 //! | `play` | plays a run mark by mark and lets readers look |
 //! | `narrate` | the story of a run on a screen, routine folded |
@@ -76,6 +77,7 @@ mod sources;
 mod stage;
 mod sweep;
 mod terminal;
+mod text_file;
 mod tree;
 mod verdict;
 mod watch;

@@ -124,7 +124,7 @@ fn of_session(session: &str, file: &str, screen: &mut Screen) -> Result<String, 
     if file.split('/').any(|part| part == "..") {
         return Err(refused(Talk::NoFolderAbove.text(lang), Exit::Usage, screen));
     }
-    let kept = std::fs::read_to_string(session).ok();
+    let kept = super::text_file::read(session).ok();
     let text = kept.and_then(|text| moved(&text, session, file));
     text.ok_or_else(|| {
         refused(&Talk::NoSession.fill(lang, &[("file", session)]), Exit::Files, screen)

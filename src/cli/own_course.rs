@@ -49,7 +49,7 @@ fn gather(root: &Path, place: &str, texts: &mut OrderedMap<String, String>) -> R
         if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
             gather(root, &format!("{place}{own}/"), texts)?;
         } else if path.extension().is_some_and(|own| ENDINGS.iter().any(|ending| own == *ending)) {
-            let text = std::fs::read_to_string(&path).map_err(|why| trouble(&path, why))?;
+            let text = super::text_file::read(&path).map_err(|why| trouble(&path, why))?;
             texts.insert(format!("{place}{own}"), text);
         }
     }

@@ -29,6 +29,9 @@ const KNOWN: &[(ErrorKind, Refusal)] = &[
 
 /// The reason as words.
 pub(super) fn reason(why: &Error, lang: Lang) -> String {
+    if let Some(limit) = super::text_file::limit(why, lang) {
+        return limit;
+    }
     let known = KNOWN.iter().find(|(kind, _)| *kind == why.kind());
     known.map_or_else(|| why.to_string(), |(_, words)| words.text(lang).to_owned())
 }

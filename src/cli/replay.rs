@@ -92,10 +92,9 @@ pub(super) fn replay(wishes: &ReplayWishes, screen: &mut Screen) -> Exit {
 
 fn read(file: &str, lang: Lang) -> Result<Recording, (String, Exit)> {
     let bytes = if file == "-" {
-        let mut bytes = Vec::new();
-        std::io::Read::read_to_end(&mut std::io::stdin().lock(), &mut bytes).map(|_| bytes)
+        super::text_file::stdin().map(|read| read.text.into_bytes())
     } else {
-        std::fs::read(file)
+        super::text_file::read(file).map(String::into_bytes)
     };
     let bytes = bytes.map_err(|why| {
         let args = [("file", file.to_owned()), ("reason", reason(&why, lang))];

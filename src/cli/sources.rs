@@ -9,13 +9,13 @@
 )]
 
 use std::cell::RefCell;
-use std::io::Read as _;
 use std::path::Path;
 use std::process::Command;
 
 use crate::course::shelf;
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::scenario::load::{KUSTOMIZED, is_manifest};
+use crate::scenario::encoding::{Decoded, decode};
+use crate::scenario::load::{KUSTOMIZED, is_like_a_scenario, is_manifest};
 use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::suggest::nearest;
 use crate::texts::Key as _;
@@ -23,6 +23,7 @@ use crate::texts::Lang;
 use crate::texts::cli::Talk;
 
 use super::refusal::reason;
+use super::text_file;
 
 /// What `prova` alone plays.
 pub(super) const DEFAULT: &str = "node-failure";
@@ -47,6 +48,8 @@ pub(super) struct Shelf {
     read: RefCell<OrderedMap<String, String>>,
     /// Texts without the secrets that stood in them.
     clean: RefCell<OrderedMap<String, String>>,
+    /// The encodings that had to be guessed, by the name of the text.
+    guessed: RefCell<OrderedMap<String, &'static str>>,
 }
 
 /// Why a name of the command line cannot be used.
@@ -70,7 +73,7 @@ impl Shelf {
     }
 
     /// The names that a load understands, for the names that a person gave: folders become the
-    /// manifests in them, `-` becomes what stdin holds, short names become built-in scenarios, and
+    /// manifests in them, `-` and pipes become what they hold, short names become built-in scenarios, and
     /// what kustomize makes of a folder is kept as a text.
     ///
     /// Errors: a sentence about the first name that cannot be used.
@@ -82,7 +85,7 @@ impl Shelf {
         let mut names = Vec::new();
         for name in given {
             if name == "-" {
-                names.push(self.stdin(lang)?);
+                names.push(self.piped(name, text_file::stdin(), lang)?);
             } else if let Some(folder) = name.strip_prefix(KUSTOMIZED) {
                 self.texts.insert(name.clone(), kustomized(folder, lang)?);
                 names.push(name.clone());
@@ -90,6 +93,8 @@ impl Shelf {
                 return Err(Unusable(Talk::Address.fill(lang, &[("file", name.as_str())])));
             } else if Path::new(name).is_dir() {
                 names.extend(folder(name, lang)?);
+            } else if is_pipe(name) && is_manifest(name).is_none() {
+                names.push(self.piped(name, text_file::decoded(name), lang)?);
             } else if Path::new(name).exists() {
                 names.push(name.clone());
             } else {
@@ -109,18 +114,44 @@ impl Shelf {
         built_in(&format!("scenarios/{name}")).filter(|_| from_desk).map(str::to_owned)
     }
 
-    fn stdin(&mut self, lang: Lang) -> Result<String, Unusable> {
-        let mut bytes = Vec::new();
-        let read = std::io::stdin().lock().read_to_end(&mut bytes);
-        let not_utf8 = || std::io::Error::from(std::io::ErrorKind::InvalidData);
-        let text = read.and_then(|_| decoded(bytes).ok_or_else(not_utf8));
-        let text = text.map_err(|why| {
-            let args = [("file", "-".to_owned()), ("reason", reason(&why, lang))];
+    /// Keeps what came through a pipe under a name that says what it is; returns the name.
+    fn piped(
+        &mut self,
+        given: &str,
+        read: std::io::Result<Decoded>,
+        lang: Lang,
+    ) -> Result<String, Unusable> {
+        let read = read.map_err(|why| {
+            let args = [("file", given.to_owned()), ("reason", reason(&why, lang))];
             Unusable(Talk::FileUnreadable.fill(lang, &args))
         })?;
-        let name = if looks_like_ron(&text) { "stdin.ron" } else { "stdin.yaml" };
-        self.texts.insert(name.to_owned(), text);
-        Ok(name.to_owned())
+        let ending = if is_like_a_scenario(&read.text) { "ron" } else { "yaml" };
+        let name = match self.texts.keys().filter(|name| name.starts_with("stdin.")).count() {
+            0 => format!("stdin.{ending}"),
+            before => format!("stdin.{}.{ending}", before + 1),
+        };
+        let text = self.text_of(&name, read);
+        self.texts.insert(name.clone(), text);
+        Ok(name)
+    }
+
+    fn text_of(&self, name: &str, read: Decoded) -> String {
+        self.guessed.borrow_mut().extend(read.guessed.map(|guess| (name.to_owned(), guess)));
+        read.text
+    }
+
+    fn file(&self, name: &str) -> Result<String, ReadError> {
+        // A pipe gives its text once.
+        if let Some(text) = self.read.borrow().get(name).filter(|_| is_pipe(name)) {
+            return Ok(text.clone());
+        }
+        match text_file::decoded(name) {
+            Ok(read) => Ok(self.text_of(name, read)),
+            Err(why) if why.kind() == std::io::ErrorKind::NotFound => {
+                built_in(name).map(str::to_owned).ok_or(ReadError::NotFound)
+            }
+            Err(why) => Err(ReadError::Other(reason(&why, self.lang))),
+        }
     }
 }
 
@@ -130,13 +161,17 @@ impl Sources for Shelf {
         let text = match clean.as_ref().or_else(|| self.texts.get(name)) {
             Some(text) => text.clone(),
             None if self.sealed => return Err(ReadError::NotFound),
-            None => match from_disk(name, self.lang) {
+            None => match self.file(name) {
                 Err(ReadError::NotFound) => self.behind_desk(name).ok_or(ReadError::NotFound)?,
                 found => found?,
             },
         };
         self.read.borrow_mut().insert(name.to_owned(), text.clone());
         Ok(text)
+    }
+
+    fn guessed_encoding(&self, name: &str) -> Option<&'static str> {
+        self.guessed.borrow().get(name).copied()
     }
 
     fn keep_instead(&self, name: &str, text: &str) {
@@ -146,29 +181,11 @@ impl Sources for Shelf {
     }
 }
 
-fn from_disk(name: &str, lang: Lang) -> Result<String, ReadError> {
-    use std::io::ErrorKind;
-    let bytes = match std::fs::read(name) {
-        Ok(bytes) => bytes,
-        Err(why) if why.kind() == ErrorKind::NotFound => {
-            return built_in(name).map(str::to_owned).ok_or(ReadError::NotFound);
-        }
-        Err(why) => return Err(ReadError::Other(reason(&why, lang))),
-    };
-    decoded(bytes).ok_or(ReadError::NotUtf8)
-}
-
-/// The text of a file: UTF-8, or UTF-16 with the mark that Windows puts before it, as `kubectl`
-/// reads both.
-fn decoded(bytes: Vec<u8>) -> Option<String> {
-    let unit: fn([u8; 2]) -> u16 = match bytes.get(..2) {
-        Some([0xff, 0xfe]) => u16::from_le_bytes,
-        Some([0xfe, 0xff]) => u16::from_be_bytes,
-        _ => return String::from_utf8(bytes).ok(),
-    };
-    let (pairs, rest) = bytes[2..].as_chunks::<2>();
-    let units: Vec<u16> = pairs.iter().map(|pair| unit(*pair)).collect();
-    String::from_utf16(&units).ok().filter(|_| rest.is_empty())
+/// Whether a name stands for a pipe, a device or an open file of this process, as `<(…)` and
+/// `/dev/stdin` do: a later run will not find the same text there.
+fn is_pipe(name: &str) -> bool {
+    let is_descriptor = name == "/dev/stdin" || name.starts_with("/dev/fd/");
+    std::fs::metadata(name).is_ok_and(|it| !it.is_dir() && (is_descriptor || !it.is_file()))
 }
 
 /// What kustomize makes of a folder, by the programs that can do it.
@@ -184,7 +201,7 @@ fn kustomized(folder: &str, lang: Lang) -> Result<String, Unusable> {
                 return Err(Unusable(Talk::KustomizeFailed.fill(lang, &args)));
             }
         };
-        let text = decoded(output.stdout).filter(|_| output.status.success());
+        let text = Some(decode(output.stdout).text).filter(|_| output.status.success());
         return text.ok_or_else(|| {
             let why = String::from_utf8_lossy(&output.stderr).trim().to_owned();
             let args = [("program", format!("{program} {verb}")), ("why", why)];
@@ -192,17 +209,6 @@ fn kustomized(folder: &str, lang: Lang) -> Result<String, Unusable> {
         });
     }
     Err(Unusable(Talk::NoKustomize.fill(lang, &[("folder", folder)])))
-}
-
-/// A scenario opens with a parenthesis, after comments and attributes.
-fn looks_like_ron(text: &str) -> bool {
-    let first = text.lines().map(str::trim).find(|line| {
-        !line.is_empty()
-            && !line.starts_with("//")
-            && !line.starts_with("#!")
-            && !line.starts_with("/*")
-    });
-    first.is_some_and(|line| line.starts_with('(') || line.starts_with("Scenario"))
 }
 
 /// The path of a built-in scenario, for its path or its short name.
@@ -320,16 +326,6 @@ mod tests {
     }
 
     #[test]
-    fn texts_of_windows_are_read() {
-        let utf16 =
-            |unit: fn(u16) -> [u8; 2]| "\u{feff}ğ: 1".encode_utf16().flat_map(unit).collect();
-        assert_eq!(decoded(utf16(u16::to_le_bytes)).as_deref(), Some("ğ: 1"));
-        assert_eq!(decoded(utf16(u16::to_be_bytes)).as_deref(), Some("ğ: 1"));
-        assert_eq!(decoded(b"\xff\xfea".to_vec()), None);
-        assert_eq!(decoded(b"\xf0: 1".to_vec()), None);
-    }
-
-    #[test]
     fn all_files_of_a_folder_are_the_folder() {
         let names = |all: &[&str]| all.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
         let there = names(&["a/B.yaml", "a/a-b.yaml", "a/a.yaml"]);
@@ -342,8 +338,8 @@ mod tests {
 
     #[test]
     fn stdin_is_known_by_its_first_letter() {
-        assert!(looks_like_ron("// a\n\n(title: \"x\")"));
-        assert!(!looks_like_ron("apiVersion: v1\n"));
+        assert!(is_like_a_scenario("// a\n\n(title: \"x\")"));
+        assert!(!is_like_a_scenario("apiVersion: v1\n"));
     }
 
     #[test]

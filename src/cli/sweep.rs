@@ -26,7 +26,7 @@ use super::wishes::{Form, SweepWishes};
 use super::{demands, form, panics, report, verdict};
 
 /// Most seeds of one sweep.
-const SEEDS_MAX: u64 = 1_000_000;
+const SEEDS_MAX: u64 = crate::scenario::limits::SEEDS;
 /// So many seeds are named in a line.
 const SHOWN_MAX: usize = 12;
 /// What is measured when nothing is asked for.

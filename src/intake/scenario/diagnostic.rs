@@ -3,7 +3,8 @@
 //! A diagnostic is data: a code from the table of texts, a place and the words that fill the holes.
 //! Which language and which form (lines for people, JSON for editors) is chosen when it is shown.
 
-use crate::kernel::OrderedSet;
+use crate::kernel::{OrderedMap, OrderedSet};
+use crate::scenario::limits;
 use crate::scenario::source::Place;
 use crate::texts::diagnostics::{CodeText, Label};
 use crate::texts::{Key, Lang, Pair};
@@ -105,7 +106,7 @@ impl Diagnostic {
     /// The arguments in one language, ready for a template.
     pub fn words(&self, lang: Lang) -> Vec<(&'static str, String)> {
         let word = |arg: &Arg| match arg {
-            Arg::Text(text) => text.clone(),
+            Arg::Text(text) => shortened(text),
             Arg::Words(pair) => pair.template(lang).to_owned(),
         };
         self.args.iter().map(|(name, arg)| (*name, word(arg))).collect()
@@ -137,11 +138,23 @@ impl Diagnostic {
     }
 }
 
+/// A long value keeps its beginning and its end, where Kubernetes' messages have their reason.
+fn shortened(text: &str) -> String {
+    let half = limits::QUOTED_CHARACTERS / 2;
+    let head = text.char_indices().nth(half).map(|(at, _)| at);
+    let tail = text.char_indices().nth_back(half - 1).map(|(at, _)| at);
+    match head.zip(tail).filter(|(head, tail)| head < tail) {
+        Some((head, tail)) => format!("{} … {}", &text[..head], &text[tail..]),
+        None => text.to_owned(),
+    }
+}
+
 /// The findings of one load, collected rather than thrown.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Diagnostics {
     all: Vec<Diagnostic>,
     known: OrderedSet<(Place, &'static str, String)>,
+    counts: OrderedMap<(&'static str, Severity), usize>,
 }
 
 impl Diagnostics {
@@ -150,10 +163,16 @@ impl Diagnostics {
         Diagnostics::default()
     }
 
-    /// Keeps a finding; the same code at the same place is kept once.
+    /// Keeps a finding; the same code at the same place is kept once, and a thousand of one code
+    /// are enough.
     pub fn push(&mut self, found: Diagnostic) {
+        let count = self.counts.entry((found.code.code, found.severity)).or_default();
+        if *count == limits::FINDINGS_PER_CODE {
+            return;
+        }
         let key = (found.place, found.code.code, format!("{:?}", found.args));
         if self.known.insert(key) {
+            *count += 1;
             self.all.push(found);
         }
     }

@@ -2,6 +2,7 @@
 
 mod arguments;
 mod standing;
+mod texts;
 mod words;
 
 use crate::kernel::OrderedMap;
@@ -17,13 +18,10 @@ use crate::scenario::source::{FileId, Files, Place, ReadError, Sources, Span, jo
 use crate::scenario::steps::Action;
 use crate::scenario::tree::de::{self, Cx};
 use crate::scenario::tree::spanned::Spanned;
-use crate::scenario::{bare, doubt, ron};
-use crate::texts::diagnostics::{files as file_texts, physics};
+use crate::scenario::{bare, doubt, limits, ron};
+use crate::texts::diagnostics::{files as file_texts, input, physics};
 
 pub use words::{action, action_now, action_with_objects, predicate};
-
-/// Most copies that one `many` may make.
-const COPIES_MAX: u64 = 100_000;
 
 /// What a load brought: the value, if the texts were good enough, and all findings.
 #[derive(Clone, Debug)]
@@ -71,7 +69,8 @@ pub const KUSTOMIZED: &str = "kustomize://";
 
 /// Is this the name of a Kubernetes manifest (`Some(true)`), of a scenario (`Some(false)`)?
 ///
-/// `-`, the standard input, is a manifest, as it is to `kubectl apply -f -`.
+/// `-`, the standard input, is a manifest, as it is to `kubectl apply -f -`. A file with another
+/// ending is read as a manifest where it is named and looks like one, but not as part of a folder.
 pub fn is_manifest(name: &str) -> Option<bool> {
     if name == "-" || name.starts_with(KUSTOMIZED) {
         return Some(true);
@@ -80,8 +79,23 @@ pub fn is_manifest(name: &str) -> Option<bool> {
     match ending.to_ascii_lowercase().as_str() {
         "yaml" | "yml" | "json" => Some(true),
         "ron" => Some(false),
+        // Notepad adds its own ending.
+        "txt" if name.to_ascii_lowercase().ends_with(".ron.txt") => Some(false),
         _ => None,
     }
+}
+
+/// Whether a text begins as a scenario does: with an attribute or a parenthesis, after comments.
+#[doc(hidden)]
+#[must_use]
+pub fn is_like_a_scenario(text: &str) -> bool {
+    let mut rest = text.trim_start_matches('\u{feff}').trim_start();
+    while let Some((open, close)) =
+        [("//", "\n"), ("/*", "*/")].into_iter().find(|(open, _)| rest.starts_with(open))
+    {
+        rest = rest[open.len()..].split_once(close).map_or("", |(_, after)| after.trim_start());
+    }
+    rest.starts_with("#![") || rest.trim_start_matches("Scenario").trim_start().starts_with('(')
 }
 
 /// Reads what a user names: any number of manifests to rehearse on a default cluster, or one
@@ -103,7 +117,7 @@ pub fn load(names: &[&str], overrides: &Overrides, sources: &dyn Sources) -> Loa
             None
         }
     };
-    Loaded::new(plan, loading.files, loading.found)
+    loading.finish(plan)
 }
 
 /// What a scenario is held against besides its own words.
@@ -127,7 +141,7 @@ pub fn findings(name: &str, besides: Besides<'_>, sources: &dyn Sources) -> Vec<
 pub fn manifests(names: &[&str], sources: &dyn Sources) -> Loaded<Vec<Manifest>> {
     let mut loading = Loading::new(sources);
     let read = loading.manifests(names, &Overrides::default());
-    Loaded::new(Some(read), loading.files, loading.found)
+    loading.finish(Some(read))
 }
 
 struct Loading<'s> {
@@ -139,19 +153,21 @@ struct Loading<'s> {
     besides: Besides<'s>,
     /// A cluster that was there before, and the names of the texts that tell of it.
     standing: Option<(Standing, Vec<String>)>,
+    /// Texts that were read to see whether they are a dump, and wait to be parsed.
+    seen: OrderedMap<String, String>,
 }
 
 impl<'s> Loading<'s> {
     fn new(sources: &'s dyn Sources) -> Self {
         let (files, found) = (Files::new(), Diagnostics::new());
         let (shortened, besides, standing) = (false, Besides::default(), None);
-        Loading { sources, files, found, shortened, besides, standing }
+        Loading { sources, files, found, shortened, besides, standing, seen: OrderedMap::new() }
     }
 
     /// Gets one text; why it could not be had becomes a finding at the start of an empty text.
-    fn fetch(&mut self, name: &str) -> Option<FileId> {
-        match self.sources.read(name) {
-            Ok(text) => Some(self.files.add(name, text)),
+    fn fetch(&mut self, name: &str) -> Option<String> {
+        match self.read(name) {
+            Ok(text) => Some(text),
             Err(error) => {
                 let file = self.files.add(name, "");
                 self.found.push(unreadable(name, error, Place { file, ..Place::default() }));
@@ -197,15 +213,8 @@ impl<'s> Loading<'s> {
 
     /// One manifest that the user names.
     fn manifest(&mut self, name: &str) -> Option<Manifest> {
-        if is_manifest(name) == Some(true) {
-            let id = self.fetch(name)?;
-            return Some(self.manifest_of(id));
-        }
-        let file = self.files.add(name, "");
-        let place = Place { file, ..Place::default() };
-        let unknown = Diagnostic::error(&file_texts::UNKNOWN_FILE_KIND, place);
-        self.found.push(unknown.arg("file", name));
-        None
+        let id = self.named(name)?;
+        Some(self.manifest_of(id))
     }
 
     /// Manifests without a scenario: a default cluster, and the expectation that all of it works.
@@ -246,12 +255,14 @@ impl<'s> Loading<'s> {
     }
 
     fn scenario(&mut self, name: &str, more: &[&str], overrides: &Overrides) -> Option<Plan> {
-        let id = self.fetch(name)?;
+        let text = self.fetch(name)?;
+        let id = self.files.add(name, text);
         let file = self.files.get(id)?.clone();
         let root = ron::read(&file, id, &mut self.found)?;
         let mut cx = Cx::new(&file, id);
         let scenario: Option<Scenario> = de::read(&root, "scenario", &mut cx);
         self.found.extend(std::mem::take(&mut cx.found));
+        self.name_invisible(id);
         let mut scenario = scenario?;
         scenario.steps.extend(self.besides.steps.iter().cloned());
         scenario.expect.extend(self.besides.expect.iter().cloned().map(Spanned::bare));
@@ -282,6 +293,7 @@ impl<'s> Loading<'s> {
         self.overrides(&mut scenario, overrides);
         self.shortened = overrides.until.is_some();
         self.check(&scenario, &manifests, &later, id);
+        self.name_invisible(id);
         let is_bare = scenario.expect.is_empty();
         bare::leave_out_what_never_comes(&mut scenario);
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
@@ -310,14 +322,21 @@ impl<'s> Loading<'s> {
         }
         let Apply::Many(many) = &apply.value else {
             let Some((name, text)) = self.text(from, apply) else { return Vec::new() };
-            return vec![self.read_manifest(name, text)];
+            return vec![self.manifest_from(&apply.value, name, text)];
         };
         let Some((name, text)) = self.text(from, &many.manifest) else { return Vec::new() };
-        let copies = many.numbers.values().map(|count| u64::from(count.value));
-        if copies.fold(1, u64::saturating_mul) > COPIES_MAX {
-            let place = Place { file: from.1, span: apply.span };
-            let most = COPIES_MAX.to_string();
+        // A zero makes no copy in the end, but the numbers before it are counted out first.
+        let copies = many.numbers.values().map(|count| u64::from(count.value.max(1)));
+        let (copies, place) =
+            (copies.fold(1, u64::saturating_mul), Place { file: from.1, span: apply.span });
+        if copies > limits::COPIES {
+            let most = limits::COPIES.to_string();
             self.found.push(Diagnostic::error(&physics::TOO_MANY_COPIES, place).arg("most", most));
+            return Vec::new();
+        }
+        if copies.saturating_mul(text.len() as u64) > limits::COPIES_BYTES as u64 {
+            let most = limits::mebibytes(limits::COPIES_BYTES);
+            self.found.push(Diagnostic::error(&input::COPIES_TOO_LARGE, place).arg("most", most));
             return Vec::new();
         }
         let mut texts = vec![(name, text)];
@@ -332,13 +351,21 @@ impl<'s> Loading<'s> {
         }
         let mut manifests = Vec::new();
         for (name, text) in texts {
-            manifests.push(self.read_manifest(name, text));
+            manifests.push(self.manifest_from(&many.manifest.value, name, text));
             if self.found.has_errors() {
                 // The copies differ in numbers only: one is enough to see what is wrong.
                 break;
             }
         }
         manifests
+    }
+
+    fn manifest_from(&mut self, source: &Apply, name: String, text: String) -> Manifest {
+        if matches!(source, Apply::File(_)) {
+            self.mentioned_manifest(name, text)
+        } else {
+            self.read_manifest(name, text)
+        }
     }
 
     fn read_manifest(&mut self, name: String, text: String) -> Manifest {
@@ -358,7 +385,7 @@ impl<'s> Loading<'s> {
             Apply::File(mentioned) => {
                 let name = join(scenario, mentioned);
                 match self.sources.read(&name) {
-                    Ok(text) => Some((name, text)),
+                    Ok(text) => self.admits(&name, &text, place).then_some((name, text)),
                     Err(error) => {
                         self.found.push(unreadable(mentioned, error, place));
                         None
@@ -394,6 +421,7 @@ impl<'s> Loading<'s> {
         let here = Span::default();
         let mut check = Check { world: &world, found: &mut self.found, file, here };
         check::cluster(&scenario.cluster, &mut check);
+        check::amounts(scenario, &all, &mut check);
         check::scenario(scenario, &first, &mut check);
         check::webhooks(&scenario.cluster, &all, &mut check);
     }

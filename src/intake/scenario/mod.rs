@@ -18,6 +18,7 @@
 //! | `settings` | a name from a scenario finds its constant |
 //! | `manifest` | Kubernetes YAML, strictly |
 //! | `yaml` `ron` `tree` | texts become trees with places, trees become values |
+//! | `encoding` `lookalike` `limits` | bytes become text; characters that look like others; all limits on input |
 //! | `splice` `cut` | one more entry in a text, and one less |
 //! | `written` | the text of a scenario that plays what the command line named |
 //! | `source` `diagnostic` `suggest` `render` | places, findings, did-you-mean, how they are shown |
@@ -31,11 +32,16 @@ pub mod cut;
 pub mod diagnostic;
 pub mod doubt;
 pub mod dump;
+#[doc(hidden)]
+pub mod encoding;
 pub mod expect;
 pub mod faults;
 pub mod file;
 pub mod hands;
+#[doc(hidden)]
+pub mod limits;
 pub mod load;
+mod lookalike;
 pub mod manifest;
 pub mod plan;
 pub mod render;

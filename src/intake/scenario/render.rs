@@ -9,8 +9,10 @@ use serde_json::{Value, json};
 use unicode_width::UnicodeWidthChar as _;
 
 use crate::scenario::diagnostic::{Diagnostic, Severity};
-use crate::scenario::source::{Files, Place, Position, SourceFile};
+use crate::scenario::limits;
+use crate::scenario::source::{Files, Place, Position, SourceFile, Span};
 use crate::texts::diagnostics::Frame;
+use crate::texts::diagnostics::input::Input;
 use crate::texts::{Key as _, Lang};
 
 /// A tab in an excerpt reaches to the next multiple of this many columns.
@@ -19,6 +21,8 @@ const TAB: usize = 4;
 const EXCERPT: usize = 120;
 /// When a line is cut, this many columns before the caret stay.
 const BEFORE_CARET: usize = 60;
+/// More bytes than an excerpt can show on either side of the caret.
+const NEAR_CARET: usize = 2048;
 
 /// The diagnostic as a block of lines, ending with a line break.
 ///
@@ -66,7 +70,17 @@ pub fn in_one_line(found: &Diagnostic, files: &Files, lang: Lang) -> String {
 
 /// All diagnostics as text, a blank line between them, and a last line that counts them.
 pub fn all_to_text(found: &[Diagnostic], files: &Files, lang: Lang) -> String {
-    let mut blocks: Vec<String> = found.iter().map(|one| to_text(one, files, lang)).collect();
+    // Where not all are shown, warnings give way to errors.
+    let errors = found.iter().filter(|one| one.severity == Severity::Error).count();
+    let mut others = 0..limits::FINDINGS_SHOWN.saturating_sub(errors);
+    let shown =
+        found.iter().filter(|one| one.severity == Severity::Error || others.next().is_some());
+    let shown = shown.take(limits::FINDINGS_SHOWN);
+    let mut blocks: Vec<String> = shown.map(|one| to_text(one, files, lang)).collect();
+    if found.len() > blocks.len() {
+        let count = (found.len() - blocks.len()).to_string();
+        blocks.push(format!("{}\n", Input::NotShown.fill(lang, &[("count", count)])));
+    }
     if !found.is_empty() {
         blocks.push(format!("{}\n", summary(found, lang)));
     }
@@ -176,8 +190,12 @@ fn excerpt(
 
 /// The part of the line to show, the column of the caret in it and how many carets.
 fn window(file: &SourceFile, place: Place, start: Position) -> (String, usize, usize) {
-    let line = file.line(start.line);
-    let line_start = file.line_start(start.line);
+    // A line may be a whole file of JSON; only the part around the caret is laid out.
+    let whole = file.line_start(start.line);
+    let end = whole + file.line(start.line).len();
+    let near = place.span.start.saturating_sub(NEAR_CARET).clamp(whole, end);
+    let line_start = file.slice(Span::new(0, near)).len();
+    let line = file.slice(Span::new(line_start, end.min(place.span.start + NEAR_CARET)));
     let from = place.span.start.saturating_sub(line_start);
     let to = place.span.end.saturating_sub(line_start).max(from);
     let mut cells: Vec<(String, usize)> = Vec::new();
@@ -223,6 +241,7 @@ fn show(letter: char, column: usize) -> (String, usize) {
 /// Letters that would change how the rest of the line looks (direction marks and the like).
 fn is_hidden(letter: char) -> bool {
     matches!(letter, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{2069}')
+        || letter == '\u{feff}'
 }
 
 /// A value may hold line breaks or control letters; a message is one line.
@@ -237,7 +256,6 @@ fn one_line(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::source::Span;
     use crate::texts::diagnostics::{Label, shape};
 
     fn sample(text: &str, word: &str) -> (Diagnostic, Files) {

@@ -19,6 +19,11 @@ pub trait Sources {
 
     /// Secrets were taken out of the text called `name`: whoever keeps texts keeps this one instead.
     fn keep_instead(&self, _name: &str, _text: &str) {}
+
+    /// The encoding in which the text called `name` was read, if it had to be guessed.
+    fn guessed_encoding(&self, _name: &str) -> Option<&'static str> {
+        None
+    }
 }
 
 impl<F: Fn(&str) -> Result<String, ReadError>> Sources for F {
@@ -147,7 +152,7 @@ impl SourceFile {
         if text.starts_with('\u{feff}') {
             text.drain(..'\u{feff}'.len_utf8());
         }
-        let breaks = text.bytes().enumerate().filter(|(_, byte)| *byte == b'\n');
+        let breaks = text.match_indices('\n');
         let line_starts = std::iter::once(0).chain(breaks.map(|(at, _)| at + 1)).collect();
         SourceFile { name: name.into(), text, line_starts }
     }
@@ -155,9 +160,14 @@ impl SourceFile {
     /// Line and column of a byte; a byte past the end counts as the end.
     pub fn position(&self, byte: usize) -> Position {
         let byte = self.floor(byte);
-        let line = self.line_starts.partition_point(|start| *start <= byte);
+        let line = self.line_of(byte);
         let start = self.line_starts[line - 1];
         Position { line, column: self.text[start..byte].chars().count() + 1 }
+    }
+
+    /// The line of a byte (from 1), without the cost of counting its column.
+    pub(crate) fn line_of(&self, byte: usize) -> usize {
+        self.line_starts.partition_point(|start| *start <= byte)
     }
 
     /// The text of line `line` (from 1) without its line break; empty past the end.

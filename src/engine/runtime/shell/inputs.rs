@@ -75,7 +75,11 @@ impl Environment {
                 rest = after;
                 continue;
             }
-            let name = rest.strip_prefix('(').and_then(|own| own.split_once(')'));
+            // A name ends before the next dollar, or each of many `$(` would search the whole text.
+            let name = rest.strip_prefix('(').and_then(|own| {
+                let (name, after) = own.split_at(own.find([')', '$'])?);
+                Some((name, after.strip_prefix(')')?))
+            });
             let Some((name, after)) = name.filter(|(name, _)| self.has(name)) else {
                 whole.push('$');
                 continue;

@@ -77,6 +77,8 @@ pub use load::Load;
 pub use local::is_local;
 pub use own::{is_namesake, is_server, is_set, is_told_file, ports, serves};
 use play::{Play, Reached, Trap, Way};
+#[doc(hidden)]
+pub use script::DEPTH_MAX as NESTING_MAX;
 use tools::Argument;
 
 /// Whether a Service can be found, or answers; none when nobody can tell.

@@ -71,8 +71,9 @@ struct Reader {
     depth: u32,
 }
 
-/// More of them are in no honest script.
-const DEPTH_MAX: u32 = 60;
+/// More levels of brackets, branches, loops or `$(…)` are not interpreted.
+#[doc(hidden)]
+pub const DEPTH_MAX: u32 = 60;
 
 impl Reader {
     fn sign(&mut self, wanted: &str) -> bool {

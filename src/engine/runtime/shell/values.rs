@@ -144,7 +144,7 @@ impl Play<'_> {
     /// What a command prints, where that is known.
     fn printed(&mut self, script: &str) -> Argument {
         let is_played = self.steps <= STEPS_MAX;
-        self.fact(script).or_else(|| self.substituted(&read(script).filter(|_| is_played)?))
+        self.fact(script).or_else(|| self.substituted(&is_played.then(|| read(script))??))
     }
 
     /// What one of the few commands prints that tell a fact of the container, or reckon.

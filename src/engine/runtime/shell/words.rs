@@ -347,6 +347,10 @@ impl Cutter {
             Some('(') => {
                 self.place += 1;
                 let inside = self.enclosed('(', ')')?;
+                // Every level is cut again when it runs, so the cost grows with the depth.
+                if is_too_deep(&inside) {
+                    return Some(Part::Unread);
+                }
                 let sum = inside.strip_prefix('(').and_then(|rest| rest.strip_suffix(')'));
                 sum.map(|sum| Part::Sum(sum.to_owned())).unwrap_or(Part::Printed(inside))
             }
@@ -370,6 +374,15 @@ impl Cutter {
             _ => Part::Text("$".to_owned()),
         })
     }
+}
+
+/// Whether the brackets in `$(…)` nest beyond the limit.
+fn is_too_deep(inside: &str) -> bool {
+    let mut depth = 1_u32;
+    inside.bytes().any(|letter| {
+        depth = (depth + u32::from(letter == b'(')).saturating_sub(u32::from(letter == b')'));
+        depth > super::script::DEPTH_MAX
+    })
 }
 
 /// Whether a letter may stand in the name of a variable.

@@ -11,7 +11,7 @@ use crate::scenario::steps::Action;
 use crate::texts::diagnostics::{Label, names, physics};
 
 /// Most containers that a person is given.
-const CONTAINERS_MAX: usize = 2_000;
+const CONTAINERS_MAX: usize = crate::scenario::limits::MANUAL_CONTAINERS;
 
 impl World {
     /// Names that containers started by hand have: for clients, they are Services.

@@ -3,6 +3,7 @@
 //! The reader has made sure of the shape; here the values are held against each other and against
 //! the objects of the manifests. Every finding points at the word that the writer must change.
 
+mod amounts;
 mod by_hand;
 mod etcd;
 mod live;
@@ -14,6 +15,7 @@ mod webhooks;
 mod whole;
 mod world;
 
+pub(crate) use amounts::amounts;
 pub use live::Now;
 pub(crate) use names::split_service;
 use timeline::contradictions;

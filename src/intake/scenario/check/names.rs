@@ -443,6 +443,7 @@ impl Check<'_> {
 
     /// Points of a curve come one after the other.
     pub fn rate(&mut self, rate: &Spanned<Rate>) {
+        super::amounts::peak(rate, self);
         let points: &[Spanned<RatePoint>] = match &rate.value {
             Rate::Constant(_) | Rate::Ramp(_) => return,
             Rate::Curve(points) => points,

@@ -4,7 +4,6 @@ use super::by_hand::by_hand;
 use super::first_count;
 use super::world::{NODES_REFUSED, machine_names, spare_names};
 use super::{Check, contradictions};
-use crate::api::Object;
 use crate::cluster::Version;
 use crate::etcd::EtcdConfig;
 use crate::kernel::{self, OrderedMap, SimTime};
@@ -26,9 +25,7 @@ use crate::texts::diagnostics::{Label, kubernetes, names, physics, settings as s
 use crate::wire::ingress::Url;
 use crate::wire::setting::{AT_LEAST, SettingValue as _};
 
-/// Kubernetes' published limit.
-/// Source: kubernetes/community:sig-scalability/configs-and-limits/thresholds.md
-const NODES_MAX: usize = 5_000;
+const NODES_MAX: usize = crate::scenario::limits::NODES_WARNING;
 
 /// Checks the whole scenario.
 pub(crate) fn scenario(scenario: &Scenario, manifests: &[&Manifest], check: &mut Check<'_>) {
@@ -336,8 +333,7 @@ fn capacity(scenario: &Scenario, manifests: &[&Manifest], check: &mut Check<'_>)
     let (mut asked_cpu, mut asked_memory, mut asked_pods) = (0i128, 0i128, 0i128);
     let objects = manifests.iter().flat_map(|manifest| &manifest.objects);
     for object in objects.map(|item| &item.object) {
-        let one = i32::from(matches!(object, Object::Pod(_)));
-        let replicas = i128::from(object.replicas().unwrap_or(one));
+        let replicas = i128::from(super::amounts::pods_at_once(object));
         let Some(spec) = object.pod_spec() else { continue };
         asked_pods += replicas;
         for container in spec.containers.iter() {

@@ -16,7 +16,7 @@ use crate::scenario::tree::spanned::Spanned;
 use crate::scenario::values::Duration;
 
 /// More machines than this are refused: a slip of a finger must not fill the memory.
-pub(super) const NODES_REFUSED: usize = 20_000;
+pub(super) const NODES_REFUSED: usize = crate::scenario::limits::NODES;
 
 /// Everything that a name in a scenario can mean.
 #[derive(Clone, Debug, Default)]

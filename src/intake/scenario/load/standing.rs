@@ -8,6 +8,7 @@ use crate::scenario::manifest::{self, Manifest};
 use crate::scenario::plan::Plan;
 use crate::scenario::source::{FileId, Place};
 use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::yaml::scan;
 use crate::texts::diagnostics::dump as dump_texts;
 
 impl Loading<'_> {
@@ -20,11 +21,14 @@ impl Loading<'_> {
 
     /// Takes the dump of a cluster from among the texts of these names; the other names come back.
     pub(super) fn dump<'n>(&mut self, names: &[&'n str]) -> Vec<&'n str> {
-        let text = |name: &&str| self.sources.read(name).unwrap_or_default();
-        let texts: Vec<String> = names.iter().map(text).collect();
-        if !texts.iter().any(|text| dump::is_dump(text)) {
+        let texts: Vec<Option<String>> = names.iter().map(|name| self.read(name).ok()).collect();
+        let is_fit = |text: &&String| scan::refusal(text, (FileId::default(), 0)).is_none();
+        if !texts.iter().flatten().filter(is_fit).any(|text| dump::is_dump(text)) {
+            let all = names.iter().zip(texts);
+            self.seen.extend(all.filter_map(|(name, text)| Some(((*name).to_owned(), text?))));
             return names.to_vec();
         }
+        let texts = texts.into_iter().map(Option::unwrap_or_default);
         let all = names.iter().copied().zip(texts);
         let (own, others): (Vec<_>, Vec<_>) = all.partition(|(_, text)| dump::is_of_a_dump(text));
         let texts = own.iter().map(|(name, text)| ((*name).to_owned(), text.clone())).collect();

@@ -1,9 +1,9 @@
 //! From one YAML document to one object, or to every reason why not.
 
 use super::kinds::{self, KindRow};
-use super::{convert, refused, rules, tidy};
+use super::{causes, convert, refused, rules, tidy};
 use crate::api::{Kind, Object};
-use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
+use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::source::{FileId, Files, Place, SourceFile, Span};
 use crate::scenario::suggest::nearest;
 use crate::scenario::tree::de::{self, Cx};
@@ -41,25 +41,44 @@ pub fn read(
     (id, part): (FileId, Option<Span>),
     found: &mut Diagnostics,
 ) -> Manifest {
-    let mut manifest = Manifest::default();
-    let Some(file) = files.get(id) else { return manifest };
-    let part = part.unwrap_or(file.whole());
-    let documents = yaml::read(file, (id, part), found);
+    let Some(file) = files.get(id) else { return Manifest::default() };
+    let part = Place { file: id, span: part.unwrap_or(file.whole()) };
+    let (mut manifest, own) = parse(file, part);
+    if own.has_errors() {
+        found.extend(causes::explained(file, part, own));
+    } else {
+        found.extend(own);
+        if !file.slice(part.span).is_ascii() {
+            found.extend(causes::harmless_looking((file, id), &manifest));
+        }
+    }
+    manifest.nothing = manifest.nothing.filter(|_| !found.has_errors());
+    manifest
+}
+
+/// The objects in a part of a text, and the findings as they arise.
+pub(super) fn parse(file: &SourceFile, part: Place) -> (Manifest, Diagnostics) {
+    let (mut manifest, mut syntax, id) = (Manifest::default(), Diagnostics::new(), part.file);
+    let documents = yaml::read(file, (id, part.span), &mut syntax);
+    let mut found = Diagnostics::new();
+    // `kubectl` drops a tag that it does not know and applies the manifest.
+    found.extend(syntax.into_iter().map(|own| {
+        let is_tag = std::ptr::eq(own.code, &yaml_texts::YAML_TAG);
+        if is_tag { Diagnostic { severity: Severity::Warning, ..own } } else { own }
+    }));
     let mut ignored = convert::Ignored::default();
-    let mut any = found.has_errors();
+    let mut any = false;
     for document in documents {
         if document.root.value != Value::Null {
             any = true;
-            let mut reading = Reading { file, id, found: &mut *found, ignored: &mut ignored };
+            let mut reading = Reading { file, id, found: &mut found, ignored: &mut ignored };
             reading.document(document.root, &mut manifest);
         }
     }
-    let start = Place { file: id, span: Span::new(part.start, part.start) };
+    let start = Place { file: id, span: Span::new(part.span.start, part.span.start) };
     manifest.nothing = (!any).then_some(start);
-    if let Some(note) = ignored.into_note(id) {
-        found.push(note);
-    }
-    manifest
+    found.extend(ignored.into_note(id));
+    (manifest, found)
 }
 
 struct Reading<'a> {
@@ -76,13 +95,6 @@ impl Reading<'_> {
 
     /// One document, which may be a list of objects.
     fn document(&mut self, root: Node, manifest: &mut Manifest) {
-        let strange = self.file.slice(root.span).find('\u{a0}');
-        if let (Some(at), false) = (strange, matches!(root.value, Value::Map(_))) {
-            let at = root.span.start + at;
-            let place = Place { file: self.id, span: Span::new(at, at + '\u{a0}'.len_utf8()) };
-            self.found.push(Diagnostic::error(&yaml_texts::YAML_NO_BREAK_SPACE, place));
-            return;
-        }
         if !matches!(root.value, Value::Map(_)) {
             let place = Place { file: self.id, span: first_line(self.file, &root) };
             let found = Diagnostic::error(&shape::NOT_AN_OBJECT, place);

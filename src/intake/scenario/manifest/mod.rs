@@ -6,6 +6,7 @@
 //! types say what Prova simulates; everything else is kept, and listed as not simulated.
 
 mod across;
+mod causes;
 mod convert;
 mod definitions;
 mod document;

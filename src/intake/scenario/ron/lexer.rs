@@ -1,8 +1,10 @@
 //! From letters to tokens.
 
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
+use crate::scenario::limits;
+use crate::scenario::lookalike::{self, Lookalike};
 use crate::scenario::source::{FileId, Place, SourceFile, Span};
-use crate::texts::diagnostics::{CodeText, ron};
+use crate::texts::diagnostics::{CodeText, input, ron, yaml};
 
 /// What a token is.
 #[derive(Clone, Debug, PartialEq)]
@@ -35,19 +37,32 @@ pub(super) struct Token {
 }
 
 /// Splits the text; what is no token is reported and becomes [`Kind::Bad`].
-pub(super) fn tokens(file: &SourceFile, id: FileId, found: &mut Diagnostics) -> Vec<Token> {
-    let mut lexer = Lexer { text: &file.text, at: 0, id, found };
+///
+/// Returns `None` when the text is too long, or too far from RON, to be read to its end.
+pub(super) fn tokens(file: &SourceFile, id: FileId, found: &mut Diagnostics) -> Option<Vec<Token>> {
+    if let Some(at) = file.text.find('\0') {
+        found.extend(lookalike::error('\0', (id, at)));
+        return None;
+    }
+    let mut lexer = Lexer { text: &file.text, at: 0, id, found, errors: 0, named: Vec::new() };
     lexer.skip_attributes();
     let mut tokens = Vec::new();
-    loop {
+    while lexer.errors < limits::DOCUMENT_ERRORS {
         lexer.skip_blank();
         let token = lexer.token();
+        if tokens.len() == limits::RON_TOKENS {
+            let long =
+                Diagnostic::error(&input::RON_TOO_LONG, Place { file: id, span: token.span });
+            lexer.found.push(long.arg("most", limits::RON_TOKENS.to_string()));
+            return None;
+        }
         let end = token.kind == Kind::End;
         tokens.push(token);
         if end {
-            return tokens;
+            return Some(tokens);
         }
     }
+    None
 }
 
 struct Lexer<'t, 'd> {
@@ -55,6 +70,9 @@ struct Lexer<'t, 'd> {
     at: usize,
     id: FileId,
     found: &'d mut Diagnostics,
+    errors: usize,
+    /// The codes of causes that are reported once for the whole text.
+    named: Vec<&'static str>,
 }
 
 impl<'t> Lexer<'t, '_> {
@@ -66,6 +84,36 @@ impl<'t> Lexer<'t, '_> {
         let shown: String = self.text[span.start..span.end].chars().take(40).collect();
         let place = Place { file: self.id, span };
         self.found.push(Diagnostic::error(code, place).arg("found", shown));
+        self.errors += 1;
+    }
+
+    fn report_once(&mut self, found: Option<Diagnostic>) {
+        if let Some(found) = found.filter(|found| !self.named.contains(&found.code.code)) {
+            self.named.push(found.code.code);
+            self.found.push(found);
+        }
+    }
+
+    /// Names the lookalike at a byte.
+    fn lookalike(&mut self, at: usize) {
+        let letter = self.text[at..].chars().next();
+        self.report_once(letter.and_then(|letter| lookalike::error(letter, (self.id, at))));
+    }
+
+    /// A text that opens with a curly quote is read up to the next quote of any kind.
+    fn curly_string(&mut self, start: usize) -> Kind {
+        self.lookalike(start);
+        let rest = self.rest();
+        let is_single = self.text[start..].starts_with(|first| first < '“');
+        let closes = |letter: char| match letter {
+            '\n' => true,
+            '\'' | '‘'..='‛' => is_single,
+            '"' | '“'..='‟' => !is_single,
+            _ => false,
+        };
+        let end = rest.find(closes).unwrap_or(rest.len());
+        self.at += end + rest[end..].chars().next().map_or(0, char::len_utf8);
+        Kind::Str(rest[..end].to_owned())
     }
 
     /// `#![enable(implicit_some)]` and the like may stand at the top; Prova needs none of them.
@@ -91,6 +139,13 @@ impl<'t> Lexer<'t, '_> {
                 self.at += rest.find('\n').unwrap_or(rest.len());
             } else if rest.starts_with("/*") {
                 self.skip_block_comment();
+            } else if rest.starts_with("```") {
+                let place = Place { file: self.id, span: Span::new(self.at, self.at + 3) };
+                self.report_once(Some(Diagnostic::error(&yaml::YAML_FENCE, place)));
+                self.at += rest.find('\n').unwrap_or(rest.len());
+            } else if let Some(letter) = rest.chars().next().filter(|it| is_invisible(*it)) {
+                self.lookalike(self.at);
+                self.at += letter.len_utf8();
             } else if blank == 0 {
                 return;
             }
@@ -101,7 +156,7 @@ impl<'t> Lexer<'t, '_> {
         let start = self.at;
         let mut depth = 0usize;
         while let Some(next) =
-            self.rest().find("*/").into_iter().chain(self.rest().find("/*")).min()
+            self.rest().as_bytes().windows(2).position(|pair| matches!(pair, b"/*" | b"*/"))
         {
             let opens = self.rest()[next..].starts_with("/*");
             self.at += next + 2;
@@ -130,6 +185,7 @@ impl<'t> Lexer<'t, '_> {
             'r' if self.raw_hashes().is_some() => self.raw_string(start),
             '0'..='9' | '+' | '-' | '.' => self.number(start),
             _ if is_word_start(first) => self.word(start),
+            _ if Lookalike::of(first) == Some(Lookalike::Quote) => self.curly_string(start),
             _ => {
                 self.report(&ron::RON_CHARACTER, Span::new(start, self.at));
                 Kind::Bad
@@ -140,8 +196,13 @@ impl<'t> Lexer<'t, '_> {
 
     fn word(&mut self, start: usize) -> Kind {
         let rest = self.rest();
-        self.at += rest.find(|letter| !is_word(letter)).unwrap_or(rest.len());
-        Kind::Word(self.text[start..self.at].trim_start_matches("r#").to_owned())
+        let ends = |letter| !is_word(letter) && !is_invisible(letter);
+        self.at += rest.find(ends).unwrap_or(rest.len());
+        let word = &self.text[start..self.at];
+        if let Some(at) = word.find(is_invisible) {
+            self.lookalike(start + at);
+        }
+        Kind::Word(word.trim_start_matches("r#").replace(is_invisible, ""))
     }
 
     /// A text in double quotes; it may run over lines.
@@ -172,7 +233,14 @@ impl<'t> Lexer<'t, '_> {
     fn unclosed(&mut self, start: usize) {
         let line = self.text[start..].find('\n').map_or(self.text.len(), |end| start + end);
         self.at = line;
-        self.report(&ron::RON_STRING, Span::new(start, start + 1));
+        match self.text[start..line].rfind(['“', '”']) {
+            Some(curly) => {
+                self.lookalike(start + curly);
+                self.at = start + curly + '”'.len_utf8();
+                self.errors += 1;
+            }
+            None => self.report(&ron::RON_STRING, Span::new(start, start + 1)),
+        }
     }
 
     fn escape(&mut self, out: &mut String) {
@@ -192,7 +260,8 @@ impl<'t> Lexer<'t, '_> {
         match plain {
             Some(plain) => out.push(plain),
             None => {
-                let braces = self.rest().find('}').filter(|end| letter == 'u' && *end <= 8);
+                let braces = self.rest().bytes().take(9).position(|byte| byte == b'}');
+                let braces = braces.filter(|_| letter == 'u');
                 let end = self.at + braces.map_or(0, |end| end + 1);
                 self.report(&ron::RON_ESCAPE, Span::new(start, end));
             }
@@ -210,7 +279,7 @@ impl<'t> Lexer<'t, '_> {
     /// `\u{11f}`.
     fn unicode(&mut self) -> Option<char> {
         let inner = self.rest().strip_prefix('{')?;
-        let end = inner.find('}').filter(|end| *end <= 6)?;
+        let end = inner.bytes().take(7).position(|byte| byte == b'}')?;
         let letter = u32::from_str_radix(&inner[..end], 16).ok().and_then(char::from_u32)?;
         self.at += end + 2;
         Some(letter)
@@ -237,8 +306,8 @@ impl<'t> Lexer<'t, '_> {
 
     /// `'x'` is a single letter in RON; people who write `'text'` mean a text.
     fn single_quote(&mut self, start: usize) -> Kind {
-        let line = self.rest().find('\n').unwrap_or(self.rest().len());
-        let Some(end) = self.rest()[..line].find('\'') else {
+        let end = self.rest().find(['\'', '\n']);
+        let Some(end) = end.filter(|end| self.rest()[*end..].starts_with('\'')) else {
             self.unclosed(start);
             return Kind::Bad;
         };
@@ -298,6 +367,10 @@ fn number(text: &str) -> Option<Kind> {
         .all(|byte| byte.is_ascii_digit() || matches!(byte, b'.' | b'e' | b'E' | b'+' | b'-'));
     let float: Option<f64> = Some(text).filter(|_| looks).and_then(|text| text.parse().ok());
     float.filter(|float| float.is_finite()).map(Kind::Float)
+}
+
+fn is_invisible(letter: char) -> bool {
+    !letter.is_whitespace() && Lookalike::of(letter) == Some(Lookalike::Invisible)
 }
 
 fn is_word_start(letter: char) -> bool {

@@ -4,14 +4,12 @@ mod bracket;
 
 use super::lexer::{Kind, Token, tokens};
 use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
+use crate::scenario::limits;
 use crate::scenario::source::{FileId, Place, SourceFile, Span};
 use crate::scenario::tree::{Name, Node, Value};
 use crate::texts::Key as _;
 use crate::texts::diagnostics::ron::{self, Token as Word};
 use crate::texts::diagnostics::{CodeText, Label, files as file_texts};
-
-/// Deepest nesting that is read \[levels\].
-const DEPTH_MAX: usize = 100;
 
 /// The sign that closes a bracket.
 fn closing(open: char) -> char {
@@ -26,7 +24,7 @@ fn closing(open: char) -> char {
 ///
 /// Returns `None` when the text holds no value at all.
 pub fn read(file: &SourceFile, id: FileId, found: &mut Diagnostics) -> Option<Node> {
-    let tokens = tokens(file, id, found);
+    let tokens = tokens(file, id, found)?;
     let mut parser = Parser { tokens, at: 0, id, ids: 0, open: Vec::new(), too_deep: false, found };
     if parser.peek() == &Kind::End {
         let place = Place { file: id, ..Place::default() };
@@ -168,7 +166,7 @@ impl Parser<'_> {
         if let Kind::Open(letter) = kind {
             self.open.push(closing(letter));
         }
-        if self.open.len() > DEPTH_MAX {
+        if self.open.len() > limits::DEPTH {
             self.report(&ron::RON_TOO_DEEP, open);
             self.too_deep = true;
             self.at = self.tokens.len();

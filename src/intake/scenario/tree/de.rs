@@ -19,12 +19,10 @@ use super::path::Path;
 use super::spanned::SPANNED;
 use super::{Entry, Node, Value};
 use crate::scenario::diagnostic::{Arg, Diagnostic};
+use crate::scenario::limits;
 use crate::texts::diagnostics::kubernetes;
 use crate::texts::diagnostics::ron;
 use crate::texts::diagnostics::shape::{self, TypeWord};
-
-/// At most this many errors are looked for in one document.
-const ERRORS_MAX: usize = 100;
 
 /// Reads a value of type `T` out of `node`, writing every error into `cx`.
 ///
@@ -41,7 +39,7 @@ pub(crate) fn read_as<'n, S: DeserializeSeed<'n> + Copy>(
     (node, root): (&'n Node, &str),
     cx: &mut Cx<'_>,
 ) -> Option<S::Value> {
-    for _ in 0..ERRORS_MAX {
+    for _ in 0..limits::DOCUMENT_ERRORS {
         let before = cx.spoiled.len();
         let path = Path::Root(root);
         let reader = Reader { node, path: &path, format: None, args: false, cx: &mut *cx };

@@ -1,17 +1,22 @@
 //! What `kubectl` reads and the YAML reader used here refuses, put right for it.
 //!
 //! `kubectl` reads YAML with a descendant of libyaml: inside brackets and quotes it does not look at
-//! indentation, and it knows `\'`. Such a place is changed in a copy of the text; every letter of
+//! indentation, it knows `\'`, and a comment needs no space before it. Such a place is changed in a copy of the text; every letter of
 //! the copy still knows its place in the file, so that findings point where the user wrote.
 //!
 //! Source: kubernetes-sigs/yaml:goyaml.v2/scannerc.go
 
+use std::borrow::Cow;
+
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::Diagnostic;
+use crate::scenario::limits;
 use crate::scenario::source::Span;
 
 /// So many spaces are more than any block is indented.
 const DEEP: usize = 400;
+/// Even the largest document is changed and read again so many times.
+const ROUNDS_MIN: usize = 8;
 
 /// Changes of a text, by the byte at which they happen.
 #[derive(Debug, Default)]
@@ -20,6 +25,24 @@ pub(super) struct Mends {
     /// What was said about lines in brackets, where, and where the brackets close: it is right after
     /// all when nothing can be read up to there.
     pub(super) told: Vec<(Span, Diagnostic)>,
+    /// How often the text may still be changed and read again.
+    rounds: usize,
+}
+
+/// The byte in the file of every character of a copy; the YAML parser counts characters.
+#[derive(Debug, Default)]
+pub(super) struct Offsets {
+    /// From this character on, the bytes begin here and go on in this step, which is 0 for
+    /// inserted spaces.
+    runs: Vec<(usize, usize, usize)>,
+}
+
+impl Offsets {
+    pub(super) fn byte(&self, character: usize) -> usize {
+        let after = self.runs.partition_point(|(first, ..)| *first <= character);
+        let run = self.runs[..after].last();
+        run.map_or(0, |(first, byte, step)| byte + (character - first) * step)
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,40 +53,54 @@ enum Mend {
     Drop,
     /// The letter here becomes a space.
     Blank,
+    /// A space is put before the letter here.
+    Space,
 }
 
 impl Mends {
-    /// The byte order marks behind `---` lines: `kubectl` cuts a file there first, and each part may
-    /// begin with one.
-    pub(super) fn of(text: &str) -> Mends {
-        let inner = text.match_indices('\u{feff}').filter(|(at, _)| {
-            let above = text[..*at].strip_suffix('\n').and_then(|above| above.lines().last());
-            above.is_some_and(|line| line.trim_end() == "---")
-        });
-        Mends { changes: inner.map(|(at, _)| (at, Mend::Drop)).collect(), ..Mends::default() }
+    /// The changes of the document that begins at `start`: `kubectl` cuts a file at `---` lines first,
+    /// so a comment may stick to the dashes, and a byte order mark may follow the line.
+    pub(super) fn of(text: &str, start: usize) -> Mends {
+        let own = &text[start..];
+        // Reading again and again takes no longer than reading the largest object twice.
+        let rounds = ROUNDS_MIN.max(2 * limits::OBJECT_BYTES / own.len().max(1));
+        let mut mends = Mends { rounds, ..Mends::default() };
+        if own.starts_with("---#") {
+            mends.changes.insert(start + 3, Mend::Space);
+        }
+        let second = own.find('\n').map(|end| end + 1).filter(|_| own.starts_with("---"));
+        if let Some(second) = second.filter(|at| own[*at..].starts_with('\u{feff}')) {
+            mends.changes.insert(start + second, Mend::Drop);
+        }
+        mends
     }
 
     /// A part of the text with its changes, and the byte in the file of each of its letters.
-    pub(super) fn copy(&self, text: &str, part: Span) -> (String, Vec<usize>) {
-        let mut copy = String::with_capacity(part.end - part.start);
-        let mut bytes = Vec::with_capacity(part.end - part.start + 1);
-        for (at, letter) in text[part.start..part.end].char_indices() {
-            let at = part.start + at;
-            let letter = match self.changes.get(&at) {
-                None => letter,
-                Some(Mend::Indent) => {
-                    copy.extend(std::iter::repeat_n(' ', DEEP));
-                    bytes.extend(std::iter::repeat_n(at, DEEP));
-                    letter
-                }
-                Some(Mend::Drop) => continue,
-                Some(Mend::Blank) => ' ',
-            };
-            copy.push(letter);
-            bytes.push(at);
+    pub(super) fn copy<'t>(&self, text: &'t str, part: Span) -> (Cow<'t, str>, Offsets) {
+        let own = &text[part.start..part.end];
+        let mut runs = vec![(0, part.start, 1)];
+        if self.changes.is_empty() && own.is_ascii() {
+            return (Cow::Borrowed(own), Offsets { runs });
         }
-        bytes.push(part.end);
-        (copy, bytes)
+        let (mut copy, mut count) = (String::with_capacity(own.len()), 0);
+        for (at, letter) in own.char_indices() {
+            let at = part.start + at;
+            let change = self.changes.get(&at).copied();
+            if let Some(Mend::Indent | Mend::Space) = change {
+                let spaces = if change == Some(Mend::Indent) { DEEP } else { 1 };
+                copy.extend(std::iter::repeat_n(' ', spaces));
+                runs.extend([(count, at, 0), (count + spaces, at, 1)]);
+                count += spaces;
+            }
+            if change != Some(Mend::Drop) {
+                copy.push(if change == Some(Mend::Blank) { ' ' } else { letter });
+                count += 1;
+            }
+            if change == Some(Mend::Drop) || !letter.is_ascii() {
+                runs.push((count, at + letter.len_utf8(), 1));
+            }
+        }
+        (Cow::Owned(copy), Offsets { runs })
     }
 
     /// Whether the reader's complaint about the letter at `at` is about something that `kubectl`
@@ -74,6 +111,8 @@ impl Mends {
         (info, at, in_flow): (&str, usize, bool),
         told: &Diagnostic,
     ) -> bool {
+        let Some(rounds) = self.rounds.checked_sub(1) else { return false };
+        self.rounds = rounds;
         let before = self.changes.len();
         let quoted = ["invalid indentation in quoted", "tab cannot be used", "unknown escape"];
         let brackets = info == "invalid indentation" || info.contains("in flow construct");
@@ -84,6 +123,8 @@ impl Mends {
             self.told.push((Span::new(at, end), told.clone()));
         } else if info.contains("':' must be followed") && text[..at].ends_with('\t') {
             self.changes.insert(at - 1, Mend::Blank);
+        } else if info.contains("comments must be separated") && text[at..].starts_with('#') {
+            self.changes.insert(at, Mend::Space);
         }
         self.changes.len() > before
     }
@@ -110,7 +151,7 @@ impl Mends {
                     while letters.next_if(|(next, _)| *next < offset + end).is_some() {}
                     self.lines(text, Span::new(at + offset, at + offset + end));
                 }
-                '#' if last.is_whitespace() => {
+                '#' if last.is_whitespace() || "[]{},".contains(last) => {
                     while letters.next_if(|(_, next)| *next != '\n').is_some() {}
                 }
                 '\n' => self.lines(text, Span::new(at + offset, at + offset + 1)),

@@ -3,23 +3,22 @@
 //! Explicit keys win over merged ones, and earlier merged mappings over later ones.
 //! Source: yaml.org/type/merge.html
 
+use crate::kernel::OrderedSet;
 use crate::scenario::tree::{Entry, Node, Value};
 
 /// The key that asks for a merge.
-const MERGE_KEY: &str = "<<";
+pub(super) const MERGE_KEY: &str = "<<";
 
 /// Replaces merge keys by what they stand for; a merge of anything but mappings is left alone.
 pub(super) fn expand(entries: Vec<Entry>) -> Vec<Entry> {
-    if entries.iter().all(|entry| entry.key != MERGE_KEY) {
-        return entries;
-    }
     let (merges, mut own): (Vec<Entry>, Vec<Entry>) =
         entries.into_iter().partition(|entry| entry.key == MERGE_KEY && mergeable(&entry.value));
+    let mut known: OrderedSet<String> = own.iter().map(|entry| entry.key.clone()).collect();
     for merge in merges {
         let sources =
             if let Value::Seq(items) = merge.value.value { items } else { vec![merge.value] };
         for entry in sources.into_iter().flat_map(into_entries) {
-            if own.iter().all(|known| known.key != entry.key) {
+            if known.insert(entry.key.clone()) {
                 own.push(entry);
             }
         }

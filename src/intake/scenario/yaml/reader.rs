@@ -3,20 +3,21 @@
 //! When a document breaks the rules of YAML, the reading goes on behind the next `---` line, so a
 //! file with one bad document still gets the others checked.
 
-use saphyr_parser::{Event, Parser, ScalarStyle, ScanError, Tag};
+mod breach;
+mod tags;
 
-use super::mend::Mends;
-use super::{merge, scalar, syntax};
+use saphyr_parser::{Event, Parser, Tag};
+
+use super::json::{self, Halt};
+use super::mend::{Mends, Offsets};
+use super::size::Size;
+use super::{merge, scalar, scan};
 use crate::kernel::OrderedMap;
-use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
+use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::source::{FileId, Place, SourceFile, Span};
 use crate::scenario::tree::{Entry, Node, Value};
-use crate::texts::diagnostics::{Label, yaml};
-
-/// Deepest nesting that is read \[levels\].
-const DEPTH_MAX: usize = 100;
-/// Most values a document may unfold into \[values\], repeated anchors included.
-const VALUES_MAX: u32 = 500_000;
+use crate::scenario::{limits, lookalike};
+use crate::texts::diagnostics::{Label, input, yaml};
 
 /// One document of a file.
 #[derive(Clone, Debug, PartialEq)]
@@ -33,25 +34,91 @@ pub fn read(
     (id, part): (FileId, Span),
     found: &mut Diagnostics,
 ) -> Vec<Document> {
-    let mut documents = Vec::new();
     let text = file.slice(Span::new(0, part.end));
-    let mut start = part.start.min(text.len());
-    let mut ids = 0;
-    let mut mends = Mends::of(text);
-    loop {
-        let mut builder = Builder::new(file, id, Span::new(start, text.len()), ids);
-        let stop = builder.run(&mut mends);
-        documents.append(&mut builder.documents);
-        ids = builder.ids;
-        found.extend(std::mem::take(&mut builder.settled));
-        if stop == Stop::Mended {
-            start = builder.opened;
-            continue;
+    let start = part.start.min(text.len());
+    let zero = || lookalike::error('\0', (id, start + text[start..].find('\0')?));
+    if let Some(refusal) = scan::refusal(text, (id, start)).or_else(zero) {
+        found.push(refusal);
+        return Vec::new();
+    }
+    let copies = Some(limits::ALIAS_BYTES + text.len());
+    let mut whole = Whole { file, id, ids: 0, copies, documents: Vec::new() };
+    for part in scan::documents(text, start) {
+        let is_json = part.start == start && file.slice(part).trim_start().starts_with('{');
+        found.extend(if is_json { whole.json(part) } else { whole.yaml(part) });
+        if whole.copies.is_none() {
+            break;
         }
-        found.extend(std::mem::take(&mut builder.found));
-        let Stop::At(at) = stop else { return documents };
-        let Some(next) = next_document(text, at.max(start)) else { return documents };
-        start = next;
+    }
+    whole.documents
+}
+
+/// What the documents of one text share.
+struct Whole<'t> {
+    file: &'t SourceFile,
+    id: FileId,
+    ids: u32,
+    /// What anchors and aliases may still copy \[bytes\]; `None` when they have copied too much.
+    copies: Option<usize>,
+    documents: Vec<Document>,
+}
+
+impl Whole<'_> {
+    /// Reads a part as JSON, or else as YAML, which has braces too.
+    fn json(&mut self, part: Span) -> Diagnostics {
+        let mut builder = Builder::new(self, part);
+        let text = &self.file.text[..part.end];
+        let halt =
+            json::read(text, part.start, &mut |event, span| builder.take(event, span).is_ok());
+        let Err(Halt::Syntax(at, expected)) = halt else {
+            let mut found = self.keep(&mut builder);
+            found.extend(builder.found);
+            return found;
+        };
+        let place = builder.place(builder.letter(at));
+        drop(builder);
+        let found = self.yaml(part);
+        // YAML stops at some valid JSON; unless it came further, the error is one of JSON.
+        let is_before =
+            |it: &Diagnostic| it.severity == Severity::Error && it.place.span.start <= at;
+        let is_quoted = text[part.start..].trim_start()[1..].trim_start().starts_with('"');
+        if !is_quoted || !found.iter().any(is_before) {
+            return found;
+        }
+        let mut found = Diagnostics::new();
+        found.push(Diagnostic::error(&input::JSON_SYNTAX, place).arg("detail", expected));
+        found
+    }
+
+    fn yaml(&mut self, part: Span) -> Diagnostics {
+        let text = &self.file.text[..part.end];
+        let (mut found, mut mends) = (Diagnostics::new(), Mends::of(text, part.start));
+        let mut start = Some(part.start);
+        while let Some(from) = start {
+            let mut builder = Builder::new(self, Span::new(from, part.end));
+            let stop = builder.run(&mut mends);
+            found.extend(self.keep(&mut builder));
+            start = match stop {
+                Stop::Mended => {
+                    // The document is read again from its start.
+                    self.documents.truncate(self.documents.len() - usize::from(builder.finished));
+                    Some(builder.opened)
+                }
+                Stop::At(at) => next_document(text, at.max(from)),
+                Stop::End => None,
+            };
+            if stop != Stop::Mended {
+                found.extend(builder.found);
+            }
+        }
+        found
+    }
+
+    /// Takes over the finished documents, and returns what was found in all but the last one.
+    fn keep(&mut self, builder: &mut Builder<'_>) -> Diagnostics {
+        self.documents.append(&mut builder.documents);
+        (self.ids, self.copies) = (builder.ids, builder.copies);
+        std::mem::take(&mut builder.settled)
     }
 }
 
@@ -86,6 +153,8 @@ struct Frame {
     end: usize,
     /// Something in it cannot be read; then nobody shall complain about the whole.
     broken: bool,
+    /// It has the key `<<` without quotes.
+    merges: bool,
     open: Open,
 }
 
@@ -97,13 +166,15 @@ enum Open {
 struct Builder<'t> {
     file: &'t SourceFile,
     id: FileId,
-    /// Bytes of the characters of the text under reading; the YAML reader counts characters.
-    bytes: Vec<usize>,
+    offsets: Offsets,
     part: Span,
     ids: u32,
-    values: u32,
+    /// The size of the object under reading: of the document, or of an item of a `List`.
+    object: Size,
+    /// See [`Whole::copies`].
+    copies: Option<usize>,
     stack: Vec<Frame>,
-    anchors: OrderedMap<usize, Node>,
+    anchors: OrderedMap<usize, (Node, Size)>,
     documents: Vec<Document>,
     /// What is wrong with the document under reading.
     found: Diagnostics,
@@ -111,30 +182,35 @@ struct Builder<'t> {
     settled: Diagnostics,
     /// The first line of the document under reading.
     opened: usize,
+    /// Whether that document is among `documents` already.
+    finished: bool,
 }
 
 impl<'t> Builder<'t> {
-    fn new(file: &'t SourceFile, id: FileId, part: Span, ids: u32) -> Builder<'t> {
+    fn new(whole: &Whole<'t>, part: Span) -> Builder<'t> {
         Builder {
-            file,
-            id,
-            bytes: Vec::new(),
+            file: whole.file,
+            id: whole.id,
+            offsets: Offsets::default(),
             part,
-            ids,
-            values: 0,
+            ids: whole.ids,
+            object: Size::default(),
+            copies: whole.copies,
             stack: Vec::new(),
             anchors: OrderedMap::new(),
             documents: Vec::new(),
             found: Diagnostics::new(),
             settled: Diagnostics::new(),
             opened: part.start,
+            finished: false,
         }
     }
 
     /// Reads until the end, the first breach, or something to be put right first.
     fn run(&mut self, mends: &mut Mends) -> Stop {
-        let (text, bytes) = mends.copy(&self.file.text, self.part);
-        self.bytes = bytes;
+        let file = self.file;
+        let (text, offsets) = mends.copy(&file.text, self.part);
+        self.offsets = offsets;
         let mut parser = Parser::new_from_str(&text);
         while let Some(next) = parser.next_event() {
             let (event, span) = match next {
@@ -149,80 +225,12 @@ impl<'t> Builder<'t> {
         Stop::End
     }
 
-    /// What follows from a complaint of the YAML reader.
-    fn stopped(&mut self, error: &ScanError, mends: &mut Mends) -> Stop {
-        let at = self.byte(error.marker().index());
-        let told = self.breach(at, error.info());
-        let before = self.file.text[self.part.start..at].trim_end();
-        let in_flow = self.flow().is_some() || before.ends_with(['[', '{']);
-        if mends.take(&self.file.text, (error.info(), at, in_flow), &told) {
-            return Stop::Mended;
-        }
-        // A bracket that nothing closes is noticed first where the next key stands.
-        let first = mends.told.iter().find(|(span, _)| (span.start..span.end).contains(&at));
-        let (at, told) = first.map_or((at, told), |(span, told)| (span.start, told.clone()));
-        self.found.push(told);
-        Stop::At(at)
-    }
-
-    /// The innermost list or mapping in brackets that is open.
-    fn flow(&self) -> Option<&Frame> {
-        let frames = self.stack.iter().rev();
-        let mut flows = frames.filter(|it| self.file.text[it.start..].starts_with(['[', '{']));
-        flows.next()
-    }
-
     fn byte(&self, character: usize) -> usize {
-        self.bytes.get(character).copied().unwrap_or(self.part.end)
+        self.offsets.byte(character).min(self.part.end)
     }
 
     fn place(&self, span: Span) -> Place {
         Place { file: self.id, span }
-    }
-
-    fn breach(&self, at: usize, info: &str) -> Diagnostic {
-        let before = &self.file.text[self.part.start..at];
-        let mut code = syntax::code(info);
-        let mut span = self.letter(at);
-        // Up to the line above, where the reader has not yet noticed it.
-        let stuck = before.rfind('\u{a0}').filter(|it| before[*it..].matches('\n').count() < 2);
-        if let Some(stuck) = stuck {
-            code = &yaml::YAML_NO_BREAK_SPACE;
-            span = self.letter(self.part.start + stuck);
-        } else if self.file.text[at..].starts_with("```") {
-            code = &yaml::YAML_FENCE;
-        } else if before.ends_with('\t') && info.contains("must be followed") {
-            code = &yaml::YAML_TAB_VALUE;
-            span = Span::new(at - 1, at);
-        } else if self.file.text[at..self.part.end].trim_start().is_empty() && at > self.part.start
-        {
-            // The reader noticed at the end of the text: point at the last thing written.
-            let last = before.trim_end().char_indices().last();
-            span = self.letter(self.part.start + last.map_or(0, |(byte, _)| byte));
-        }
-        let opened = self.flow().map(|frame| frame.start);
-        // `a: b` in a later line than the bracket is the next key, not a slip in the list.
-        let later = opened.is_some_and(|start| self.file.text[start..at].contains('\n'));
-        let vague =
-            [&yaml::YAML_INDENT, &yaml::YAML_SYNTAX].iter().any(|it| std::ptr::eq(code, *it));
-        if opened.is_some() && vague || later && std::ptr::eq(code, &yaml::YAML_VALUE_HERE) {
-            code = &yaml::YAML_BRACKET;
-        }
-        let opened = opened.map(|start| self.place(self.letter(start)));
-        let mut found = Diagnostic::error(code, self.place(span));
-        if let Some(opened) = opened.filter(|_| std::ptr::eq(code, &yaml::YAML_BRACKET)) {
-            found = found.also(opened, Label::OpenedHere);
-        }
-        if std::ptr::eq(code, &yaml::YAML_SYNTAX) {
-            found = found.arg("detail", info);
-        }
-        found
-    }
-
-    /// The letter at a byte.
-    fn letter(&self, at: usize) -> Span {
-        let length = self.file.text[at..].chars().next().map_or(0, char::len_utf8);
-        Span::new(at, at + length)
     }
 
     /// One event; `Err` is the byte at which the reading must stop.
@@ -231,16 +239,24 @@ impl<'t> Builder<'t> {
             Event::Nothing | Event::StreamStart | Event::StreamEnd | Event::DocumentEnd => {}
             Event::DocumentStart(_) => {
                 self.settled.extend(std::mem::take(&mut self.found));
-                let above = self.file.text[self.part.start..span.start].rfind('\n');
-                self.opened = self.part.start + above.map_or(0, |end| end + 1);
+                // Only as far back as the last document, since JSON objects may share one line.
+                let from = self.documents.last().map_or(self.part.start, |it| it.root.span.end);
+                let from = from.min(span.start);
+                let above = self.file.text[from..span.start].rfind('\n');
+                self.opened = from + above.map_or(0, |end| end + 1);
+                self.finished = false;
                 self.anchors.clear();
-                self.values = 0;
+                self.object = Size::default();
+                if self.documents.len() == limits::DOCUMENTS {
+                    self.found.push(scan::too_many(self.place(span)));
+                    return Err(span.start);
+                }
             }
             Event::Alias(anchor) => {
-                if let Some(known) = self.anchors.get(&anchor) {
-                    let node = Node { span, ..known.clone() };
-                    let count = count(&node);
-                    self.room(count, span)?;
+                if let Some(size) = self.anchors.get(&anchor).map(|(_, size)| *size) {
+                    self.room(size, span)?;
+                    self.copy(size, span)?;
+                    let node = Node { span, ..self.anchors[&anchor].0.clone() };
                     self.put(node);
                 } else {
                     // An anchor that is still open: `a: &x [*x]`.
@@ -251,11 +267,16 @@ impl<'t> Builder<'t> {
                 }
             }
             Event::Scalar(text, style, anchor, tag) => {
-                self.room(1, span)?;
+                if text.len() > limits::SCALAR_BYTES {
+                    let long = Diagnostic::error(&input::VALUE_TOO_LONG, self.place(span));
+                    self.found.push(long.arg("most", limits::mebibytes(limits::SCALAR_BYTES)));
+                    return Err(span.start);
+                }
+                self.room(Size::one(text.len()), span)?;
                 let value = self.scalar(&text, style, tag.as_deref(), span);
                 let broken = Node { id: Node::BROKEN, span, value: Value::Null };
                 let node = value.map_or(broken, |value| self.node(span, value));
-                self.anchor(anchor, &node);
+                self.anchor(anchor, &node)?;
                 self.put(node);
             }
             Event::SequenceStart(anchor, tag) => {
@@ -265,7 +286,7 @@ impl<'t> Builder<'t> {
                 let open = Open::Map { entries: Vec::new(), keys: OrderedMap::new(), key: None };
                 self.open(open, anchor, tag.as_deref(), span)?;
             }
-            Event::SequenceEnd | Event::MappingEnd => self.close(span),
+            Event::SequenceEnd | Event::MappingEnd => self.close(span)?,
         }
         Ok(())
     }
@@ -275,22 +296,44 @@ impl<'t> Builder<'t> {
         Node { id: self.ids, span, value }
     }
 
-    fn anchor(&mut self, anchor: usize, node: &Node) {
+    fn anchor(&mut self, anchor: usize, node: &Node) -> Result<(), usize> {
         if anchor > 0 {
-            self.anchors.insert(anchor, node.clone());
+            let size = Size::of(node);
+            self.copy(size, node.span)?;
+            self.anchors.insert(anchor, (node.clone(), size));
         }
+        Ok(())
     }
 
-    /// Counts new values against the limits.
-    fn room(&mut self, count: u32, span: Span) -> Result<(), usize> {
-        self.values = self.values.saturating_add(count);
-        // Without repeated anchors no text holds more values than bytes.
-        let most = u32::try_from(self.part.end).unwrap_or(u32::MAX).max(VALUES_MAX);
-        if self.values > most || self.stack.len() > DEPTH_MAX {
-            self.found.push(Diagnostic::error(&yaml::YAML_TOO_BIG, self.place(span)));
+    /// Counts a copy of a value against the limit of the file.
+    fn copy(&mut self, size: Size, span: Span) -> Result<(), usize> {
+        self.copies = self.copies.and_then(|left| left.checked_sub(size.memory()));
+        if self.copies.is_none() {
+            self.found.push(scan::too_big(self.place(span)));
             return Err(span.start);
         }
         Ok(())
+    }
+
+    /// Counts a new value against the limits of one object.
+    fn room(&mut self, size: Size, span: Span) -> Result<(), usize> {
+        self.object.values += size.values;
+        self.object.bytes += size.bytes;
+        if self.object.values > limits::OBJECT_VALUES
+            || self.object.bytes > limits::OBJECT_BYTES
+            || self.stack.len() + size.depth > limits::DEPTH
+        {
+            self.found.push(scan::too_big(self.place(span)));
+            return Err(span.start);
+        }
+        Ok(())
+    }
+
+    /// Whether the next value is an item of a `List`.
+    fn is_between_items(&self) -> bool {
+        let [root, list] = self.stack.as_slice() else { return false };
+        matches!(&root.open, Open::Map { key: Some((key, _)), .. } if key == "items")
+            && matches!(list.open, Open::Seq(_))
     }
 
     fn open(
@@ -300,71 +343,50 @@ impl<'t> Builder<'t> {
         tag: Option<&Tag>,
         span: Span,
     ) -> Result<(), usize> {
-        self.room(1, span)?;
-        let fits = match &open {
-            Open::Seq(_) => is_core(tag, &["seq"]),
-            Open::Map { .. } => is_core(tag, &["map"]),
-        };
-        if let Some(tag) = tag.filter(|_| !fits) {
-            self.bad_tag(tag, span);
+        if matches!(open, Open::Map { .. }) && self.is_between_items() {
+            self.object = Size::default();
         }
-        self.stack.push(Frame { anchor, start: span.start, end: span.end, broken: false, open });
+        self.room(Size::one(0), span)?;
+        self.foreign_tag(tag, span);
+        self.stack.push(Frame {
+            anchor,
+            start: span.start,
+            end: span.end,
+            broken: false,
+            merges: false,
+            open,
+        });
         Ok(())
     }
 
-    fn close(&mut self, span: Span) {
-        let Some(frame) = self.stack.pop() else { return };
+    fn close(&mut self, span: Span) -> Result<(), usize> {
+        let Some(frame) = self.stack.pop() else { return Ok(()) };
         let flow = span.end > span.start;
         let end = if flow { span.end } else { frame.end };
         let value = match frame.open {
             Open::Seq(items) => Value::Seq(items),
-            Open::Map { entries, .. } => Value::Map(merge::expand(entries)),
+            Open::Map { mut entries, keys, .. } => {
+                if keys.len() < entries.len() {
+                    // Of a key that is written twice, the last one counts.
+                    entries.retain(|entry| keys.get(&entry.key) == Some(&entry.key_span));
+                }
+                Value::Map(if frame.merges { merge::expand(entries) } else { entries })
+            }
         };
         let mut node = self.node(Span::new(frame.start, end), value);
         if frame.broken {
             node.id = Node::BROKEN;
         }
-        self.anchor(frame.anchor, &node);
+        self.anchor(frame.anchor, &node)?;
         self.put(node);
-    }
-
-    /// The value of a scalar; `None` when it is told that there is none.
-    fn scalar(
-        &mut self,
-        text: &str,
-        style: ScalarStyle,
-        tag: Option<&Tag>,
-        span: Span,
-    ) -> Option<Value> {
-        let quoted = style != ScalarStyle::Plain;
-        if is_core(tag, &["str"]) && tag.is_some() {
-            return Some(Value::Str(text.to_owned()));
-        }
-        if let Some(tag) = tag.filter(|_| !is_core(tag, &["int", "float", "bool", "null"])) {
-            self.bad_tag(tag, span);
-        }
-        if quoted && tag.is_none() {
-            return Some(Value::Str(text.to_owned()));
-        }
-        let value = scalar::plain(text);
-        if value.is_none() {
-            let found = Diagnostic::error(&yaml::YAML_NUMBER, self.place(span)).arg("value", text);
-            self.found.push(found);
-        }
-        value
-    }
-
-    fn bad_tag(&mut self, tag: &Tag, span: Span) {
-        let shown = format!("{}{}", tag.handle, tag.suffix);
-        self.found.push(Diagnostic::error(&yaml::YAML_TAG, self.place(span)).arg("tag", shown));
+        Ok(())
     }
 
     /// Puts a finished value where it belongs.
     fn put(&mut self, node: Node) {
         let (file, id) = (self.file, self.id);
         let Some(frame) = self.stack.last_mut() else {
-            let next = next_document(&self.file.text[..self.part.end], node.span.end);
-            self.opened = next.unwrap_or(self.part.end);
+            self.finished = true;
             self.documents.push(Document { root: node });
             return;
         };
@@ -383,8 +405,17 @@ impl<'t> Builder<'t> {
             Open::Seq(items) => items.push(node),
             Open::Map { entries, keys, key } => {
                 let Some((text, key_span)) = key.take() else {
-                    let text = key_text(&node, file);
+                    let text = scalar::key(&node.value);
                     let place = Place { file: id, span: node.span };
+                    let written = file.slice(node.span);
+                    frame.merges |= written == merge::MERGE_KEY;
+                    let is_changed = |key: &&String| {
+                        node.text().is_none() && *key != written && !written.starts_with('*')
+                    };
+                    if let Some(key) = text.as_ref().filter(is_changed) {
+                        let changed = Diagnostic::warning(&input::KEY_CHANGED, place);
+                        self.found.push(changed.arg("written", written).arg("key", key.as_str()));
+                    }
                     if text.is_none() {
                         let template = file.text[..node.span.start].ends_with('{');
                         let code =
@@ -401,36 +432,12 @@ impl<'t> Builder<'t> {
                         .arg("key", text.as_str())
                         .also(Place { file: id, span: *first }, Label::FirstHere);
                     self.found.push(found);
-                    entries.retain(|entry| entry.key != text);
                 }
                 keys.insert(text.clone(), key_span);
                 entries.push(Entry { key: text, key_span, value: node });
             }
         }
     }
-}
-
-/// Is the tag absent or one of YAML's own of these names?
-fn is_core(tag: Option<&Tag>, names: &[&str]) -> bool {
-    tag.is_none_or(|tag| {
-        let core = tag.handle == "tag:yaml.org,2002:" || tag.handle == "!!";
-        core && names.contains(&tag.suffix.as_str())
-    })
-}
-
-/// A key as text; numbers and booleans are keys as they are written.
-fn key_text(node: &Node, file: &SourceFile) -> Option<String> {
-    if let Some(text) = node.text() {
-        return Some(text.to_owned());
-    }
-    let scalar = matches!(node.value, Value::Bool(_) | Value::Int(_) | Value::Float(_));
-    scalar.then(|| file.slice(node.span).to_owned())
-}
-
-/// How many values a tree holds.
-fn count(node: &Node) -> u32 {
-    let parts = node.items().iter().chain(node.entries().iter().map(|entry| &entry.value));
-    parts.map(count).fold(1, u32::saturating_add)
 }
 
 #[cfg(test)]

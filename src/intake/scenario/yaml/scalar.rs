@@ -19,14 +19,41 @@ pub(super) fn plain(text: &str) -> Option<Value> {
         }
         ".nan" | ".NaN" | ".NAN" | ".inf" | ".Inf" | ".INF" | "+.inf" | "+.Inf" | "+.INF"
         | "-.inf" | "-.Inf" | "-.INF" => return None,
-        _ => return number(text).unwrap_or_else(|| Some(Value::Str(text.to_owned()))),
+        _ => number(text).unwrap_or_else(|| Value::Str(text.to_owned())),
     })
 }
 
-/// `None`: not a number. `Some(None)`: a number without a JSON form.
-fn number(text: &str) -> Option<Option<Value>> {
+/// A value as the key of a JSON object; `None` for a list, a mapping and null.
+///
+/// Source: kubernetes-sigs/yaml:yaml.go `convertToJSONableObject`.
+pub(super) fn key(value: &Value) -> Option<String> {
+    match value {
+        Value::Str(text) => Some(text.clone()),
+        Value::Bool(it) => Some(it.to_string()),
+        Value::Int(it) => Some(it.to_string()),
+        Value::Float(it) => float_key(*it),
+        Value::Null
+        | Value::Seq(_)
+        | Value::Map(_)
+        | Value::Word(_)
+        | Value::Tuple(..)
+        | Value::Fields(..) => None,
+    }
+}
+
+/// Go's format `g` with the precision of 32 bits.
+fn float_key(number: f64) -> Option<String> {
+    let short: f32 = number.to_string().parse().ok()?;
+    let scientific = format!("{short:e}");
+    let (digits, power) = scientific.split_once('e').unwrap_or((&scientific, "0"));
+    let power: i32 = power.parse().ok()?;
+    Some(if (-4..6).contains(&power) { short.to_string() } else { format!("{digits}e{power:+03}") })
+}
+
+/// A whole number beyond 64 bits is a float; one beyond the range of floats is text.
+fn number(text: &str) -> Option<Value> {
     let first = text.bytes().next()?;
-    if !first.is_ascii_digit() && !matches!(first, b'+' | b'-' | b'.') {
+    if !first.is_ascii_digit() && !matches!(first, b'+' | b'-' | b'.') || text.starts_with("._") {
         return None;
     }
     let plain = text.replace('_', "");
@@ -34,21 +61,21 @@ fn number(text: &str) -> Option<Option<Value>> {
         Some(rest) => (-1, rest),
         None => (1, plain.strip_prefix('+').unwrap_or(&plain)),
     };
-    if let Some(whole) = whole(digits) {
-        return Some(whole.map(|number| sign * number).filter(fits).map(Value::Int));
+    if let Some(whole) = whole(digits).map(|number| sign * number).filter(fits) {
+        return Some(Value::Int(whole));
     }
-    is_float(&plain).then(|| {
-        let number: Option<f64> = plain.parse().ok();
-        number.filter(|number| number.is_finite()).map(Value::Float)
-    })
+    // Rust's floats are those of YAML, and the words `inf` and `nan`, which are not finite.
+    let float = plain.parse::<f64>().ok().filter(|number| number.is_finite())?;
+    // `kubectl` sends `1e3` as `1000`, which a schema takes as an integer.
+    let whole = float.to_string().parse::<i64>().ok().filter(|_| plain.contains(['e', 'E']));
+    Some(whole.map_or(Value::Float(float), |whole| Value::Int(whole.into())))
 }
 
 fn fits(number: &i128) -> bool {
     *number >= i128::from(i64::MIN) && *number <= i128::from(u64::MAX)
 }
 
-/// `None`: not whole. `Some(None)`: whole but far too large.
-fn whole(digits: &str) -> Option<Option<i128>> {
+fn whole(digits: &str) -> Option<i128> {
     let radixes = [("0x", 16), ("0X", 16), ("0b", 2), ("0B", 2), ("0o", 8), ("0O", 8)];
     let prefixed =
         radixes.into_iter().find_map(|(prefix, radix)| Some((digits.strip_prefix(prefix)?, radix)));
@@ -57,25 +84,8 @@ fn whole(digits: &str) -> Option<Option<i128>> {
         None if digits.len() > 1 && digits.starts_with('0') => (&digits[1..], 8),
         None => (digits, 10),
     };
-    let all_digits = !digits.is_empty() && digits.chars().all(|digit| digit.is_digit(radix));
-    all_digits.then(|| i128::from_str_radix(digits, radix).ok())
-}
-
-/// `[-+]?[0-9]*\.?[0-9]+([eE][-+][0-9]+)?`: an exponent needs its sign, so a commit hash such as
-/// `12e5` stays text.
-fn is_float(text: &str) -> bool {
-    let text = text.strip_prefix(['+', '-']).unwrap_or(text);
-    let (mantissa, exponent) = match text.split_once(['e', 'E']) {
-        Some((mantissa, exponent)) => (mantissa, Some(exponent)),
-        None => (text, None),
-    };
-    let digits = |part: &str| part.bytes().all(|byte| byte.is_ascii_digit());
-    let (before, after) = mantissa.split_once('.').unwrap_or(("", mantissa));
-    let mantissa_fits = digits(before) && digits(after) && !after.is_empty();
-    let exponent_fits = exponent.is_none_or(|exponent| {
-        exponent.strip_prefix(['+', '-']).is_some_and(|power| !power.is_empty() && digits(power))
-    });
-    mantissa_fits && exponent_fits
+    let all_digits = digits.chars().all(|digit| digit.is_digit(radix));
+    i128::from_str_radix(digits, radix).ok().filter(|_| all_digits)
 }
 
 #[cfg(test)]
@@ -98,14 +108,17 @@ mod tests {
             ("0899", Some(Value::Float(899.0))),
             ("1.5", Some(Value::Float(1.5))),
             (".5", Some(Value::Float(0.5))),
-            ("1e+3", Some(Value::Float(1000.0))),
-            ("1e3", Some(Value::Str("1e3".to_owned()))),
+            ("1e+3", Some(Value::Int(1000))),
+            ("1e3", Some(Value::Int(1000))),
+            ("12e34", Some(Value::Float(12e34))),
+            ("1.", Some(Value::Float(1.0))),
+            ("-inf", Some(Value::Str("-inf".to_owned()))),
             ("1.33.0", Some(Value::Str("1.33.0".to_owned()))),
             ("100m", Some(Value::Str("100m".to_owned()))),
             ("-", Some(Value::Str("-".to_owned()))),
             (".inf", None),
-            ("99999999999999999999", None),
-            ("1e+999", None),
+            ("99999999999999999999", Some(Value::Float(1e20))),
+            ("1e+999", Some(Value::Str("1e+999".to_owned()))),
         ];
         for (text, expected) in rows {
             assert_eq!(plain(text), expected, "{text}");

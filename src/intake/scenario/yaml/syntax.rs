@@ -8,7 +8,7 @@ use crate::texts::diagnostics::{CodeText, yaml};
 /// general code, which quotes the wording.
 pub(super) fn code(info: &str) -> &'static CodeText {
     let rules: [(&[&str], &'static CodeText); 7] = [
-        (&["tab"], &yaml::YAML_TAB),
+        (&[" tab", "tab ", "tabs "], &yaml::YAML_TAB),
         (&["unknown anchor"], &yaml::YAML_UNKNOWN_ANCHOR),
         (&["recursion limit"], &yaml::YAML_TOO_BIG),
         (

@@ -14,11 +14,11 @@ super::codes! {
     }
     FILE_NOT_UTF8 = "P0002" {
         "`{file}` adlı dosya UTF-8 ile yazılmamış", "file `{file}` is not written in UTF-8";
-        page: "Kubernetes bildirimleri ve Prova senaryoları UTF-8 metinleridir. Dosyayı \
-               düzenleyicinizde UTF-8 olarak kaydedin; eski Türkçe kod sayfaları (ISO-8859-9, \
-               Windows-1254) okunmaz.",
-              "Kubernetes manifests and Prova scenarios are UTF-8 texts. Save the file as UTF-8 \
-               in your editor; old code pages (ISO-8859-9, Windows-1254) are not read.";
+        help: "dosyayı düzenleyicinizde UTF-8 olarak kaydedin", "save the file as UTF-8 in your editor";
+        page: "Kubernetes bildirimleri ve Prova senaryoları UTF-8 metinleridir. `prova` komutu UTF-16 ve \
+               Windows-1254 dosyalarını da okur; Prova'yı kitaplık olarak kullanan bir program okumayabilir.",
+              "Kubernetes manifests and Prova scenarios are UTF-8 texts. The `prova` command also reads UTF-16 \
+               and Windows-1254; a program that uses Prova as a library may not.";
     }
     FILE_UNREADABLE = "P0003" {
         "`{file}` adlı dosya okunamadı: {reason}", "file `{file}` could not be read: {reason}";
@@ -39,9 +39,11 @@ super::codes! {
         help: "senaryolar `.ron`, bildirimler `.yaml`, `.yml` ya da `.json` ile biter",
               "scenarios end with `.ron`, manifests with `.yaml`, `.yml` or `.json`";
         page: "Prova bir dosyayı uzantısından tanır: `.ron` senaryodur; `.yaml`, `.yml` ve `.json` \
-               Kubernetes bildirimidir.",
+               Kubernetes bildirimidir. Başka bir adla verilen dosya, içinde `apiVersion` anahtarı varsa \
+               bildirim olarak okunur.",
               "Prova knows a file by its ending: `.ron` is a scenario; `.yaml`, `.yml` and `.json` \
-               are Kubernetes manifests.";
+               are Kubernetes manifests. A file of any other name is read as a manifest if it has the key \
+               `apiVersion`.";
     }
     SEVERAL_SCENARIOS = "P0006" {
         "ikinci bir senaryo verilmiş: `{file}`", "a second scenario is given: `{file}`";

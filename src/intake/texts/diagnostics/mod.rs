@@ -8,6 +8,7 @@ use super::{Lang, Pair};
 pub mod course;
 pub mod dump;
 pub mod files;
+pub mod input;
 pub mod keys;
 pub mod kubernetes;
 pub mod names;
@@ -64,6 +65,7 @@ pub fn all() -> impl Iterator<Item = &'static CodeText> {
     let areas = [
         files::ALL,
         yaml::ALL,
+        input::ALL,
         ron::ALL,
         shape::ALL,
         kubernetes::ALL,
@@ -143,6 +145,8 @@ mod tests {
         assert_complete::<settings::Kind>();
         assert_complete::<physics::Whom>();
         assert_complete::<physics::Resource>();
+        assert_complete::<input::Character>();
+        assert_complete::<input::Input>();
         assert_complete::<Frame>();
         assert_complete::<Label>();
     }

@@ -70,12 +70,16 @@ super::codes! {
     }
     YAML_TOO_BIG = "P0109" {
         "belge çok derin ya da çok büyük", "the document is too deep or too large";
-        page: "Prova en çok 100 düzey iç içe yapı ve belge başına 500.000 değer okur (çapaların \
-               yinelenmesi dahil). Kubernetes de benzer sınırlar koyar: bunlar, küçük bir dosyanın \
-               milyarlarca değere açılmasını önler.",
-              "Prova reads at most 100 levels and 500,000 values per document, repeated anchors \
-               included. Kubernetes has similar limits: they keep a small file from unfolding into \
-               billions of values.";
+        help: "bir nesne, çapalar açıldığında en çok {depth} düzey, {values} değer ve {bytes} olabilir; bir dosyanın \
+               çapaları en çok {aliases} kopyalar",
+              "with its aliases expanded, an object has at most {depth} levels, {values} values and {bytes}; the \
+               aliases of a file copy at most {aliases}";
+        page: "Prova, her nesnenin derinliğini, değer sayısını ve bayt sayısını sınırlar (çapaların yinelenmesi \
+               dahil); bir `List` içindeki her öğe ayrı bir nesnedir. Kubernetes de benzer sınırlar koyar: bunlar, \
+               küçük bir dosyanın milyarlarca değere açılmasını önler.",
+              "Prova limits the depth, the values and the bytes of every object, repeated anchors included; each \
+               item of a `List` is an object of its own. Kubernetes has similar limits: they keep a small file \
+               from unfolding into billions of values.";
     }
     YAML_KEY_KIND = "P0110" {
         "anahtar düz bir metin olmalı", "a key must be plain text";
@@ -87,17 +91,19 @@ super::codes! {
     YAML_NUMBER = "P0111" {
         "`{value}` sayısı yazılamaz", "the number `{value}` cannot be used";
         help: "metin olacaksa tırnak içine alın", "quote it if it is meant as text";
-        page: "`.inf`, `.nan` ve 64 bite sığmayan tam sayılar JSON'da gösterilemez; Kubernetes \
-               nesneleri ise JSON'dur.",
-              "`.inf`, `.nan` and integers beyond 64 bits have no JSON form, and Kubernetes objects \
-               are JSON.";
+        page: "`.inf` ve `.nan` JSON'da gösterilemez; Kubernetes nesneleri ise JSON'dur.",
+              "`.inf` and `.nan` have no JSON form, and Kubernetes objects are JSON.";
     }
     YAML_TAG = "P0112" {
-        "`{tag}` YAML etiketi desteklenmiyor", "YAML tag `{tag}` is not supported";
-        page: "Kubernetes bildirimlerinde yalnızca YAML'in kendi türleri (`!!str`, `!!int`, \
-               `!!float`, `!!bool`, `!!null`, `!!map`, `!!seq`) anlamlıdır.",
-              "Only YAML's own types (`!!str`, `!!int`, `!!float`, `!!bool`, `!!null`, `!!map`, \
-               `!!seq`) mean something in Kubernetes manifests.";
+        "`{tag}` YAML etiketinin Kubernetes'te bir anlamı yok; değere katılmaz",
+        "YAML tag `{tag}` means nothing to Kubernetes and is not part of the value";
+        help: "`!` değerin parçasıysa değeri tırnak içine alın", "quote the value if `!` belongs to it";
+        page: "Kubernetes bildirimlerinde yalnızca YAML'in kendi türleri (`!!str`, `!!int`, `!!binary` gibi) \
+               anlamlıdır. `kubectl` başka etiketleri sessizce atar; Prova da atar, ama uyarır. Küme dökümlerinde \
+               ve ayarlarda böyle bir etiket hatadır.",
+              "Only YAML's own types (such as `!!str`, `!!int` and `!!binary`) mean something in Kubernetes \
+               manifests. `kubectl` silently drops other tags; Prova drops them with a warning. In cluster dumps \
+               and settings such a tag is an error.";
     }
     YAML_TEMPLATE = "P0113" {
         "`{{ … }}` bir şablon; YAML değil", "`{{ … }}` is a template, not YAML";
@@ -116,7 +122,7 @@ super::codes! {
               "A space follows `-`. A tab looks like one on the screen, but `kubectl` does not take it here.";
     }
     YAML_FENCE = "P0115" {
-        "``` satırları Markdown'a ait, YAML'e değil", "the ``` lines belong to Markdown, not to YAML";
+        "``` satırları Markdown'a ait, bu dosyaya değil", "the ``` lines belong to Markdown, not to this file";
         help: "başındaki ve sonundaki ``` satırlarını silin", "remove the ``` lines at the beginning and the end";
         page: "Bir sayfadan ya da sohbetten kopyalanan örnekler çoğunlukla ``` satırları arasında durur. Bildirim, \
                yalnızca bu satırların arasındaki metindir.",
@@ -125,7 +131,7 @@ super::codes! {
     }
     YAML_NO_BREAK_SPACE = "P0116" {
         "burada bölünmez boşluk var", "there is a no-break space here";
-        help: "yerine sıradan bir boşluk yazın", "write an ordinary space in its place";
+        help: "dosyanın her yerinde yerine sıradan bir boşluk yazın", "write an ordinary space in its place, throughout the file";
         page: "Web sayfalarından ve yazı işlemcilerden kopyalanan metinlerde bölünmez boşluk (U+00A0) bulunabilir. \
                Ekranda boşluk gibi görünür, ama YAML onu bir harf sayar: `ad:` ile değer birbirine yapışır.",
               "Texts copied from web pages and word processors may hold no-break spaces (U+00A0). They look like \

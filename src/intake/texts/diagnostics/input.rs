@@ -1,0 +1,195 @@
+//! Files as editors and tools save them, and the limits on input.
+
+super::codes! {
+    NOT_A_MANIFEST = "P0007" {
+        "`{file}` adlı dosya bir Kubernetes bildirimi değil", "file `{file}` is not a Kubernetes manifest";
+        help: "bir bildirimde `apiVersion`, `kind` ve `metadata` anahtarları bulunur; dosya adını denetleyin",
+              "a manifest has the keys `apiVersion`, `kind` and `metadata`; check the file name";
+        page: "Bir senaryo, okuma izniniz olan her dosyayı anabilir. Dosya bir bildirime benzemiyorsa Prova onu \
+               ayrıştırmaz ve satırlarını göstermez; böylece başkasının senaryosu notlarınızı ekrana dökemez.",
+              "A scenario can name any file that you may read. If the file does not look like a manifest, Prova \
+               does not parse it and shows none of its lines, so somebody else's scenario cannot print your notes.";
+    }
+    ENCODING_GUESSED = "P0008" {
+        "`{file}` adlı dosya UTF-8 değil, {encoding} olarak okundu; UTF-8 olarak kaydedin",
+        "file `{file}` is not UTF-8 and was read as {encoding}; save it as UTF-8";
+        page: "Dosyanın başında kodlamasını bildiren bir im (BOM) yok; Prova kodlamayı tahmin etti. `kubectl` \
+               tahmin etmez: Windows-1254 ile yazılmış Türkçe harfleri U+FFFD ile değiştirir, imsiz UTF-16'yı ise \
+               reddeder.",
+              "The file has no byte order mark that names its encoding, so Prova guessed. `kubectl` does not: it \
+               replaces the Turkish letters of Windows-1254 with U+FFFD, and refuses UTF-16 without the mark.";
+    }
+    ZERO_BYTE = "P0009" {
+        "burada sıfır baytı var: dosya metin değil, yarım kalmış ya da bir bölümü UTF-16 ile yazılmış",
+        "there is a zero byte here: the file is not text, is cut off, or is partly written in UTF-16";
+        help: "dosyanın tamamını UTF-8 olarak kaydedin", "save the whole file as UTF-8";
+        page: "Metin dosyalarında sıfır baytı bulunmaz. Windows PowerShell'in `>>` işleci, UTF-8 bir dosyanın \
+               sonuna UTF-16 ekler; onun yerine `Add-Content -Encoding utf8` kullanın.",
+              "Text files hold no zero bytes. The operator `>>` of Windows PowerShell appends UTF-16 to a UTF-8 \
+               file; use `Add-Content -Encoding utf8` instead.";
+    }
+    TOO_MANY_DOCUMENTS = "P0117" {
+        "dosyada çok fazla belge var; en çok {most} belge okunur", "the file has too many documents; at most {most} are read";
+        help: "dosyayı bölün ya da nesneleri tek bir `List` içine koyun", "split the file, or put the objects into one `List`";
+        page: "Prova, bir dosyayı ayrıştırmadan önce belgelerini sayar. `kubectl get -o yaml` çıktısı, kaç nesne \
+               içerirse içersin tek bir belgedir.",
+              "Prova counts the documents of a file before it parses them. The output of `kubectl get -o yaml` \
+               is one document, however many objects it holds.";
+    }
+    VALUE_TOO_LONG = "P0118" {
+        "değer çok uzun; en çok {most} olabilir", "the value is too large; at most {most} is read";
+        help: "büyük verileri bildirime değil, bir birime ya da imaja koyun", "keep large data in a volume or an image, not in a manifest";
+        page: "API sunucusu 3 MiB'tan büyük istekleri kabul etmez; bir ConfigMap ya da Secret en çok 1 MiB veri \
+               tutar. Bundan uzun bir değer hiçbir kümeye uygulanamaz.",
+              "The API server takes no request over 3 MiB, and a ConfigMap or Secret holds at most 1 MiB. A longer \
+               value cannot be applied to any cluster.";
+    }
+    INVISIBLE = "P0119" {
+        "burada görünmeyen bir karakter var: {name} ({code})", "there is an invisible character here: {name} ({code})";
+        help: "dosyanın her yerinde silin ya da yerine sıradan bir boşluk yazın",
+              "delete it, or write an ordinary space in its place, throughout the file";
+        page: "Web sayfalarından, sohbetlerden ve PDF'lerden kopyalanan metinlerde ekranda görünmeyen karakterler \
+               bulunabilir. Bunlar yanlarındaki sözcüğün parçası sayılır; doğru görünen bir alan adı bu yüzden \
+               tanınmaz.",
+              "Text copied from web pages, chats and PDFs may hold characters that the screen does not show. They \
+               count as part of the word beside them, so a field name that looks right is not known.";
+    }
+    CURLY_QUOTES = "P0120" {
+        "burada kıvrık tırnak var", "there is a curly quote here";
+        help: "dosyanın her yerinde düz tırnak (\" ya da ') kullanın", "write straight quotes (\" or ') throughout the file";
+        page: "Yazı işlemciler ve sohbet programları düz tırnakları kıvrık tırnaklara (“ ” ‘ ’) çevirir. YAML, \
+               JSON ve RON yalnızca düz tırnakları tanır.",
+              "Word processors and chat programs turn straight quotes into curly ones (“ ” ‘ ’). YAML, JSON and \
+               RON know only straight quotes.";
+    }
+    DASH = "P0121" {
+        "burada kısa çizgi yerine uzun çizgi var", "there is a typographic dash here in place of a hyphen";
+        help: "`-` yazın; belgelerin arasına `---` gelir", "write `-`, or `---` between documents";
+        page: "Yazı işlemciler `-` ve `---` işaretlerini uzun çizgilere (– —) çevirir. YAML'de liste öğeleri ve \
+               belgeler yalnızca kısa çizgiyle başlar.",
+              "Word processors turn `-` and `---` into en and em dashes (– —). In YAML only hyphens begin list \
+               items and documents.";
+    }
+    LOOKALIKE_IN_VALUE = "P0122" {
+        "{place}: değerde {name} var ve değerin parçası sayılıyor; kasıtlı değilse değeri yeniden yazın",
+        "{place}: {name} will be part of the value; retype it unless that is meant";
+        page: "`image: “nginx”` geçerli YAML'dir, ama imajın adı tırnaklarıyla birlikte `“nginx”` olur. Görünmeyen \
+               karakterler de böyledir. `kubectl` bunları sessizce gönderir; Prova aynı biçimde okur ve uyarır.",
+              "`image: “nginx”` is valid YAML, but names an image `“nginx”`, quotes included. The same holds for \
+               invisible characters. `kubectl` sends them silently; Prova reads them the same way and warns.";
+    }
+    HELM_OUTPUT = "P0123" {
+        "bu satır Helm'in kendi iletisi; bildirimin parçası değil", "this line is a message of Helm, not part of a manifest";
+        help: "ilk `---` satırından öncesini silin: `helm template … | sed -n '/^---/,$p'`",
+              "remove what stands before the first `---`: `helm template … | sed -n '/^---/,$p'`";
+        page: "Helm, bir OCI deposundan paket çekerken `Pulled:` ve `Digest:` satırlarını bildirimlerin önüne \
+               yazar. `helm install --dry-run` ise sürüm bilgilerini ve notları ekler; onun yerine `helm template` \
+               kullanın. `kubectl` de bu satırlarda hata verir.",
+              "When Helm pulls a chart from an OCI registry, it prints `Pulled:` and `Digest:` before the \
+               manifests. `helm install --dry-run` adds the release and its notes; use `helm template` instead. \
+               `kubectl` reports an error for these lines too.";
+    }
+    KEY_CHANGED = "P0124" {
+        "`{written}` anahtarı `{key}` olarak okunur; olduğu gibi kalması için tırnak içine alın",
+        "key `{written}` is read as `{key}`; quote it to keep it as written";
+        page: "`kubectl`, tırnaksız anahtarları da değerler gibi okur: `on`, `yes` ve `y` anahtarı `true`; `off`, \
+               `no` ve `n` anahtarı `false`; `010` anahtarı `8` olur. Prova da aynısını yapar.",
+              "`kubectl` reads unquoted keys as it reads values: `on`, `yes` and `y` become `true`; `off`, `no` and \
+               `n` become `false`; `010` becomes `8`. Prova does the same.";
+    }
+    TAG_MISMATCH = "P0125" {
+        "değer, `{tag}` etiketine uymuyor", "the value does not fit its tag `{tag}`";
+        help: "değeri düzeltin ya da etiketi silin", "correct the value or remove the tag";
+        page: "`!!int`, `!!float`, `!!bool`, `!!null` ve `!!timestamp` etiketleri o türden bir değer, `!!binary` \
+               etiketi ise base64 ister.",
+              "The tags `!!int`, `!!float`, `!!bool`, `!!null` and `!!timestamp` need a value of that type, and \
+               `!!binary` needs base64.";
+    }
+    JSON_SYNTAX = "P0126" {
+        "JSON olarak okunamadı; burada şunlardan biri bekleniyor: {detail}", "this is not JSON; expected one of: {detail}";
+        page: "`{` ile başlayan bir dosya JSON olarak okunur. Nesneler, aralarında virgül olmadan art arda \
+               gelebilir. JSON'da yorum yazılamaz; son öğeden sonra virgül konmaz.",
+              "A file that begins with `{` is read as JSON. Objects may follow one another, without commas between \
+               them. JSON has no comments, and no comma after the last item.";
+    }
+    FOREIGN_COMMENT = "P0127" {
+        "bildirimlerde `//` ve `/*` yorum başlatmaz", "`//` and `/*` begin no comment in a manifest";
+        help: "YAML'de `#` yazın; JSON'da yorumu silin", "write `#` in YAML; remove the comment in JSON";
+        page: "YAML'de yorumlar `#` ile başlar. JSON'da yorum yoktur; bazı düzenleyiciler kendi ayar dosyalarında \
+               izin verse de `kubectl` kabul etmez.",
+              "Comments in YAML begin with `#`. JSON has none: some editors allow them in their own settings, but \
+               `kubectl` does not.";
+    }
+    RON_TOO_LONG = "P0166" {
+        "dosya çok uzun; en çok {most} sözcük ve işaret okunur", "the file is too large; at most {most} words and signs are read";
+        help: "benzer nesneler için `many` kullanın", "use `many` for similar objects";
+        page: "Sınır, yanlışlıkla verilen büyük bir dosyanın belleği doldurmasını önler. `inline` içindeki bir \
+               bildirim, ne kadar uzun olursa olsun tek sözcük sayılır.",
+              "The limit keeps a large file that was named by mistake from filling the memory. A manifest in \
+               `inline` counts as one word, however long it is.";
+    }
+    RATE_TOO_HIGH = "P0540" {
+        "istek hızı çok yüksek; saniyede en çok {most} istek yazılabilir", "the rate is too high; at most {most} requests per second";
+        help: "hızı ve podların kapasitesini aynı oranda küçültün", "scale down the rate and the capacity of the pods by the same factor";
+        page: "Prova her isteği tek tek benzetir; çalışma süresi ve bellek, istek sayısıyla birlikte artar. Sınır, \
+               eğrinin en yüksek noktası için geçerlidir.",
+              "Prova simulates every single request, so time and memory grow with their number. The limit applies \
+               to the highest point of a curve.";
+    }
+    LONG_RUN = "P0541" {
+        "benzetim {until} sürüyor; {hours} saatten uzun bir benzetimin hesaplanması dakikalar, hatta saatler alır",
+        "the run lasts {until}; beyond {hours} hours it takes minutes or hours to compute";
+        help: "`until` değerini küçültün", "make `until` shorter";
+        page: "Boş duran bir kümede de kalp atışları ve kiralar sürer; hesaplama süresi sanal süreyle birlikte \
+               artar. Seyrek çalışan bir CronJob'u denemek için `create_job` adımını kullanın.",
+              "Heartbeats and leases go on in an idle cluster too, so the time to compute grows with virtual time. \
+               To try a CronJob that seldom runs, use the step `create_job`.";
+    }
+    COPIES_TOO_LARGE = "P0542" {
+        "`many` kopyaları çok büyük; toplamı en çok {most} olabilir", "the copies of `many` are too large; at most {most} in all";
+        help: "sayıları küçültün ya da bildirimi kısaltın", "lower the numbers or shorten the manifest";
+        page: "`many`, sayıların her birleşimi için bildirimin tamamını kopyalar. Sınır, yazım hatalarının belleği \
+               doldurmasını önler.",
+              "`many` copies the whole manifest for every combination of its numbers. The limit keeps a typing \
+               error from filling the memory.";
+    }
+    TOO_PARALLEL = "P0543" {
+        "Job aynı anda çok fazla pod istiyor; en çok {most} olabilir", "the Job asks for too many pods at a time; at most {most}";
+        help: "`parallelism` değerini küçültün", "lower `parallelism`";
+        page: "Kubernetes en çok 150.000 podlu kümeleri destekler. API sunucusu daha büyük bir `parallelism` \
+               değerini kabul eder, ama Job denetleyicisi yer bulamayan podları durmadan yaratır. Prova böyle \
+               bir değeri yazım hatası sayar.",
+              "Kubernetes supports clusters of up to 150,000 pods. The API server takes a larger `parallelism`, \
+               but the Job controller then keeps creating pods that find no node. Prova takes such a value for \
+               a typing error.";
+    }
+}
+
+crate::texts! {
+    /// The names of characters that look like others, or like nothing.
+    #[non_exhaustive]
+    pub enum Character {
+        NoBreakSpace { tr: "bölünmez boşluk", en: "a no-break space" },
+        SpecialSpace { tr: "özel bir boşluk", en: "a typographic space" },
+        ZeroWidthSpace { tr: "sıfır genişlikli boşluk", en: "a zero-width space" },
+        ByteOrderMark { tr: "bayt sırası imi", en: "a byte order mark" },
+        SoftHyphen { tr: "yumuşak tire", en: "a soft hyphen" },
+        Formatting { tr: "biçimlendirme karakteri", en: "a formatting character" },
+        Control { tr: "denetim karakteri", en: "a control character" },
+        CurlyQuotes { tr: "düz tırnak yerine kıvrık tırnak", en: "curly quotes, unlike straight ones," },
+        Dash { tr: "kısa çizgi yerine uzun çizgi", en: "a typographic dash in place of `-`" },
+    }
+}
+
+crate::texts! {
+    /// What is said where a limit is reached.
+    #[non_exhaustive]
+    pub enum Input {
+        NotShown { tr: "… ve gösterilmeyen {count} bulgu daha", en: "… and {count} more, not shown" },
+        FileTooLarge { tr: "dosya çok büyük; en çok {most} okunur", en: "the file is too large; at most {most} is read" },
+        EndlessValue {
+            tr: "tek bir değer için çok büyük: boşluk ya da satır sonu olmadan en çok {most} okunur",
+            en: "it is too large for one value: at most {most} is read without a space or a line break"
+        },
+    }
+}
