@@ -61,3 +61,9 @@ pub use prova_run::{
     kubelet, lab, metrics, observe, proxy, raft, runtime, scenario, scheduler, tell, texts,
     traffic, wire,
 };
+
+/// The former name of [`kubectl`].
+#[doc(hidden)]
+pub mod operator {
+    pub use prova_run::kubectl::Kubectl as Operator;
+}

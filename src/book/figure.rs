@@ -7,12 +7,15 @@ use serde::Deserialize;
 
 use crate::dashboard::app::{App, Look, Opened};
 use crate::dashboard::bindings::Command;
+use crate::dashboard::frame::svg;
 use crate::dashboard::keys::{Key, Press};
 use crate::dashboard::model::{Block, Table};
 use crate::dashboard::screen::Screen;
-use crate::dashboard::views::VIEWS;
+use crate::dashboard::views::{self, VIEWS};
 use crate::kernel::Span;
 use crate::scenario::plan::Plan;
+use crate::scenario::source::Sources;
+use crate::scenario::{Overrides, load};
 use crate::texts::Lang;
 
 use super::page::escape;
@@ -94,4 +97,29 @@ fn seen(plan: Plan, at: &str, view: &View) -> Option<Screen> {
     }
     app.hush();
     Some(app.screen())
+}
+
+/// The view among the arguments of the book's former directive for screens.
+#[doc(hidden)]
+#[must_use]
+pub fn view_of(args: &[String]) -> &str {
+    let named = |name: &str| args.iter().find_map(|word| word.strip_prefix(name));
+    named("görünüm=").or_else(|| named("gorunum=")).unwrap_or("map")
+}
+
+/// The view that this directive means by a name.
+#[doc(hidden)]
+#[must_use]
+pub fn view_named(name: &str) -> Option<&'static views::View> {
+    VIEWS.iter().find(|known| known.id == name)
+}
+
+/// Its picture, as HTML; none when the scenario, the moment or the view is not there.
+#[doc(hidden)]
+#[must_use]
+pub fn figure(file: &str, at: &str, view: &str, sources: &dyn Sources) -> Option<String> {
+    let plan = load(&[file], &Overrides::default(), sources).value?;
+    let view = View { name: view.to_owned(), list: false, columns: Vec::new(), last: None };
+    let picture = svg(&seen(plan, at, &view)?, Look::default().theme);
+    Some(format!("<div class=\"kare-resim\">{picture}</div>"))
 }

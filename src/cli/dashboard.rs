@@ -131,7 +131,7 @@ pub(super) fn begin(wishes: &DashboardWishes, screen: &mut Screen) -> Result<App
         theme,
         size,
     };
-    let (progress, warning) = desk::progress(screen)?;
+    let (progress, warning) = super::later::progress_or_warning(screen)?;
     let mut app = App::new(look, progress);
     if let Some(warning) = warning {
         app.tell(Role::Warning, warning);

@@ -64,6 +64,7 @@ pub(super) fn unreadable(name: &str, why: std::io::Error) -> Trouble {
 /// Lays out what is not there yet: the start and the task.
 pub(super) fn lay_out(exercise: &Exercise) -> Result<(), Trouble> {
     let task = format!("{}/{}/text.md", shelf::DESK, exercise.id);
+    super::revision::record(exercise, &exercise.desk_file(), &task);
     let texts = [(exercise.desk_file(), exercise.start_text()), (task, exercise.text().to_owned())];
     for (name, text) in texts {
         let created = inside(&name).and_then(|path| atomic::create(path, text.as_bytes()));
@@ -120,6 +121,7 @@ fn kept() -> Result<Kept, Trouble> {
         Err(why) if why.kind() == ErrorKind::NotFound => return Ok(Kept::Nothing),
         Err(why) => return Err(unreadable(PROGRESS, why)),
     };
+    super::later::refuse_progress(PROGRESS, &bytes)?;
     let text = String::from_utf8(bytes).ok();
     let known = text.and_then(|text| parse(PROGRESS, &text).value);
     Ok(known.map_or(Kept::Broken, Kept::Known))

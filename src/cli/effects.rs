@@ -9,6 +9,7 @@ use crate::dashboard::model::Role;
 use crate::scenario::splice::{reads, with_field};
 use crate::texts::Key as _;
 use crate::texts::cli::Talk;
+use crate::texts::compatibility::Compatibility;
 use crate::texts::dashboard::task::Task;
 use crate::texts::output::Output;
 
@@ -90,6 +91,12 @@ impl Host {
         let lang = screen.lang;
         let mut exit = Exit::Fine;
         match self.session.close(app) {
+            Ok(true) if self.session.beside.is_some() => {
+                if let Some((file, why)) = &self.session.beside {
+                    screen.complain(&why.text(lang));
+                    screen.complain(&Compatibility::SessionBeside.fill(lang, &[("file", file)]));
+                }
+            }
             Ok(true) if announce => {
                 screen.talk(&Talk::SessionKept.fill(lang, &[("file", SESSION)]));
             }

@@ -2,22 +2,24 @@
 //!
 //! A grade believes nothing that the learner could have written but the solutions: not the progress,
 //! not a manifest in the place of the exercise's own, not the scenario that a program is said to have
-//! played.
+//! played. That an exercise has changed is reported beside the result and never improves it.
 
 use std::path::Path;
 
 use serde_json::{Value, json};
 
 use crate::course::attempt::{MORE_SEEDS, class_seeds, first_seed};
+use crate::course::revision::Revision;
 use crate::course::shelf::{self, Desk};
 use crate::course::{Exercise, Work, judge, more_seeds, read, work};
 use crate::scenario::source::{ReadError, Sources};
-use crate::texts::Lang;
+use crate::texts::compatibility::Compatibility;
+use crate::texts::{Key as _, Lang};
 
 use super::exit::Exit;
 use super::screen::Screen;
 use super::sources::Shelf;
-use super::{learn, program};
+use super::{learn, program, revision};
 
 /// The variable with the word of a class.
 pub(super) const CLASS: &str = "PROVA_CLASS";
@@ -58,11 +60,29 @@ pub(super) fn grade(ids: &[&str], class: Option<&str>, screen: &mut Screen) -> R
 
 /// `missing`, `invalid`, `failed` or `passed`, and what was seen.
 fn graded(exercise: &Exercise, class: Option<&str>, lang: Lang) -> Result<Value, String> {
-    let own = match handed_in(exercise, lang) {
-        Ok(own) => own,
-        Err(grade) => return Ok(grade),
+    let own = handed_in(exercise, lang);
+    let begun = revision::of_folder(exercise).with_work(exercise, own.as_ref().ok());
+    let mut grade = match own {
+        Ok(own) => checked(exercise, (&own, begun), class, lang)?,
+        Err(grade) => grade,
     };
-    let verdict = judge(exercise, &own, first_seed(exercise), lang)?;
+    let begun = if grade["result"] == "missing" { Revision::Current } else { begun };
+    grade["changed"] = json!((begun != Revision::Unknown).then_some(begun != Revision::Current));
+    let offer = Compatibility::ResetCommand.fill(lang, &[("id", &exercise.id)]);
+    let remarks = begun.notice().map(|notice| vec![notice.text(lang), &offer]);
+    grade["remarks"] = json!(remarks.unwrap_or_default());
+    Ok(grade)
+}
+
+/// The grade of a file that can be read.
+fn checked(
+    exercise: &Exercise,
+    (own, begun): (&Work, Revision),
+    class: Option<&str>,
+    lang: Lang,
+) -> Result<Value, String> {
+    let mut verdict = judge(exercise, own, first_seed(exercise), lang)?;
+    begun.remove_blame(&mut verdict, lang);
     let checks = verdict.lines.iter().map(|line| {
         json!({"name": line.name, "demand": line.demand, "held": line.held, "seen": line.seen})
     });
@@ -72,7 +92,7 @@ fn graded(exercise: &Exercise, class: Option<&str>, lang: Lang) -> Result<Value,
         let hidden = class.map(|class| ("class_seeds", class_seeds(class, &exercise.id)));
         // Only how many passed: the seeds of a class stay hidden.
         for (name, seeds) in [("seeds", MORE_SEEDS)].into_iter().chain(hidden) {
-            let (held, broken) = more_seeds(exercise, &own, seeds.clone())?;
+            let (held, broken) = more_seeds(exercise, own, seeds.clone())?;
             grade[name] = json!({"passed": held, "of": seeds.count()});
             passed &= broken.is_none();
         }

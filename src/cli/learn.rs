@@ -10,6 +10,7 @@ use crate::course::judge::{Line, Verdict};
 use crate::course::progress::{Progress, State};
 use crate::course::shelf::{self, Desk};
 use crate::course::{judge, more_seeds, read, verify, work};
+use crate::scenario::limits;
 use crate::scenario::source::Sources as _;
 use crate::scenario::suggest::nearest;
 use crate::texts::Key as _;
@@ -23,7 +24,7 @@ use super::exit::Exit;
 use super::screen::{Paint, Screen};
 use super::sources::Shelf;
 use super::wishes::LearnWishes;
-use super::{dashboard, desk, form, grade, lines, program, repair};
+use super::{dashboard, desk, form, grade, lines, program, repair, revision};
 
 /// Seeds of `--verify`.
 const VERIFY_SEEDS: u64 = 100;
@@ -163,9 +164,16 @@ pub(super) fn broken(why: &str, screen: &mut Screen) -> Exit {
 }
 
 fn verify_all(wishes: &LearnWishes, screen: &mut Screen) -> Result<Exit, Exit> {
+    let seeds = wishes.seeds.unwrap_or(VERIFY_SEEDS);
+    if seeds > limits::SEEDS {
+        let most = [("most", form::count(screen.lang, limits::SEEDS))];
+        let text = Talk::TooManySeeds.fill(screen.lang, &most);
+        screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+        return Err(Exit::Usage);
+    }
     let only = all_that_begin(wishes.id.as_deref(), screen)?;
     let mut wrong = verify::own_lessons(screen.lang);
-    wrong.extend(verify::verify(&only, wishes.seeds.unwrap_or(VERIFY_SEEDS), screen.lang));
+    wrong.extend(verify::verify(&only, seeds, screen.lang));
     for text in &wrong {
         screen.line(text);
     }
@@ -298,15 +306,23 @@ pub(super) fn judged(
     let (lang, name, disk) = (screen.lang, exercise.desk_file(), Shelf::new(screen.lang));
     let sources = Desk { disk: &disk };
     let loaded = work(exercise, &name, &sources);
+    let begun = revision::of_folder(exercise).with_work(exercise, loaded.value.as_ref());
     let Some(own) = &loaded.value else {
+        revision::tell(begun, &exercise.id, asked.lines, screen);
         let wrong = read::errors(&loaded, lang);
         screen.complain(&wrong);
         return Ok(Exit::Invalid);
     };
-    let verdict =
+    let mut verdict =
         judge(exercise, own, first_seed(exercise), lang).map_err(|why| broken(&why, screen))?;
-    let before = progress.of(&exercise.id).clone();
-    progress.tried(&exercise.id, own, &verdict);
+    let (before, text) = (progress.of(&exercise.id).clone(), disk.read(&name).unwrap_or_default());
+    let if_failed = begun.with_failure(Some(&before), &text);
+    let begun = if verdict.passed() { begun } else { if_failed };
+    revision::tell(begun, &exercise.id, asked.lines, screen);
+    begun.remove_blame(&mut verdict, lang);
+    if begun.counts(&verdict) {
+        progress.tried(&exercise.id, own, &verdict);
+    }
     if !asked.counts {
         let record = progress.of(&exercise.id);
         (record.attempts, record.state) = (before.attempts, before.state);
@@ -326,8 +342,10 @@ pub(super) fn judged(
         solved = first.is_none();
         seeds(exercise, (passed, first), screen);
         if solved {
-            progress.solved(&exercise.id, &disk.read(&name).unwrap_or_default(), passed);
+            progress.solved(&exercise.id, &text, passed);
             debrief(exercise, screen);
+        } else if if_failed != begun {
+            revision::tell(if_failed, &exercise.id, asked.lines, screen);
         }
     }
     if !solved {

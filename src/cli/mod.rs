@@ -20,6 +20,7 @@
 //! | `recording` | the file that `--trace` and `--record` write |
 //! | `destination` `atomic` | where it may be written; atomic writes and the lock of `.prova` |
 //! | `learn` `desk` `watch` `editor` | the exercises; the learner's files; the one that is watched and judged; its editor |
+//! | `engine` `later` `revision` | other versions: of a recording, of a stored format, of an exercise |
 //! | `program` | a program of the learner's, compiled and asked during a run |
 //! | `grade` `own_course` | for teachers: a grade as JSON; lessons and exercises from a folder |
 //! | `bugs` | faults that are put in on purpose |
@@ -47,11 +48,13 @@ mod desk;
 mod destination;
 mod editor;
 mod effects;
+mod engine;
 mod etcd;
 mod exit;
 mod explain;
 mod frame;
 mod grade;
+mod later;
 mod learn;
 mod lines;
 mod narrate;
@@ -68,6 +71,7 @@ mod refusal;
 mod repair;
 mod replay;
 mod report;
+mod revision;
 mod rights;
 mod run;
 mod screen;

@@ -125,6 +125,9 @@ fn of_session(session: &str, file: &str, screen: &mut Screen) -> Result<String, 
         return Err(refused(Talk::NoFolderAbove.text(lang), Exit::Usage, screen));
     }
     let kept = super::text_file::read(session).ok();
+    let later =
+        super::later::refuse_session(session, kept.as_deref().unwrap_or_default().as_bytes());
+    later.map_err(|it| it.told(screen))?;
     let text = kept.and_then(|text| moved(&text, session, file));
     text.ok_or_else(|| {
         refused(&Talk::NoSession.fill(lang, &[("file", session)]), Exit::Files, screen)

@@ -88,6 +88,11 @@ fn lay_out(exercise: &Exercise) -> Result<(), desk::Trouble> {
             write(&name, text)?;
         }
     }
+    super::revision::record(
+        exercise,
+        &source(exercise),
+        &format!("{}/Cargo.toml", folder(exercise)),
+    );
     let own = if exercise.lang == Lang::En { "main.en.rs" } else { "main.rs" };
     let start = shelf::text(&shelf::path_of(&exercise.id, own)).unwrap_or_default();
     for (file, text) in [("Cargo.toml", MANIFEST), ("src/main.rs", start)] {

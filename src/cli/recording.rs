@@ -1,7 +1,7 @@
 //! The file that `--trace` and `--record` write: one JSON object a line.
 //!
 //! ```json
-//! {"prova":"recording","v":1,"version":"0.1.0","files":["a.ron"],"seed":1,"set":[],"texts":{…}}
+//! {"prova":"recording","v":1,"version":"0.2.0","engine":"…","files":["a.ron"],"seed":1,"texts":{…}}
 //! {"v":1,"n":0,"t_ns":…,"what":"raft.role",…}
 //! {"checkpoint":{"t_ns":10000000000,"delivered":9120,"digest":"…"}}
 //! ```
@@ -24,6 +24,7 @@ use crate::texts::cli::Talk;
 use crate::texts::escape::{printable, restored_json};
 
 use super::destination::Destination;
+use super::engine::Build;
 use super::play::Reader;
 use super::stage::Staged;
 
@@ -39,6 +40,9 @@ pub(super) struct Header {
     v: u32,
     /// The version of Prova.
     pub(super) version: String,
+    /// The fingerprint of its engine; 0.1.0 wrote none.
+    #[serde(default)]
+    pub(super) engine: Option<String>,
     /// The names that were loaded.
     pub(super) files: Vec<String>,
     /// The seed.
@@ -68,10 +72,12 @@ pub(super) struct Header {
 impl Header {
     /// The header for a run that is about to be played.
     pub(super) fn of(staged: &Staged, seed: u64, events: bool) -> Self {
+        let Build { version, engine } = Build::current();
         Header {
             prova: "recording".to_owned(),
             v: VERSION,
-            version: env!("CARGO_PKG_VERSION").to_owned(),
+            version,
+            engine,
             files: staged.names.clone(),
             seed,
             nodes: staged.overrides.nodes,

@@ -29,6 +29,9 @@ const KNOWN: &[(ErrorKind, Refusal)] = &[
 
 /// The reason as words.
 pub(super) fn reason(why: &Error, lang: Lang) -> String {
+    if let Some(text) = super::later::reason(why, lang) {
+        return text;
+    }
     if let Some(limit) = super::text_file::limit(why, lang) {
         return limit;
     }

@@ -82,7 +82,9 @@ pub(super) fn repair(screen: &mut Screen) -> Result<Exit, Exit> {
     let mut mended = Mended { progress, ..Mended::default() };
     let known = mended.progress.clone();
     for name in desk::asides().map_err(|it| it.told(screen))? {
-        match desk::bytes(&name) {
+        let readable =
+            |bytes: Vec<u8>| super::later::refuse_progress(&name, &bytes).map(|()| bytes);
+        match desk::bytes(&name).and_then(readable) {
             Ok(bytes) => mended.salvage(&name, &bytes),
             // The others may hold what this one does.
             Err(trouble) => {

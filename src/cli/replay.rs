@@ -2,17 +2,20 @@
 
 use std::collections::VecDeque;
 
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::kernel::SimTime;
 use crate::kernel::Span;
 use crate::lab::{Checkpoint, Difference, Run, first_difference};
-use crate::observe::{FactId, Observation, trace_lines};
+use crate::observe::{FactId, Observation, TRACE_SCHEMA, trace_lines};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
+use crate::texts::compatibility::Compatibility;
 use crate::texts::verdict::Replays;
 
+use super::engine::Build;
 use super::exit::Exit;
 use super::form;
 use super::play::{Reader, play};
@@ -62,11 +65,19 @@ pub(super) fn replay(wishes: &ReplayWishes, screen: &mut Screen) -> Exit {
         }
     };
     let header = &recording.header;
+    let recorded = Build { version: header.version.clone(), engine: header.engine.clone() };
+    let caveat = recorded.caveat(lang);
     let shelf = Shelf::sealed(header.texts.clone());
     let loaded = load_named(header.files.clone(), &header.overrides(), shelf, wishes.json, screen);
     let mut run = match loaded.and_then(|staged| begin(&staged, screen)) {
         Ok(run) => run,
-        Err(exit) => return exit,
+        Err(exit) => {
+            // Another version may have accepted these inputs.
+            if let Some(caveat) = &caveat {
+                screen.complain(caveat);
+            }
+            return exit;
+        }
     };
     let mut comparer = Comparer {
         events: header.events,
@@ -81,11 +92,19 @@ pub(super) fn replay(wishes: &ReplayWishes, screen: &mut Screen) -> Exit {
     let difference = first_difference(&recording.checkpoints, &comparer.found);
     let same = difference.is_none() && comparer.differs.is_none();
     if wishes.json {
-        screen.line(&to_json(&recording, difference.as_ref(), &comparer).to_string());
+        let mut value = to_json(&recording, difference.as_ref(), &comparer);
+        value["recorded_by"] = json!(recorded);
+        value["replayed_by"] = json!(Build::current());
+        value["other_engine"] = json!(caveat.is_some());
+        value["remarks"] = json!(caveat.as_slice());
+        screen.line(&value.to_string());
     } else if same {
         told_same(&run, &comparer, screen);
     } else {
-        told_different(&recording, difference.as_ref(), &comparer, screen);
+        told_different(difference.as_ref(), &comparer, screen);
+    }
+    if let Some(caveat) = caveat.filter(|_| !wishes.json) {
+        screen.wrapped("  ", &caveat, Paint::Warning, 4);
     }
     if same { Exit::Fine } else { Exit::Differs }
 }
@@ -102,10 +121,27 @@ fn read(file: &str, lang: Lang) -> Result<Recording, (String, Exit)> {
         let key = if missing { Talk::FileNotFound } else { Talk::FileUnreadable };
         (key.fill(lang, &args), Exit::Files)
     })?;
-    Recording::read(&String::from_utf8_lossy(&bytes), lang).map_err(|reason| {
+    let recording = Recording::read(&String::from_utf8_lossy(&bytes), lang);
+    recording.and_then(|recording| known_lines(recording, lang)).map_err(|reason| {
         let args = [("file", file.to_owned()), ("reason", reason)];
         (Talk::NoRecording.fill(lang, &args), Exit::Files)
     })
+}
+
+/// Errors: an event has a later format version, so that it cannot be compared; in words.
+fn known_lines(recording: Recording, lang: Lang) -> Result<Recording, String> {
+    #[derive(Deserialize)]
+    struct Line {
+        v: u64,
+    }
+    let versions = recording.events.iter().filter_map(|line| serde_json::from_str(line).ok());
+    match versions.map(|line: Line| line.v).find(|found| *found > u64::from(TRACE_SCHEMA)) {
+        Some(found) => {
+            let args = [("found", found.to_string()), ("known", TRACE_SCHEMA.to_string())];
+            Err(Compatibility::LaterTraceLine.fill(lang, &args))
+        }
+        None => Ok(recording),
+    }
 }
 
 fn at(nanos: u64) -> SimTime {
@@ -123,12 +159,7 @@ fn told_same(run: &Run, comparer: &Comparer, screen: &mut Screen) {
     screen.wrapped(&format!("{sign} "), &Replays::Same.fill(lang, &args), Paint::Plain, 2);
 }
 
-fn told_different(
-    recording: &Recording,
-    found: Option<&Difference>,
-    comparer: &Comparer,
-    screen: &mut Screen,
-) {
+fn told_different(found: Option<&Difference>, comparer: &Comparer, screen: &mut Screen) {
     let lang = screen.lang;
     let sign = screen.mark(false);
     screen.wrapped(&format!("{sign} "), Replays::Differs.text(lang), Paint::Bad, 2);
@@ -152,11 +183,6 @@ fn told_different(
             let line = line.as_deref().unwrap_or(Replays::Missing.text(lang));
             screen.wrapped("    ", &format!("{}: {line}", label.text(lang)), Paint::Plain, 6);
         }
-    }
-    let (recorded, now) = (recording.header.version.as_str(), env!("CARGO_PKG_VERSION"));
-    if recorded != now {
-        let args = [("recorded", recorded), ("now", now)];
-        screen.complain(&Replays::OtherVersion.fill(lang, &args));
     }
 }
 

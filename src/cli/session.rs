@@ -23,6 +23,8 @@ pub(super) struct Session {
     written: Option<String>,
     /// The files to which it moved other sessions.
     moved: Vec<String>,
+    /// Its own file and the reason, if [`SESSION`] has a later format version and stays.
+    pub(super) beside: Option<(String, Trouble)>,
 }
 
 impl Session {
@@ -69,6 +71,13 @@ impl Session {
         let former = former();
         let number = former.last().map_or(2, |(number, _)| number.saturating_add(1));
         let aside = numbered(number);
+        if let Err(why) = super::later::refuse_session(SESSION, &other) {
+            let own = self.beside.take().filter(|_| self.written.is_some());
+            let (file, _) = self.beside.insert(own.unwrap_or((aside, why)));
+            atomic::replace(Path::new(file), text.as_bytes())?;
+            self.written = Some(text);
+            return Ok(());
+        }
         atomic::create(Path::new(&aside), &other)?;
         atomic::replace(Path::new(SESSION), text.as_bytes())
             .inspect_err(|_| drop(std::fs::remove_file(&aside)))?;

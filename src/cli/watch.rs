@@ -184,6 +184,7 @@ impl Watch {
             lang: open.lang,
             saved: open.uncounted,
         };
+        app.set_revision(super::revision::of_folder(&open.exercise));
         app.news(News::Judging);
         let (sender, newest) = (self.sender.clone(), self.newest.clone());
         self.hands.push(std::thread::spawn(move || job.work(&sender, &newest)));

@@ -94,6 +94,15 @@ pub fn svg(screen: &Screen, theme: &Theme) -> String {
     picture(&buffer, &opening, &head)
 }
 
+/// The former form of [`svg`] for use inside a page, titled by the element `id`.
+#[doc(hidden)]
+#[must_use]
+pub fn svg_inline(screen: &Screen, theme: &Theme, id: &str, title: &str) -> String {
+    let (id, title) = (escaped(id), escaped(title));
+    let head = format!("<title id=\"{id}\">{title}</title>");
+    picture(&cells(screen, theme), &format!("aria-labelledby=\"{id}\""), &head)
+}
+
 /// How wide and high the picture of some cells is.
 fn size(buffer: &Buffer) -> (usize, usize) {
     (usize::from(buffer.area.width) * CELL.0, usize::from(buffer.area.height) * CELL.1)

@@ -10,6 +10,7 @@ use serde::Deserialize;
 use crate::kernel::OrderedMap;
 use crate::scenario::Loaded;
 use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
+use crate::scenario::format::LaterVersion;
 use crate::scenario::ron;
 use crate::scenario::source::{FileId, Files, Place, Span};
 use crate::scenario::suggest::nearest;
@@ -99,6 +100,9 @@ impl Reading {
     }
 
     fn whole(&mut self, tree: &Node, own: Option<File>, shape: Diagnostics) {
+        if let Some(later) = LaterVersion::of_tree(tree, VERSION) {
+            return self.tell(later.error(&codes::KEYS_VERSION, self.id));
+        }
         let version = own.as_ref().map_or_else(first_version, |own| own.version.clone());
         if version.value != VERSION {
             // What else is in it cannot be judged.

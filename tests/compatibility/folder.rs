@@ -63,6 +63,10 @@ impl Folder {
         fs::write(path, text).unwrap();
     }
 
+    pub(crate) fn remove(&self, name: &str) {
+        fs::remove_file(self.0.join(name)).unwrap();
+    }
+
     /// Replaces the first occurrence of a text, which must be there.
     pub(crate) fn replace(&self, name: &str, old: &str, new: &str) {
         let text = self.text(name);

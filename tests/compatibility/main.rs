@@ -6,8 +6,12 @@
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod commands;
+mod exercises;
 mod folder;
+mod former;
+mod later;
 mod paths;
+mod recordings;
 #[path = "../side_by_side/mod.rs"]
 mod side_by_side;
 mod stored;

@@ -116,7 +116,7 @@ fn an_own_course_gives_its_scenario_lesson_quiz_and_exercise() {
     for (line, code, text) in [
         ("run kantin --quiet", 0, "digest"),
         ("frame kantin --lesson 21-kantin --form plain", 0, "Kantin"),
-        ("quiz", 0, "21-kantin"),
+        ("quiz 21", 1, "Çöken kasayı kim yeniden başlatır?"),
         ("learn --list", 0, "İkinci kasa"),
         ("learn 21-a --once", 1, "Her an hazır bir kasa vardır"),
         ("learn --verify --seeds 2", 0, "1"),

@@ -9,8 +9,9 @@ use std::sync::Arc;
 use crate::course::attempt::FIRST_SEED;
 use crate::course::exercise::{Kind, Part, spoken};
 use crate::course::judge::{Line, Work};
+use crate::course::revision::Revision;
 use crate::course::{Attempt, Exercise, State, Stretch, shelf};
-use crate::dashboard::model::{Page, Role, Text};
+use crate::dashboard::model::{Block, Page, Role, Text};
 use crate::dashboard::stops::Stop;
 use crate::dashboard::task::{Place, Seeds, Standing, Task, next_after};
 use crate::kernel::SimTime;
@@ -19,6 +20,7 @@ use crate::scenario::splice::{reads, with_entries, with_field};
 use crate::scenario::steps::Action;
 use crate::texts::Key as _;
 use crate::texts::Lang;
+use crate::texts::compatibility::Compatibility;
 use crate::texts::course::Course;
 use crate::texts::dashboard::task::Task as Say;
 use crate::texts::program::Program;
@@ -66,6 +68,10 @@ pub(super) struct Sitting {
     pub(super) pane: Pane,
     /// An answer was typed here, and is being judged.
     pub(super) answers: bool,
+    /// The revision of the exercise that the learner's folder shows.
+    folder: Revision,
+    /// The same with what the last save shows.
+    revision: Revision,
 }
 
 impl App {
@@ -91,9 +97,18 @@ impl App {
             text: String::new(),
             pane: Pane::default(),
             answers: false,
+            folder: Revision::Current,
+            revision: Revision::Current,
         }));
         self.effects.push(Effect::Sit(id.to_owned()));
         Ok(())
+    }
+
+    /// The revision of the exercise that the learner's folder shows, before its file is judged.
+    #[doc(hidden)]
+    pub fn set_revision(&mut self, folder: Revision) {
+        let Some(sitting) = &mut self.sitting else { return };
+        (sitting.folder, sitting.revision) = (folder, folder.with_work(&sitting.exercise, None));
     }
 
     /// What became of the learner's file; news of an exercise that is no longer open is dropped by
@@ -114,7 +129,20 @@ impl App {
                 self.tell(Role::Bad, told);
                 self.close_hint(true);
             }
-            News::Judged { text, attempt, saved } => self.judged(text, attempt, saved),
+            News::Judged { text, mut attempt, saved } => {
+                let mut revision = sitting.folder.with_work(&sitting.exercise, Some(&attempt.work));
+                let failed = !attempt.verdict.passed();
+                if failed {
+                    let record = self.progress.exercises.get(&sitting.exercise.id);
+                    revision = revision.with_failure(record, &text);
+                }
+                revision.remove_blame(&mut attempt.verdict, self.look.lang);
+                sitting.revision = revision;
+                self.judged(text, attempt, saved);
+                if failed && revision != Revision::Current && (saved || self.notice.is_none()) {
+                    self.tell(Role::Warning, self.words().text(Compatibility::OtherRevision));
+                }
+            }
             News::Seed { seed, lines } => self.further(seed, lines),
         }
     }
@@ -128,7 +156,7 @@ impl App {
             self.notice = None;
         }
         // A save that changed nothing is no attempt.
-        if saved && text != sitting.text {
+        if saved && text != sitting.text && sitting.revision.counts(verdict) {
             self.progress.tried(&id, &attempt.work, verdict);
             self.effects.push(Effect::Progress(id.clone()));
         }
@@ -256,6 +284,8 @@ impl App {
             seeds.broken = Some((seed, lines));
         }
         if let Some((seed, _)) = seeds.broken.as_ref().filter(|_| seeds.is_done()) {
+            let record = self.progress.exercises.get(&sitting.exercise.id);
+            sitting.revision = sitting.revision.with_failure(record, &sitting.text);
             // The save was answered with what the first seed said.
             let told = Say::SeedBroken.fill(self.look.lang, &[("seed", seed.to_string())]);
             return self.tell(Role::Bad, told);
@@ -307,7 +337,7 @@ impl App {
             chapter(one) < chapter(id) && self.progress.state(one) == State::Skipped
         };
         let skipped: Vec<&str> = shelf::exercise_ids().into_iter().filter(before).collect();
-        Task {
+        let task = Task {
             skipped: &skipped,
             exercise: &sitting.exercise,
             record: self.progress.exercises.get(id).unwrap_or(&none),
@@ -316,8 +346,14 @@ impl App {
             next: next_after(id, |id| self.progress.state(id)),
             words: self.words(),
             ascii: self.look.ascii,
+        };
+        let mut page = task.page();
+        if let Some(notice) = sitting.revision.notice() {
+            let notice = Text::state(Role::Warning, notice.text(self.look.lang), self.look.ascii);
+            let offer = Text::plain(self.words().text(Compatibility::ResetKey));
+            page.blocks.insert(0, Block::Prose(vec![notice, offer]));
         }
-        .page()
+        page
     }
 
     /// Whether the last save solved the exercise.

@@ -213,3 +213,10 @@ pub fn view_named(word: &str) -> Option<usize> {
     };
     VIEWS.iter().position(named)
 }
+
+/// The former way to the key of the view that [`view_named`] finds.
+#[doc(hidden)]
+#[must_use]
+pub fn digit_of(word: &str) -> Option<char> {
+    VIEWS[view_named(word)?].key
+}

@@ -81,3 +81,9 @@ pub use encryption::{Encryption, EncryptionRule};
 pub use reviews::Network;
 pub use server::ApiServer;
 pub use values::{Cidr, PluginNames, PortRange};
+
+/// The former place of these types.
+#[doc(hidden)]
+pub mod validation {
+    pub use crate::api::validation::{ErrorType, FieldError};
+}

@@ -10,7 +10,8 @@
 //! Source: kubernetes/kubernetes:pkg/controller/namespace/{namespace_controller.go,
 //! deletion/namespaced_resources_deleter.go}.
 
-use crate::api::misc::FINALIZER_KUBERNETES;
+#[doc(hidden)]
+pub use crate::api::misc::FINALIZER_KUBERNETES;
 use crate::api::{Condition, Kind, Namespace, Object, ObjectKey, Str, Time};
 use crate::client::RetryLimit;
 use crate::kernel::{OrderedMap, Span};

@@ -22,7 +22,8 @@ use super::reconcile::{Answer, Controller, Next, Plan, Question, Queue, Said, Vi
 /// How long a worker reads its caches and thinks when it goes through few objects.
 ///
 /// Simplified: one typical time for all controllers.
-const SYNC_TIME: Span = Span::millis(1);
+#[doc(hidden)]
+pub const SYNC_TIME: Span = Span::millis(1);
 
 /// How long a worker thinks about `key`.
 fn sync_time<C: Controller>(controller: &C, view: &View<'_>, key: &C::Key) -> Span {

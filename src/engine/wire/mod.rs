@@ -82,3 +82,9 @@ pub use note::{FaultEffect, Note};
 
 /// The hands of a handler, over this vocabulary.
 pub type Cx<'a> = crate::kernel::Cx<'a, Msg, Note>;
+
+/// The former name of [`kubectl`].
+#[doc(hidden)]
+pub mod operator {
+    pub use super::kubectl::{Command, KubectlIn as OperatorIn};
+}

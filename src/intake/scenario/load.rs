@@ -11,7 +11,8 @@ use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::doubt::{Doubt, Turn};
 use crate::scenario::dump::Standing;
 use crate::scenario::expect::Expectation;
-use crate::scenario::file::{Apply, Scenario, Step};
+use crate::scenario::file::{Apply, LANGUAGE_VERSION, Scenario, Step};
+use crate::scenario::format::LaterVersion;
 use crate::scenario::manifest::{self, Manifest};
 use crate::scenario::plan::{Plan, applied};
 use crate::scenario::source::{FileId, Files, Place, ReadError, Sources, Span, join};
@@ -19,7 +20,7 @@ use crate::scenario::steps::Action;
 use crate::scenario::tree::de::{self, Cx};
 use crate::scenario::tree::spanned::Spanned;
 use crate::scenario::{bare, doubt, limits, ron};
-use crate::texts::diagnostics::{files as file_texts, input, physics};
+use crate::texts::diagnostics::{files as file_texts, input, names, physics};
 
 pub use words::{action, action_now, action_with_objects, predicate};
 
@@ -261,6 +262,12 @@ impl<'s> Loading<'s> {
         let root = ron::read(&file, id, &mut self.found)?;
         let mut cx = Cx::new(&file, id);
         let scenario: Option<Scenario> = de::read(&root, "scenario", &mut cx);
+        // What this version does not understand of a later one is no mistake of the file.
+        let later = LaterVersion::of_tree(&root, LANGUAGE_VERSION);
+        if let Some(later) = later.filter(|_| cx.found.has_errors()) {
+            self.found.push(later.error(&names::LANGUAGE_VERSION, id));
+            return None;
+        }
         self.found.extend(std::mem::take(&mut cx.found));
         self.name_invisible(id);
         let mut scenario = scenario?;

@@ -11,6 +11,7 @@
 //! | `load` | the way in: names go in, a plan and every finding come out |
 //! | `file` `target` `values` | the scenario language |
 //! | `faults` `steps` `expect` | its words, one file each |
+//! | `format` | recognizes a file of a later format version |
 //! | `hands` | what a step can do to a running cluster |
 //! | `check` | names, moments, contradictions |
 //! | `plan` `bare` | what the laboratory gets; a scenario for manifests that come alone |
@@ -37,6 +38,8 @@ pub mod encoding;
 pub mod expect;
 pub mod faults;
 pub mod file;
+#[doc(hidden)]
+pub mod format;
 pub mod hands;
 #[doc(hidden)]
 pub mod limits;
@@ -70,3 +73,7 @@ pub const fn template(lang: crate::texts::Lang) -> &'static str {
         crate::texts::Lang::En => include_str!("template.en.ron"),
     }
 }
+
+/// The former name of the Turkish [`template`].
+#[doc(hidden)]
+pub const TEMPLATE: &str = template(crate::texts::Lang::Tr);

@@ -12,6 +12,8 @@
 
 pub mod book;
 pub mod cli;
+#[doc(hidden)]
+pub mod compatibility;
 pub mod course;
 pub mod dashboard;
 pub mod diagnostics;

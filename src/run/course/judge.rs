@@ -149,7 +149,17 @@ pub fn more_seeds(
 fn kept(exercise: &Exercise, learner: &Scenario, lang: Lang) -> Vec<Line> {
     let start = shelved(exercise, "start.ron").value;
     let Some(Work::Scenario(start)) = start else { return Vec::new() };
-    let changed = exercise.keep.iter().filter(|part| !same(**part, &start.1, learner));
+    not_kept(exercise, &start.1, learner, lang)
+}
+
+/// The same against any start.
+pub(super) fn not_kept(
+    exercise: &Exercise,
+    start: &Scenario,
+    learner: &Scenario,
+    lang: Lang,
+) -> Vec<Line> {
+    let changed = exercise.keep.iter().filter(|part| !same(**part, start, learner));
     let line = |name: &str, demand: String, seen: Course| Line {
         name: format!("keep.{name}"),
         demand,
@@ -168,7 +178,7 @@ fn kept(exercise: &Exercise, learner: &Scenario, lang: Lang) -> Vec<Line> {
     let mut lines: Vec<Line> = changed.map(of_part).collect();
     if let Some(most) = exercise.shrink_to {
         let known = |step: &Step| {
-            start.1.steps.iter().any(|old| old.at == step.at && old.action == step.action)
+            start.steps.iter().any(|old| old.at == step.at && old.action == step.action)
         };
         if !learner.steps.iter().all(known) {
             lines.push(line("steps", Course::OnlyFewer.text(lang).to_owned(), Course::Changed));

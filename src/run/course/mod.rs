@@ -19,6 +19,7 @@
 //! | `mistakes` | errors that many make |
 //! | `verify` `variants` | what an author is told about an exercise; its near-misses |
 //! | `progress` | what the learner has done, as text |
+//! | `revision` | whether an exercise has changed since a learner began it |
 //! | `salvage` | what can still be read of a progress file that is broken |
 //!
 //! The room opens no file: the learner's texts come in through
@@ -41,6 +42,8 @@ mod prose;
 pub mod questions;
 pub mod quiz;
 pub mod read;
+#[doc(hidden)]
+pub mod revision;
 pub mod row;
 pub mod salvage;
 pub mod scenario_texts;

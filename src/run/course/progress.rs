@@ -1,10 +1,12 @@
-//! What the learner has done, as text: readable, mergeable, and fields of later versions stay.
+//! What the learner has done, as text: readable, mergeable, and unknown fields stay.
+//! A file of a later format version is refused.
 
 use std::fmt::Write as _;
 
 use crate::kernel::OrderedMap;
 use crate::scenario::Loaded;
 use crate::scenario::diagnostic::Diagnostic;
+use crate::scenario::format::LaterVersion;
 use crate::scenario::source::{Place, SourceFile};
 use crate::scenario::tree::{Entry, Node, Value};
 use crate::texts::diagnostics::course as codes;
@@ -214,6 +216,10 @@ pub fn parse(name: &str, text: &str) -> Loaded<Progress> {
     let tree = reading.tree(id);
     let file = reading.files.get(id).cloned();
     let progress = tree.zip(file).and_then(|(tree, file)| {
+        if let Some(later) = LaterVersion::of_tree(&tree, VERSION) {
+            reading.found.push(later.error(&codes::PROGRESS_VERSION, id));
+            return None;
+        }
         let known = whole(&tree, &file);
         if known.is_none() {
             let place = Place { file: id, span: tree.span };
@@ -309,7 +315,7 @@ mod tests {
         assert_eq!(parse("p", &text).value, Some(progress));
         let later = text
             .replace("hint: 0,", "hint: 0, mood: (good: [1, 2]),")
-            .replace("version: 1,", "version: 2, school: \"ODTÜ\",");
+            .replace("version: 1,", "version: 1, school: \"ODTÜ\",");
         let again = parse("p", &later).value.map(|one| one.to_text()).unwrap_or_default();
         assert!(again.contains("mood: (good: [1, 2]),") && again.contains("school: \"ODTÜ\","));
     }

@@ -111,11 +111,10 @@ pub fn of_chapter(id: &str) -> Option<Loaded<Vec<Quiz>>> {
 #[must_use]
 pub fn spoken(id: &str, lang: Lang) -> Option<Loaded<Vec<Quiz>>> {
     let number = id.split('-').next().unwrap_or(id);
-    let folder = match lang {
-        Lang::Tr => "book/quizzes",
-        Lang::En => "book/quizzes/en",
-    };
-    let path = format!("{folder}/{number}.ron");
+    let [turkish, english] = ["", "en/"].map(|folder| format!("book/quizzes/{folder}{number}.ron"));
+    // A teacher's own quiz need not have a translation.
+    let is_untranslated = shelf::is_own(&turkish) && !shelf::is_own(&english);
+    let path = if lang == Lang::Tr || is_untranslated { turkish } else { english };
     Some(parse(&path, shelf::text(&path)?))
 }
 

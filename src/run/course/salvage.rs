@@ -5,7 +5,9 @@
 //! next one by itself: a bracket that is missing in one record takes no other with it, and a file
 //! that was cut off, or has a stranger's lines in it, gives what it still holds.
 
-use super::progress::{FIELDS, Progress, Record, field, kept, parse};
+use crate::scenario::format::LaterVersion;
+
+use super::progress::{FIELDS, Progress, Record, VERSION, field, kept, parse};
 use super::read::Reading;
 
 /// What was found in a text.
@@ -17,10 +19,13 @@ pub struct Salvage {
     pub lost: Vec<String>,
 }
 
-/// Reads what can be read. The bytes may be anything.
+/// Reads what can be read. The bytes may be anything; a later format version gives nothing.
 #[must_use]
 pub fn salvage(name: &str, bytes: &[u8]) -> Salvage {
     let text = String::from_utf8_lossy(bytes);
+    if LaterVersion::of_text(&text, VERSION).is_some() {
+        return Salvage::default();
+    }
     let whole = parse(name, &text).value;
     // A letter that was replaced may stand in an id; such a text is not whole.
     if let Some(progress) = whole.filter(|_| !text.contains(char::REPLACEMENT_CHARACTER)) {

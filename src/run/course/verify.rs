@@ -235,6 +235,13 @@ fn without_difficulty(exercise: &Exercise, work: &Work, lang: Lang) -> Option<St
     }
 }
 
+/// The former way to [`verify`] every exercise.
+#[doc(hidden)]
+#[must_use]
+pub fn verify_all(seeds: u64, lang: Lang) -> Vec<String> {
+    verify(&shelf::exercise_ids(), seeds, lang)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -16,6 +16,7 @@
 //! | `fork` `actions` | another future; what a person does besides the plan |
 //! | `compare` `by_seed` | two worlds side by side; one question over many seeds |
 //! | `sweep` `threads` | many seeds on all cores, same result for any number of threads |
+//! | `former` | names from before 0.1.0 |
 //! | `shrink` | the fewest steps with which a seed still fails |
 //!
 //! A [`Run`] is a value: a clone is a checkpoint, and stepping a clone is a what-if.
@@ -31,6 +32,7 @@ pub(crate) mod drains;
 mod end;
 mod fallen;
 mod fork;
+mod former;
 mod journey;
 mod judge;
 mod kept;
@@ -54,6 +56,8 @@ pub use compare::{Difference as FieldDifference, ObjectDifference, compare, diff
 pub use end::{Failure, Halt, Missing, Why, down, failed, halt};
 pub use fallen::{Aboard, Fallen, aboard, fallen, unanswered};
 pub use fork::Change;
+#[doc(hidden)]
+pub use former::{Entry, Journal, strip};
 pub use journey::{Found, Goal, Scout, Search};
 pub use judge::{Finding, Judge, Outcome};
 pub use kept::Kept;

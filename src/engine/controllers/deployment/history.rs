@@ -7,7 +7,8 @@
 
 use std::sync::Arc;
 
-use crate::api::reasons::ANNOTATION_LAST_APPLIED;
+#[doc(hidden)]
+pub use crate::api::reasons::ANNOTATION_LAST_APPLIED;
 use crate::api::reasons::ANNOTATION_REVISION;
 use crate::api::{Deployment, Labels, ReplicaSet, Str};
 

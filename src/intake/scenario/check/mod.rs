@@ -15,6 +15,8 @@ mod webhooks;
 mod whole;
 mod world;
 
+#[doc(hidden)]
+pub use super::steps::{Act, Effect};
 pub(crate) use amounts::amounts;
 pub use live::Now;
 pub(crate) use names::split_service;

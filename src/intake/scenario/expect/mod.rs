@@ -82,3 +82,21 @@ expectations! {
     Settles "settles" (sometime::Sometime),
     Upkeep "upkeep" (upkeep::Upkeep),
 }
+
+// The former names of the types of four expectations.
+#[doc(hidden)]
+pub mod always {
+    pub use super::throughout::Throughout as Always;
+}
+#[doc(hidden)]
+pub mod eventually {
+    pub use super::sometime::Sometime as Eventually;
+}
+#[doc(hidden)]
+pub mod never {
+    pub use super::throughout::Throughout as Never;
+}
+#[doc(hidden)]
+pub mod settles {
+    pub use super::sometime::Sometime as Settles;
+}

@@ -44,3 +44,8 @@ pub trait Fault: Act + Sized {
     /// Itself in a scenario's words.
     fn written(&self) -> String;
 }
+
+/// The former list of the faults and of the three steps that end them: `recover`, `resume`, `heal`.
+#[doc(hidden)]
+pub const FAULTS: &[&str] =
+    super::steps::Action::WORDS.split_at(super::steps::Action::FAULTS.len() + 3).0;

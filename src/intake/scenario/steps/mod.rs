@@ -242,6 +242,10 @@ pub fn telling(name: &str) -> Option<&'static Telling> {
     Action::TOLD.iter().copied().flatten().find(|told| told.name == name)
 }
 
+/// The former list of the [`Action::WORDS`] that neither are faults nor end one.
+#[doc(hidden)]
+pub const STEPS: &[&str] = Action::WORDS.split_at(super::faults::FAULTS.len()).1;
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -27,4 +27,12 @@ super::codes! {
                edited by hand. A file that cannot be read is not deleted but set aside as `.bozuk`; \
                `prova learn --repair` restores the records that can be read.";
     }
+    PROGRESS_VERSION = "P0804" {
+        "ilerleme dosyasının {found} sürümü bilinmiyor; bu program {known} sürümünü okur",
+        "version {found} of the progress file is not known; this program reads {known}";
+        page: "`.prova/ilerleme.ron` dosyasını daha yeni bir Prova yazmış. Bu program onu okumaz, değiştirmez, \
+               onarmaz. Prova'yı güncelleyin ya da başka bir klasörde çalışın.",
+              "A later Prova wrote `.prova/ilerleme.ron`. This program neither reads, changes nor repairs \
+               it. Update Prova, or work in another folder.";
+    }
 }

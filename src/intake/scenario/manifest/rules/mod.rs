@@ -9,6 +9,8 @@ mod names;
 mod ports;
 mod secret;
 
+#[doc(hidden)]
+pub use crate::api::names::is_dns1123_label as is_dns_label;
 pub use crate::api::names::{
     is_dns1123_subdomain as is_dns_subdomain, is_label_value, is_qualified_name as is_label_key,
 };

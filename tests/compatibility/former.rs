@@ -1,0 +1,68 @@
+//! Paths that the library had before 0.1.0, restored as hidden aliases and wrappers.
+
+use std::sync::Arc;
+
+use prova::book::figure::{figure, view_named, view_of};
+use prova::lab::{Options, Timeline, UserAction, strip};
+use prova::scenario::expect::Expectation;
+use prova::scenario::faults::FAULTS;
+use prova::scenario::steps::STEPS;
+use prova::scenario::{Overrides, TEMPLATE, action, load};
+use prova::texts::Lang;
+
+use crate::folder::Folder;
+
+#[expect(unused_imports, reason = "the imports are the test")]
+mod aliases {
+    use prova::apiserver::validation::{ErrorType, FieldError};
+    use prova::controllers::deployment::history::ANNOTATION_LAST_APPLIED;
+    use prova::controllers::{namespace::FINALIZER_KUBERNETES, runner::SYNC_TIME};
+    use prova::course::verify::verify_all;
+    use prova::dashboard::frame::svg_inline;
+    use prova::lab::{Entry, Journal};
+    use prova::operator::Operator;
+    use prova::scenario::check::{Act, Effect};
+    use prova::scenario::expect::{always::Always, eventually::Eventually};
+    use prova::scenario::expect::{never::Never, settles::Settles};
+    use prova::scenario::manifest::rules::is_dns_label;
+    use prova::texts::dashboard::views_a::{FieldWords, FigureWords, LogWords, MapWords};
+    use prova::texts::dashboard::views_a::{NetWords, ObjectWords, WhyWords};
+    use prova::texts::dashboard::views_b::{MessageWords, RaftWords, RequestWords, SchedulerWords};
+    use prova::wire::operator::{Command, OperatorIn};
+}
+
+#[test]
+fn former_constants_and_names_of_views_have_their_meaning() {
+    assert_eq!(TEMPLATE, prova::scenario::template(Lang::Tr));
+    assert!(FAULTS.contains(&"heal") && !FAULTS.contains(&"apply"));
+    assert!(STEPS.contains(&"apply") && !STEPS.contains(&"heal"));
+    assert_eq!(prova::dashboard::views::digit_of("map"), Some('1'));
+    assert_eq!((view_of(&["görünüm=raft".to_owned()]), view_of(&[])), ("raft", "map"));
+    assert_eq!(view_named("raft").map(|view| view.id), Some("raft"));
+}
+
+#[test]
+fn a_figure_is_a_picture_of_its_moment() {
+    let folder = Folder::of_release("figure");
+    let picture = figure("green.ron", "middle", "map", &folder).unwrap();
+    assert!(picture.contains("<svg") && picture.contains("15,000"), "{picture}");
+    assert_eq!(figure("green.ron", "middle", "no-such-view", &folder), None);
+}
+
+#[test]
+fn a_journal_and_a_strip_tell_what_their_successors_do() {
+    let folder = Folder::of_release("journal");
+    let plan = Arc::new(load(&["green.ron"], &Overrides::default(), &folder).value.unwrap());
+    let mut timeline = Timeline::new(plan.clone(), Options::default()).unwrap();
+    let words = "cordon(\"n1\")";
+    timeline.act(UserAction::new(action(words, Lang::En).unwrap(), words));
+    let journal = timeline.journal();
+    let [entry] = journal.entries() else { panic!("{journal:?}") };
+    assert!(entry.words == words && journal.holds(entry.at));
+    assert!(journal.written_into(&folder.text("green.ron")).unwrap().contains(words));
+
+    let Expectation::Eventually(ready) = &plan.expect[0].value else { panic!("{:?}", plan.expect) };
+    let lines = strip(&plan, &ready.that, 1..=2).unwrap();
+    let spans: Vec<_> = lines.iter().map(|line| (line.seed, line.held.len())).collect();
+    assert_eq!(spans, [(1, 1), (2, 1)]);
+}
