@@ -59,6 +59,11 @@ pub(crate) fn text_or<'a>(value: &'a Value, field: &str, otherwise: &'a str) -> 
     value.get(field).and_then(Value::as_str).unwrap_or(otherwise)
 }
 
+/// The first of these fields that is there: cases spell some fields in more than one way.
+pub(crate) fn either<'a>(value: &'a Value, fields: &[&str]) -> &'a Value {
+    fields.iter().find_map(|field| value.get(field)).unwrap_or(&Value::Null)
+}
+
 /// Whether the two are the same; if not, says so about `what`.
 pub(crate) fn same<T: PartialEq + Debug>(what: &str, got: &T, want: &T) -> Result<(), String> {
     if got == want { Ok(()) } else { Err(format!("{what}: got {got:?}, expected {want:?}")) }

@@ -140,8 +140,10 @@ fn replica_calc(input: &Value, expect: &Value) -> Result<(), String> {
 fn judge(result: Result<Proposal, Str>, expect: &Value) -> Result<(), String> {
     match (result, expect["error"].as_str()) {
         (Err(why), Some(wanted)) => {
+            // A case paraphrases the error: its words come in their order, articles aside.
             let mut words = why.split(' ');
-            if wanted.split(' ').all(|wanted| words.any(|word| word == wanted)) {
+            let mut telling = wanted.split(' ').filter(|word| !["a", "an", "the"].contains(word));
+            if telling.all(|wanted| words.any(|word| word == wanted)) {
                 Ok(())
             } else {
                 Err(format!("error: got {why:?}, expected {wanted:?}"))

@@ -17,7 +17,7 @@ use prova::controllers::replicaset::ranking::Ranking;
 use prova::kernel::{SimTime, Span};
 use serde_json::{Value, json};
 
-use super::case::{Case, same, text_or};
+use super::case::{Case, either, same, text_or};
 use super::stage::list;
 
 /// The moment of every case; far enough from the start for any age.
@@ -150,7 +150,9 @@ fn finish_time(input: &Value, expect: &Value) -> Result<(), String> {
         pod.status.container_statuses.push(ended(&Str::new(), at_second));
     }
     let mut sidecars = Vec::new();
-    for (place, at_second) in list(&input["sidecars_finished_s"]).enumerate() {
+    for (place, at_second) in
+        list(either(input, &["sidecars_finished_s", "sidecar_finished_s"])).enumerate()
+    {
         let restart_policy = Some(RestartPolicy::Always);
         let name = Str::from(format!("sidecar-{place}"));
         pod.status.init_container_statuses.push(ended(&name, at_second));

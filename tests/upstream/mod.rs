@@ -120,4 +120,8 @@ pub(crate) const NOT_YET: &[(&str, &str)] = &[];
 /// gives (x, y). The row that the case was taken from lists (y, x) and is not compared at all; the
 /// case turned the two round and forbids the very answer.
 /// Source: kubernetes/apimachinery:pkg/labels/selector.go `Parse` (`sort.Sort(ByKey(items))`).
-pub(crate) const DISPUTED: &[&str] = &["labels-088"];
+///
+/// `labels-060`, as other folders have it: its input begins with `x in (abc,def)`, which belongs to the
+/// row before it, and expects a text without that requirement. Upstream prints every requirement.
+/// Source: kubernetes/apimachinery:pkg/labels/selector_test.go `TestToString`.
+pub(crate) const DISPUTED: &[&str] = &["labels-060", "labels-088"];

@@ -18,7 +18,7 @@ use prova::kernel::OrderedMap;
 use prova::kernel::{SimTime, Span};
 use serde_json::Value;
 
-use super::case::{Case, same, text_or};
+use super::case::{Case, either, same, text_or};
 
 /// The moment of the first look; old nodes were made three years before.
 const T0: u64 = 200_000_000;
@@ -31,6 +31,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         "monitor" => monitor(input, expect),
         "pods_not_ready" => pods_not_ready(input, expect),
         "evict" => evict(input, expect),
+        "evict_update" if input.get("taint_steps").is_some() => evict_steps(input, expect),
         "evict_update" => evict_update(input, expect),
         "evict_many" => evict_many(input, expect),
         "evict_steps" => evict_steps(input, expect),
@@ -301,7 +302,7 @@ fn evict_update(input: &Value, expect: &Value) -> Result<(), String> {
 fn evict_steps(input: &Value, expect: &Value) -> Result<(), String> {
     let tolerations = tolerations(&input["tolerations"]);
     let (mut timer, mut runs) = (None, Vec::new());
-    for (now, numbers) in (0u64..).zip(list(&input["taints"])) {
+    for (now, numbers) in (0u64..).zip(list(either(input, &["taint_steps", "taints"]))) {
         let now = Time(SimTime::from_secs(T0) + Span::millis(10 * now));
         timer = match Timer::decide(timer, stays("node1", &taints(numbers), &tolerations), now) {
             Decision::Keep => timer,
@@ -311,8 +312,13 @@ fn evict_steps(input: &Value, expect: &Value) -> Result<(), String> {
         };
         runs.push(timer.is_some());
     }
-    let wanted: Vec<bool> = list(&expect["queued"]).iter().map(|it| *it == true).collect();
-    same("queued", &runs, &wanted)
+    let queued = list(either(expect, &["queued", "queued_for_deletion"]));
+    let wanted: Vec<bool> = queued.iter().map(|it| *it == true).collect();
+    same("queued", &runs, &wanted)?;
+    // A timer that still runs after the last step deletes the pod.
+    expect["deleted"]
+        .as_bool()
+        .map_or(Ok(()), |deleted| same("deleted", &timer.is_some(), &deleted))
 }
 
 /// Every text in `value` with the name of its field, at any depth.

@@ -194,7 +194,8 @@ fn cleanup(case: &Case) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     // A mark beside the list, or a remark, means all of them.
     let marked = |(name, mark): (&String, &Value)| {
-        name.to_lowercase().contains("delet") && says_something(mark)
+        let name = name.to_lowercase();
+        (name.contains("delet") || name.contains("terminating")) && says_something(mark)
     };
     let remark = text_or(case.raw(), "note", "").to_lowercase();
     let remarked = ["already deleted", "being deleted", "deletion timestamp", "deletiontimestamp"];

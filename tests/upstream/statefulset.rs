@@ -72,6 +72,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
             let wanted = expect["max_unavailable"].as_u64();
             same("most", &u64::try_from(got).ok(), &wanted)
         }
+        "order" => order(input),
         "complete" => complete(input, expect),
         _ => case.unknown_kind(),
     }
@@ -323,6 +324,26 @@ fn same_images(what: &str, stage: &Stage, expect: &Value) -> Result<(), String> 
 
 fn number(value: &Value) -> i32 {
     value.as_i64().and_then(|number| i32::try_from(number).ok()).unwrap_or_default()
+}
+
+/// Pods go by their ordinal as a number, however the cache lists them: `foo-10` before `foo-9`.
+fn order(input: &Value) -> Result<(), String> {
+    let described = text_or(input, "pods", "").split(' ').next().unwrap_or_default();
+    let count: i32 = described.parse().map_err(|_| format!("no number of pods: {described}"))?;
+    // The order of texts differs from that of numbers only with ordinals of two digits.
+    for replicas in [count, count.max(12)] {
+        let mut stage = Stage::new(input, replicas)?;
+        stage.settle()?;
+        stage.pods.sort_by(|one, other| one.metadata.name.cmp(&other.metadata.name));
+        stage.pods.rotate_left(usize::try_from(replicas / 3).unwrap_or(0));
+        stage.set.spec.replicas = 0;
+        for left in (0..replicas).rev() {
+            stage.look()?;
+            let ordinals: Vec<i32> = stage.images().iter().map(|(ordinal, _)| *ordinal).collect();
+            same("ordinals left", &ordinals, &(0..left).collect())?;
+        }
+    }
+    Ok(())
 }
 
 fn update(input: &Value, expect: &Value) -> Result<(), String> {

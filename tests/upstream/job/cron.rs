@@ -39,8 +39,8 @@ pub(super) fn recent(input: &Value, expect: &Value) -> Result<(), String> {
         same("recent", &starts.recent, &wanted.last().and_then(moment))?;
         return same("several", &(starts.missed != missed::Missed::None), &(wanted.len() > 1));
     }
-    if expect["too_many"] == json!(true) {
-        return same("missed", &starts.missed, &missed::Missed::Many);
+    if let Some(too_many) = expect["too_many"].as_bool() {
+        return same("too many", &(starts.missed == missed::Missed::Many), &too_many);
     }
     same("earliest", &Some(starts.earliest), &moment(&expect["earliest"]))?;
     same("recent", &starts.recent, &moment(&expect["most_recent"]))?;

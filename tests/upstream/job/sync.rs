@@ -11,7 +11,7 @@ use prova::kernel::{OrderedSet, Span};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use super::super::case::{same, text_or};
+use super::super::case::{either, same, text_or};
 use super::super::stage::{list, text};
 use super::{NOW, at, ended, int, optional, pod, pods, set_ready};
 
@@ -49,7 +49,7 @@ fn job_of(input: &Value) -> Result<Job, String> {
 
 /// What the Job reported before.
 fn status_before(input: &Value) -> JobStatus {
-    let known = &input["initial_status"];
+    let known = either(input, &["initial_status", "status_before"]);
     let mut status = JobStatus {
         active: int(&known["active"]),
         succeeded: int(&known["succeeded"]),
