@@ -10,6 +10,7 @@ use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
 
+mod control_plane;
 mod explained;
 mod input;
 mod judged;

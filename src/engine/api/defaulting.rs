@@ -4,12 +4,13 @@
 //! depends on other fields, and what a program that builds objects in memory left empty. Lists
 //! are copied only when something in them is missing: pods of one template keep sharing theirs.
 //!
-//! Simplified: DNS policy, service account, security context and volumes are not simulated.
+//! Simplified: a template gets no default for a field that has no place in its type, such as
+//! `dnsPolicy`; its pods do.
 //! Source: kubernetes/kubernetes:pkg/apis/{core/v1,apps/v1,autoscaling/v2,discovery/v1}/defaults.go.
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use super::autoscaling::{
     Behavior, HorizontalPodAutoscalerSpec, MetricSpec, MetricTarget, ResourceMetric, ScalingPolicy,
@@ -17,6 +18,7 @@ use super::autoscaling::{
 };
 use super::pod::Probe;
 use super::reasons::CPU;
+use super::rest::Rest;
 use super::service::{ServicePort, ServiceType};
 use super::workload::{RollingUpdate, StrategyType};
 use super::{
@@ -38,6 +40,41 @@ const DEFAULT_UTILIZATION: i32 = 80;
 pub(super) fn pod(pod: &mut Arc<Pod>) {
     if lacks(&pod.spec) {
         pod_spec(&mut Arc::make_mut(pod).spec);
+    }
+}
+
+/// Defaults of a pod that have no field in [`PodSpec`]; pods without further such fields share them.
+static POD_DEFAULTS: LazyLock<Rest> = LazyLock::new(|| {
+    let fields = [("dnsPolicy", Value::from("ClusterFirst")), ("enableServiceLinks", true.into())];
+    let fields: Map<String, Value> =
+        fields.into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
+    fields.into()
+});
+
+/// Gives a new pod those of [`POD_DEFAULTS`] that it does not state.
+pub(super) fn new_pod(pod: &mut Pod) {
+    if pod.spec.rest.is_empty() {
+        pod.spec.rest = POD_DEFAULTS.clone();
+        return;
+    }
+    for (name, value) in POD_DEFAULTS.fields() {
+        if pod.spec.rest.get(name).is_none() {
+            pod.spec.rest.set(name, Some(value.clone()));
+        }
+    }
+}
+
+/// An update that leaves a defaulted field out does not change it.
+///
+/// Source: kubernetes/kubernetes:plugin/pkg/admission/priority/admission.go `admitPod`, for
+/// `preemptionPolicy`.
+pub(super) fn updated_pod(pod: &mut Pod, stored: &Pod) {
+    let before = &stored.spec.rest;
+    let defaults = POD_DEFAULTS.fields().filter(|(name, value)| before.get(name) == Some(value));
+    for name in defaults.map(|(name, _)| name.as_str()).chain(["preemptionPolicy"]) {
+        if let (None, Some(value)) = (pod.spec.rest.get(name), before.get(name)) {
+            pod.spec.rest.set(name, Some(value.clone()));
+        }
     }
 }
 

@@ -215,10 +215,11 @@ impl Describe for Job {
 
     fn prepare_for_create(&mut self) {
         self.status = JobStatus::default();
+        self.generate_selector();
+        // Upstream's default makes both one map, so the generated labels appear on the Job, too.
         if self.metadata.labels.is_empty() {
             self.metadata.labels = self.spec.template.metadata.labels.clone();
         }
-        self.generate_selector();
     }
 
     fn same_spec(&self, other: &Self) -> bool {

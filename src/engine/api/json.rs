@@ -51,6 +51,18 @@ pub(super) fn read_noting<'j, T: Deserialize<'j>>(
     T::deserialize(Reader { json, walk: &mut Walk { path: Path::default(), unknown } })
 }
 
+/// Removes every field that is `null`, at any depth; items of lists stay.
+#[doc(hidden)]
+pub fn remove_nulls(json: &mut Value) {
+    if let Value::Object(fields) = json {
+        fields.retain(|_, value| !value.is_null());
+        fields.values_mut().for_each(remove_nulls);
+    }
+    if let Value::Array(items) = json {
+        items.iter_mut().for_each(remove_nulls);
+    }
+}
+
 /// Where the reading stands, and who listens.
 struct Walk<'j, 'u> {
     path: Path<'j>,

@@ -36,7 +36,7 @@ macro_rules! each_kind {
             }
             stored {
                 PodTemplate("podtemplates", [], "v1", NAMESPACED, "podtemplates", COUNTED, Stored),
-                Endpoints("endpoints", ["ep"], "v1", NAMESPACED, "services/endpoints", UNCOUNTED, Stored),
+                Endpoints("endpoints", ["ep"], "v1", NAMESPACED, "services/endpoints", UNCOUNTED, Simulated),
                 CSIDriver("csidrivers", [], "storage.k8s.io/v1", CLUSTER, "csidrivers", UNCOUNTED, Simulated),
                 CSIStorageCapacity("csistoragecapacities", [], "storage.k8s.io/v1", NAMESPACED, "csistoragecapacities", UNCOUNTED, Simulated),
                 VolumeAttributesClass("volumeattributesclasses", ["vac"], "storage.k8s.io/v1", CLUSTER, "volumeattributesclasses", UNCOUNTED, Stored),

@@ -11,10 +11,10 @@
 //! | `pod_columns` `autoscaling_targets` `stored_columns` | tables that are longer: of pods, of autoscalers, of kinds without a type |
 //! | `object` | [`Object`], [`Resource`]: any object, and what all have in common |
 //! | `cel` | the language of admission policies |
-//! | `json` | reads typed values from JSON |
+//! | `json` `omitted` | reads typed values from JSON · numbers that JSON omits while they are zero |
 //! | `rest` `stored` | what was written and is not simulated: fields, and whole objects |
 //! | `custom` | what a CustomResourceDefinition asks of the objects of its kind |
-//! | `defaulting` `validation` | what the API server fills in, and what it refuses |
+//! | `defaulting` `service_defaults` `validation` | what the API server fills in, and what it refuses |
 //! | `meta` | names, uids, versions, owners, time |
 //! | `labels` | label sets and selectors in manifests |
 //! | `selector` | selectors as people type them |
@@ -81,6 +81,8 @@ pub mod network_policy;
 pub mod node;
 pub mod node_selector;
 pub mod object;
+#[doc(hidden)]
+pub mod omitted;
 pub mod persistent_volume;
 pub mod persistent_volume_claim;
 pub mod pod;
@@ -106,6 +108,7 @@ pub mod schedule;
 pub mod selector;
 pub mod service;
 pub mod service_account;
+mod service_defaults;
 pub mod service_reach;
 pub mod stateful_set;
 pub mod storage_capacity;

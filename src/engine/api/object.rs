@@ -213,6 +213,7 @@ fn take(fields: &mut Map<String, Value>, place: &[&str]) -> Option<Map<String, V
 
 fn write<R: Resource>(object: &R) -> Value {
     let mut json = serde_json::to_value(object).unwrap_or_default();
+    super::omitted::omit_zeros(R::KIND.name(), &mut json);
     if let Some((place, spec)) = object.pod_spec()
         && !spec.rest.is_empty()
         && let Some(into) = json.pointer_mut(&format!("/{}", place.join("/")))

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
 use super::columns::{self, Column};
 use super::describe::Describe;
@@ -27,6 +28,10 @@ const MODES: [&str; 4] = ["ReadWriteOnce", "ReadOnlyMany", "ReadWriteMany", "Rea
 /// Source: kubernetes-sigs/sig-storage-lib-external-provisioner:controller/controller.go
 /// `annDynamicallyProvisioned`.
 pub const PROVISIONED_BY: Str = arcstr::literal!("pv.kubernetes.io/provisioned-by");
+
+/// Annotation of a volume or a claim: a controller chose the other side, not the user.
+#[doc(hidden)]
+pub const BOUND_BY_CONTROLLER: Str = arcstr::literal!("pv.kubernetes.io/bound-by-controller");
 
 /// Nobody has looked at it yet.
 pub const PENDING: Str = arcstr::literal!("Pending");
@@ -182,10 +187,33 @@ pub fn best_match<'v>(
 /// The class of attributes that a claim asks for or a volume has; empty: none.
 fn attributes(meta: &ObjectMeta) -> &str {
     let said = meta.rest.get("spec").and_then(|spec| spec.get("volumeAttributesClassName"));
-    said.and_then(serde_json::Value::as_str).unwrap_or_default()
+    said.and_then(Value::as_str).unwrap_or_default()
 }
 
 impl PersistentVolume {
+    /// Names a claim in `claimRef`.
+    #[doc(hidden)]
+    pub fn refer_to(&mut self, claim: &ObjectMeta) {
+        let (namespace, name) = (claim.namespace.clone(), claim.name.clone());
+        self.spec.claim_ref = Some(ClaimReference { namespace, name, uid: claim.uid });
+        let rest = &mut self.metadata.rest;
+        let mut spec = rest.get("spec").and_then(Value::as_object).cloned().unwrap_or_default();
+        let kind = json!({"apiVersion": "v1", "kind": "PersistentVolumeClaim"});
+        spec.insert("claimRef".to_owned(), kind);
+        rest.set("spec", Some(Value::Object(spec)));
+    }
+
+    /// Gives the volume to a claim, and notes when it was not reserved for that claim.
+    ///
+    /// Source: kubernetes/component-helpers:storage/volume/pv_helpers.go `GetBindVolumeToClaim`.
+    #[doc(hidden)]
+    pub fn bind_to(&mut self, claim: &PersistentVolumeClaim) {
+        if !self.is_kept_for(claim) {
+            self.metadata.annotations = self.metadata.annotations.with(BOUND_BY_CONTROLLER, "yes");
+        }
+        self.refer_to(&claim.metadata);
+    }
+
     /// Whether it is kept for this claim, or this claim has it.
     #[must_use]
     pub fn is_kept_for(&self, claim: &PersistentVolumeClaim) -> bool {
@@ -333,11 +361,11 @@ impl Describe for PersistentVolume {
         Column::new("StorageClass", |it, _| it.class().to_owned()),
         Column::new("VolumeAttributesClass", |it, _| {
             let name = it.metadata.rest.at("/spec/volumeAttributesClassName");
-            name.and_then(serde_json::Value::as_str).unwrap_or("<unset>").to_owned()
+            name.and_then(Value::as_str).unwrap_or("<unset>").to_owned()
         }),
         Column::new("Reason", |it, _| {
             let reason = it.metadata.rest.at("/status/reason");
-            reason.and_then(serde_json::Value::as_str).unwrap_or_default().to_owned()
+            reason.and_then(Value::as_str).unwrap_or_default().to_owned()
         }),
         Column::AGE,
         Column::wide("VolumeMode", |it, _| columns::or_unset(&it.spec.volume_mode)),

@@ -325,6 +325,7 @@ impl Describe for Pod {
     }
 
     fn prepare_for_create(&mut self) {
+        defaulting::new_pod(self);
         let qos_class = Some(self.spec.qos_class());
         self.status = PodStatus { qos_class, ..PodStatus::default() };
         if !self.spec.scheduling_gates.is_empty() {
@@ -335,6 +336,10 @@ impl Describe for Pod {
             let gated = Condition::new(super::reasons::POD_SCHEDULED, false, reason, why);
             self.status.conditions.0.push(gated);
         }
+    }
+
+    fn prepare_for_update(&mut self, stored: &Self) {
+        defaulting::updated_pod(self, stored);
     }
 
     fn same_spec(&self, other: &Self) -> bool {

@@ -14,6 +14,7 @@ use super::labels::Labels;
 use super::meta::{ObjectKey, ObjectMeta, Str, Time};
 use super::misc::ObjectReference;
 use super::reasons;
+use super::service_defaults;
 use super::service_reach::Hints;
 use super::validation::{self, FieldError};
 
@@ -248,13 +249,13 @@ impl Describe for Service {
                 port.node_port = 0;
             }
         }
-        if new.kind != old.kind || self.metadata.rest.at("/spec/healthCheckNodePort").is_some() {
-            self.leave_type_of(stored);
-        }
+        service_defaults::follow_cluster_ip(self, stored);
+        self.leave_type_of(stored);
     }
 
     fn complete(this: &mut Arc<Self>) {
         defaulting::service(this);
+        service_defaults::complete(this);
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {

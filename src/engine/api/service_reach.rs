@@ -18,7 +18,7 @@ use crate::kernel::Span;
 /// How long a client stays with its pod if nobody says.
 /// Source: kubernetes/kubernetes:staging/src/k8s.io/api/core/v1/types.go
 /// `DefaultClientIPServiceAffinitySeconds`.
-const AFFINITY: Span = Span::hours(3);
+pub(super) const AFFINITY: Span = Span::hours(3);
 
 /// Whether the endpoints of a Service are shared out among the zones, and what that was called first.
 const TOPOLOGY_MODE: [&str; 2] =
@@ -71,16 +71,15 @@ impl Service {
         let kind = self.spec.kind;
         let Some(Value::Object(mut spec)) = self.metadata.rest.get("spec").cloned() else { return };
         let is_balanced = kind == ServiceType::LoadBalancer;
-        let is_outside = is_balanced
-            || kind == ServiceType::NodePort
-            || kind == ServiceType::ClusterIP && spec.get("externalIPs").is_some();
         let is_local = spec.get("externalTrafficPolicy").and_then(Value::as_str) == Some("Local");
         let has_address = kind != ServiceType::ExternalName;
+        let is_outside = has_address && self.is_on_nodes();
         for (field, is_used) in [
             ("allocateLoadBalancerNodePorts", is_balanced),
             ("clusterIPs", has_address),
             ("externalTrafficPolicy", is_outside),
             ("healthCheckNodePort", is_balanced && is_local),
+            ("internalTrafficPolicy", has_address),
             ("ipFamilies", has_address),
             ("ipFamilyPolicy", has_address),
             ("loadBalancerClass", is_balanced),
@@ -90,7 +89,7 @@ impl Service {
                 spec.remove(field);
             }
         }
-        self.metadata.rest.set("spec", Some(Value::Object(spec)));
+        self.metadata.rest.set("spec", (!spec.is_empty()).then_some(Value::Object(spec)));
     }
 
     /// How long a client stays with the pod it was sent to; none when every connection is on its own.

@@ -159,8 +159,14 @@ const COMPONENTS: [&str; 3] =
 ///
 /// Simplified: the proxy also does the work of the network agent and reads routes for ingress controllers;
 /// clouds and drivers of volumes bring programs of their own. The roles for all that are not written down.
-const ADD_ONS: [&str; 4] =
-    ["cluster-autoscaler", "external-attacher", "external-provisioner", "kube-proxy"];
+/// `kube-aggregator` stands for a part of the API server itself.
+const ADD_ONS: [&str; 5] = [
+    "cluster-autoscaler",
+    "external-attacher",
+    "external-provisioner",
+    "kube-aggregator",
+    "kube-proxy",
+];
 
 /// An account that may do what it did before the run, as a component may.
 pub(super) fn trusted(user: &Str) -> Identity {

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use crate::api::service::ServiceType;
 use crate::api::validation::FieldError;
-use crate::api::{Object, Service};
+use crate::api::{Describe, Object, Service};
 use crate::kernel::Stream;
 use crate::wire::etcd::Key;
 
@@ -59,6 +59,8 @@ pub(super) fn allocate(object: &mut Object, config: &Config, chance: &mut Stream
     if has_address(service) && service.spec.cluster_ip.is_empty() {
         let address = draw(config.service_cluster_ip_range, chance);
         Arc::make_mut(service).spec.cluster_ip = address;
+        // `clusterIPs` follows the address.
+        Describe::complete(service);
     }
     let wants = has_node_ports(service);
     if service.spec.ports.iter().all(|port| (port.node_port != 0) == wants) {

@@ -88,7 +88,9 @@ fn serves(definition: &Stored, kind: Kind) -> bool {
 /// time before the definition was changed, and leaves silently.
 fn applied(object: &Object) -> Option<Object> {
     let text = object.meta().annotations.get(&ANNOTATION_LAST_APPLIED)?;
-    Object::from_json(object.kind(), serde_json::from_str(text).ok()?).ok()
+    let mut written: serde_json::Value = serde_json::from_str(text).ok()?;
+    crate::api::json::remove_nulls(written.get_mut("metadata")?);
+    Object::from_json(object.kind(), written).ok()
 }
 
 /// Whether a change is one of labels alone; what is applied has a new annotation, too.

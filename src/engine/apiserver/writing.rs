@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::api::{Kind, Object, Time, certificates, validation};
+use crate::api::{Kind, Object, ObjectMeta, Time, certificates, validation};
 use crate::wire::Cx;
-use crate::wire::api::{ApiCall, ApiOk};
+use crate::wire::api::{ApiCall, ApiOk, Status};
 use crate::wire::etcd::{Key, KeyValue, TxnResponse};
 
 use super::admission::{Attributes, Operation, Stop, Told};
@@ -97,6 +97,7 @@ impl ApiServer {
         let sent = cx.tells_details().then(|| wanted.clone());
         self.know_rights();
         custom::look_up(&self.attributes(cx, call, None))?;
+        let is_unnamed = wanted.meta().name.is_empty();
         let now = cx.now();
         let mut env = Env { now, chance: cx.chance(UID) };
         let mut object = registry::create(&mut env, wanted)?;
@@ -114,7 +115,7 @@ impl ApiServer {
         let mut told = cx.tells_details().then(Vec::new);
         let admitted = admission::admit(&attributes, Some(&mut object), &mut told);
         call.told = told;
-        admitted?;
+        admitted.map_err(|stop| if is_unnamed { unnamed(stop, object.meta()) } else { stop })?;
         object.complete();
         self.may_grant(call, (&object, None))?;
         call.stage = Stage::Validation;
@@ -358,6 +359,16 @@ impl ApiServer {
         call.step = Step::Write(Box::new(Pending { write, shown }));
         self.ask(cx, id, call, request)
     }
+}
+
+/// A refusal by mutating admission of an object that was sent without a name. Upstream generates the
+/// name only after that phase, so the message has the prefix alone: `pods "web-" is forbidden`.
+///
+/// Source: kubernetes/apiserver:pkg/admission/errors.go `extractResourceName`.
+fn unnamed(stop: Stop, meta: &ObjectMeta) -> Stop {
+    let Stop::Refused(status) = stop else { return stop };
+    let (name, prefix) = (format!("\"{}\"", meta.name), format!("\"{}\"", meta.generate_name));
+    Stop::Refused(Status { message: status.message.replace(&name, &prefix).into(), ..status })
 }
 
 /// The answer to a change that changes nothing.

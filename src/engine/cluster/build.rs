@@ -327,6 +327,7 @@ impl Actors<'_> {
             schedulers: planes
                 .clone()
                 .map(|n| Scheduler::new(self.configs.scheduler.clone(), balancer, identity(n)))
+                .map(|scheduler| scheduler.hiding_taints(self.spec.kubernetes.hides_taints()))
                 .map(Shared::new)
                 .collect(),
             controllers: planes

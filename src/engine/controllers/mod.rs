@@ -16,13 +16,14 @@
 //! | `config` | the flags |
 //! | `key_names` | how their keys read |
 //! | `claim` `adoption` `expectations` `revisions` | what several controllers need |
-//! | `deployment` `replicaset` `statefulset` `daemonset` `job` `cronjob` `garbage_collector` `pod_gc` `namespace` `node_lifecycle` `taint_eviction` `endpoint_slice` `hpa` `service_account` `service_account_token` `root_ca_publisher` `disruption` `resource_quota` `service_lb` `ingress` `gateway` `certificates` `volume_binder` `volume_provisioner` `attach_detach` `pvc_protection` `pv_protection` `ephemeral_volume` `resource_claim` `device_taint_eviction` | controllers |
+//! | `deployment` `replicaset` `statefulset` `daemonset` `job` `cronjob` `garbage_collector` `pod_gc` `namespace` `node_lifecycle` `taint_eviction` `endpoint_slice` `endpoint_slice_mirroring` `api_service` `hpa` `service_account` `service_account_token` `root_ca_publisher` `disruption` `resource_quota` `service_lb` `ingress` `gateway` `certificates` `volume_binder` `volume_provisioner` `attach_detach` `pvc_protection` `pv_protection` `ephemeral_volume` `resource_claim` `device_taint_eviction` | controllers |
 //! | `prometheus_operator` `longhorn_manager` | programs that people install, and whose manifests alone do not tell which pods there will be |
 //!
 //! Floor: 3
 //! Imports: kernel, api, wire, client
 
 pub mod adoption;
+mod api_service;
 pub mod attach_detach;
 pub mod caches;
 pub mod causes;
@@ -37,6 +38,7 @@ pub mod deployment;
 pub mod device_taint_eviction;
 pub mod disruption;
 pub mod endpoint_slice;
+mod endpoint_slice_mirroring;
 pub mod ephemeral_volume;
 pub mod expectations;
 pub mod garbage_collector;

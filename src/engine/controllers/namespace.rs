@@ -2,7 +2,8 @@
 //!
 //! One look: read the namespace afresh, list every kind in it, delete what is there, list again;
 //! nothing left → take the finalizer `kubernetes` off; something left → look again later (pods
-//! take their grace period).
+//! take their grace period). While an APIService is not available, nobody can tell whether the
+//! namespace has objects of its kinds: the rest is deleted, and the namespace stays Terminating.
 //!
 //! Soft state: none.
 //!
@@ -17,6 +18,7 @@ use crate::client::RetryLimit;
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Part, Patch, Scope, Spelling};
 
+use super::api_service;
 use super::caches::Change;
 use super::config::Config;
 use super::reconcile::{Answer, Controller, Next, Plan, Queue, View, answered_object, is_failure};
@@ -106,7 +108,7 @@ impl Controller for NamespaceController {
                 Plan::then(calls, Doing::Delete(namespace))
             }
             Doing::Delete(namespace) => Plan::then(lists(view, &key.name), Doing::Count(namespace)),
-            Doing::Count(namespace) => count(&namespace, &answers, view.now),
+            Doing::Count(namespace) => count(view, &namespace, &answers),
         }
     }
 }
@@ -142,7 +144,7 @@ fn delete(object: &Object) -> ApiCall {
 /// What is left in a namespace, as its conditions tell.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/namespace/deletion/status_condition_utils.go.
-fn conditions(answers: &[Answer], now: Time) -> Vec<Condition> {
+fn conditions(answers: &[Answer], undiscovered: &[String]) -> Vec<Condition> {
     let mut kinds: OrderedMap<String, usize> = OrderedMap::new();
     let mut finalizers: OrderedMap<&Str, usize> = OrderedMap::new();
     for object in found(answers) {
@@ -153,11 +155,7 @@ fn conditions(answers: &[Answer], now: Time) -> Vec<Condition> {
         }
     }
     let condition = |kind: &'static str, holds: bool, reason: &'static str, message: String| {
-        let (kind, reason) = (Str::from(kind), Str::from(reason));
-        Condition {
-            last_transition_time: Some(now),
-            ..Condition::new(kind, holds, reason, message.into())
-        }
+        Condition::new(kind.into(), holds, reason.into(), message.into())
     };
     let left: Vec<String> = kinds
         .iter()
@@ -173,7 +171,17 @@ fn conditions(answers: &[Answer], now: Time) -> Vec<Condition> {
     );
     let removed = "All content successfully removed".to_owned();
     let gone = "All content-preserving finalizers finished".to_owned();
+    let parsed = "All legacy kube types successfully parsed".to_owned();
+    let deleted = "All content successfully deleted, may be waiting on finalization".to_owned();
     vec![
+        discovery(undiscovered),
+        condition(
+            "NamespaceDeletionGroupVersionParsingFailure",
+            false,
+            "ParsedGroupVersions",
+            parsed,
+        ),
+        condition("NamespaceDeletionContentFailure", false, "ContentDeleted", deleted),
         if left.is_empty() {
             condition("NamespaceContentRemaining", false, "ContentRemoved", removed)
         } else {
@@ -187,17 +195,54 @@ fn conditions(answers: &[Answer], now: Time) -> Vec<Condition> {
     ]
 }
 
-/// Nothing left: the namespace may go. Else: look again after half of the longest grace period.
-fn count(namespace: &Object, answers: &[Answer], now: Time) -> Plan<Doing> {
+/// The condition that names the group versions whose resources could not be discovered.
+///
+/// Source: as above, `ProcessDiscoverResourcesErr`; kubernetes/client-go:discovery
+/// `ErrGroupDiscoveryFailed`, `StaleGroupVersionError`.
+fn discovery(undiscovered: &[String]) -> Condition {
+    let kind = arcstr::literal!("NamespaceDeletionDiscoveryFailure");
+    if undiscovered.is_empty() {
+        let message = "All resources successfully discovered".into();
+        return Condition::new(kind, false, "ResourcesDiscovered".into(), message);
+    }
+    let stale = |name: &String| format!("{name}: stale GroupVersion discovery: {name}");
+    let message = format!(
+        "Discovery failed for some groups, {} failing: unable to retrieve the complete list of \
+         server APIs: {}",
+        undiscovered.len(),
+        undiscovered.iter().map(stale).collect::<Vec<_>>().join(", ")
+    );
+    Condition::new(kind, true, "DiscoveryFailed".into(), message.into())
+}
+
+/// The write of the conditions, if one of them changed.
+fn report(namespace: &Object, wanted: Vec<Condition>, now: Time) -> Option<ApiCall> {
+    let mut conditions = namespace.conditions().cloned().unwrap_or_default();
+    let mut changed = false;
+    for condition in wanted {
+        changed |= conditions.set(condition, now);
+    }
+    let patch = Box::new(Patch::Conditions(conditions.0.to_vec()));
+    changed.then(|| ApiCall::Patch { kind: Kind::Namespace, key: namespace.key(), patch })
+}
+
+/// Nothing left: the namespace may go. Else: look again after half of the longest grace period, or,
+/// when discovery fails, later after each failure.
+fn count(view: &View<'_>, namespace: &Object, answers: &[Answer]) -> Plan<Doing> {
     let grace = |object: &Object| {
         let seconds = object.meta().deletion_grace_period_seconds.unwrap_or(0);
         u64::try_from(seconds).unwrap_or(0)
     };
-    if let Some(longest) = found(answers).map(grace).max() {
-        let patch = Box::new(Patch::Conditions(conditions(answers, now)));
-        let call = ApiCall::Patch { kind: Kind::Namespace, key: namespace.key(), patch };
-        let next = Next::Done { after: Some(Span::secs(longest / 2 + 1)) };
-        return Plan { calls: vec![call], events: Vec::new(), next };
+    let undiscovered = api_service::unavailable(view.caches);
+    let next = if undiscovered.is_empty() {
+        let longest = found(answers).map(grace).max();
+        longest.map(|longest| Next::Done { after: Some(Span::secs(longest / 2 + 1)) })
+    } else {
+        Some(Next::Retry)
+    };
+    if let Some(next) = next {
+        let call = report(namespace, conditions(answers, &undiscovered), view.now);
+        return Plan { calls: call.into_iter().collect(), events: Vec::new(), next };
     }
     let Some(namespace) = namespace.as_kind::<Namespace>() else { return Plan::done() };
     let mut finished = Namespace::clone(namespace);

@@ -31,6 +31,7 @@ use crate::kernel::{EventId, SimTime, Span};
 use crate::wire::api::{ApiCall, ApiOk, Part, Spelling, Status, StatusReason};
 use crate::wire::metrics::{PodPlace, Usage};
 
+use super::api_service::ApiServiceController;
 use super::attach_detach::AttachDetachController;
 use super::caches::{Caches, Change};
 use super::causes::Causes;
@@ -42,6 +43,7 @@ use super::deployment::DeploymentController;
 use super::device_taint_eviction::DeviceTaintEvictionController;
 use super::disruption::DisruptionController;
 use super::endpoint_slice::EndpointSliceController;
+use super::endpoint_slice_mirroring::EndpointSliceMirroringController;
 use super::ephemeral_volume::EphemeralVolumeController;
 use super::garbage_collector::GarbageCollector;
 use super::gateway::GatewayController;
@@ -106,6 +108,8 @@ pub const CONTROLLERS: &[Entry] = &[
     Runner::<DeviceTaintEvictionController>::ENTRY,
     Runner::<PrometheusOperator>::ENTRY,
     Runner::<LonghornManager>::ENTRY,
+    Runner::<EndpointSliceMirroringController>::ENTRY,
+    Runner::<ApiServiceController>::ENTRY,
 ];
 
 /// One controller.

@@ -9,10 +9,13 @@
 //! Simplified: a volume whose binding was interrupted is not given back.
 //! Source: kubernetes/kubernetes:pkg/controller/volume/persistentvolume/pv_controller.go.
 
+mod reclaim;
+
 use std::sync::Arc;
 
 use crate::api::persistent_volume::{
-    AVAILABLE, BOUND, ClaimReference, PENDING, PersistentVolumeStatus, RELEASED, best_match,
+    AVAILABLE, BOUND, BOUND_BY_CONTROLLER, ClaimReference, PENDING, PersistentVolumeStatus,
+    RELEASED, best_match,
 };
 use crate::api::persistent_volume_claim::{
     BIND_COMPLETED, PROVISIONER, PersistentVolumeClaimStatus, SELECTED_NODE,
@@ -161,7 +164,7 @@ fn missing(claim: &PersistentVolumeClaim, volume: &PersistentVolume) -> Option<A
     };
     if volume.spec.claim_ref.as_ref() != Some(&owner) {
         let mut volume = volume.clone();
-        volume.spec.claim_ref = Some(owner);
+        volume.bind_to(claim);
         return Some(ApiCall::Update { object: volume.into(), part: Part::Main });
     }
     if volume.status.phase != BOUND {
@@ -170,6 +173,9 @@ fn missing(claim: &PersistentVolumeClaim, volume: &PersistentVolume) -> Option<A
     let name = &volume.metadata.name;
     if claim.spec.volume_name != *name || meta.annotations.get(&BIND_COMPLETED).is_none() {
         let mut claim = claim.clone();
+        if claim.spec.volume_name != *name {
+            claim.metadata.annotations = meta.annotations.with(BOUND_BY_CONTROLLER, "yes");
+        }
         claim.spec.volume_name = name.clone();
         claim.metadata.annotations = claim.metadata.annotations.with(BIND_COMPLETED, "yes");
         return Some(ApiCall::Update { object: claim.into(), part: Part::Main });
@@ -216,11 +222,11 @@ fn look_at_volume(view: &View<'_>, volume: &Arc<PersistentVolume>) -> Plan<Doing
             if has_it { set_phase(volume, &BOUND) } else { Plan::done() }
         }
         // The cache may be a little behind.
-        _ if volume.status.phase != RELEASED => {
+        _ if volume.status.phase != RELEASED && volume.status.phase != reclaim::FAILED => {
             let kind = Kind::PersistentVolumeClaim;
             Plan::then(vec![ApiCall::Get { kind, key }], Doing::Ask(volume.clone()))
         }
-        _ => Plan::done(),
+        _ => reclaim::reclaim(volume),
     }
 }
 

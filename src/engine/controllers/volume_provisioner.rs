@@ -16,7 +16,7 @@ use serde_json::{Map, Value, json};
 
 use crate::api::labels::Operator;
 use crate::api::persistent_volume::{
-    ClaimReference, PROVISIONED_BY, PersistentVolumeSpec, RELEASED, VolumeNodeAffinity,
+    PROVISIONED_BY, PersistentVolumeSpec, RELEASED, VolumeNodeAffinity,
 };
 use crate::api::persistent_volume_claim::{PROVISIONER, SELECTED_NODE};
 use crate::api::pod::{NodeSelector, NodeSelectorTerm};
@@ -148,6 +148,7 @@ impl VolumeProvisioner {
         self.since.remove(&meta.uid);
         let node = node.flatten().map(AsRef::as_ref);
         let mut volume = volume(view, name.clone(), (claim, class), node);
+        volume.refer_to(meta);
         let refused = refusal(class, claim, node.is_some());
         let taken = match refused.map_or_else(|| room::take(view, &mut volume, node), Err) {
             Ok(taken) => taken,
@@ -301,11 +302,6 @@ fn volume(
     node: Option<&Node>,
 ) -> PersistentVolume {
     let (meta, wanted) = (&claim.metadata, &claim.spec);
-    let owner = ClaimReference {
-        namespace: meta.namespace.clone(),
-        name: meta.name.clone(),
-        uid: meta.uid,
-    };
     let mut metadata = ObjectMeta::named("", name.clone());
     metadata.annotations = metadata.annotations.with(PROVISIONED_BY, class.provisioner.clone());
     metadata.rest.set("spec", unread(claim, class));
@@ -313,7 +309,6 @@ fn volume(
         capacity: wanted.resources.requests.clone(),
         access_modes: wanted.access_modes.clone(),
         storage_class_name: class.metadata.name.clone(),
-        claim_ref: Some(owner),
         persistent_volume_reclaim_policy: class.reclaim_policy.clone(),
         volume_mode: wanted.volume_mode.clone(),
         ..PersistentVolumeSpec::default()

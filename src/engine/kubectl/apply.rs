@@ -2,7 +2,8 @@
 //!
 //! kubectl writes what it applied into an annotation. When it applies again it compares three
 //! versions: what was applied last, what is applied now, and what is there. A field that was applied
-//! and no longer is goes; a field that was never applied (an autoscaler's `replicas`) stays as it is.
+//! and no longer is goes; a field that was never applied (an autoscaler's `replicas`) stays as it is,
+//! unless the manifest sets it to `null`.
 //! An object that is refused does not stop the rest.
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/apply/{apply,patcher}.go;
@@ -13,6 +14,7 @@ use std::collections::VecDeque;
 use serde_json::{Map, Value};
 
 use crate::api::custom::is_same_version;
+use crate::api::json::remove_nulls;
 use crate::api::reasons::ANNOTATION_LAST_APPLIED;
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::wire::api::{ApiCall, ApiOk, Patch, Status, StatusReason};
@@ -183,8 +185,8 @@ fn namespaced(object: &Object) -> Object {
 /// The merge patch that brings `current` to what `wanted` says; none when nothing differs.
 fn change(current: &Object, wanted: &Object) -> Option<Value> {
     let last = applied(current).unwrap_or(Value::Null);
-    let present = current.to_json();
-    let next = match applied(wanted) {
+    let mut present = current.to_json();
+    let mut next = match applied(wanted) {
         Some(mut written) => {
             let text = wanted.meta().annotations.get(&ANNOTATION_LAST_APPLIED).map(Str::as_str);
             written["metadata"]["annotations"][ANNOTATION_LAST_APPLIED.as_str()] = text.into();
@@ -200,6 +202,10 @@ fn change(current: &Object, wanted: &Object) -> Option<Value> {
             Strategy::without_past().merged(&present, &Value::Null, &json)
         }
     };
+    if !matches!(wanted.kind(), Kind::Custom(_)) {
+        // A list that is replaced as a whole still has its `null` fields, which mean "not set".
+        [&mut present, &mut next].into_iter().for_each(remove_nulls);
+    }
     difference(&present, &next)
 }
 

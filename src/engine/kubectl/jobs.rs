@@ -10,18 +10,17 @@ use crate::api::Object;
 use crate::api::ObjectKey;
 use crate::api::ObjectMeta;
 use crate::api::OwnerReference;
-use crate::api::ReplicaSet;
 use crate::api::Resource;
 use crate::api::Str;
 use crate::api::Time;
-use crate::api::reasons::{ANNOTATION_REVISION, LABEL_POD_TEMPLATE_HASH};
 use crate::kernel::{SimTime, Span};
 use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Part, Patch, Scope, Status, StatusReason};
 use crate::wire::kubectl::Command;
 
 use super::apply::Apply;
 use super::drain::Drain;
-use super::template;
+use super::rollout::{self, RESTARTED_AT, Undo};
+use super::{overwrite, template};
 
 /// What a job does next.
 #[derive(Clone, Debug)]
@@ -77,9 +76,6 @@ enum Edit {
     Pause(bool),
     Restart,
 }
-
-/// The annotation that `kubectl rollout restart` sets on the template.
-const RESTARTED_AT: Str = arcstr::literal!("kubectl.kubernetes.io/restartedAt");
 
 impl Job {
     /// Begins a command.
@@ -177,7 +173,7 @@ impl Stage {
         match self {
             Stage::Single => done(result.map(|_| Str::from("ok"))),
             Stage::Find(change) => match result {
-                Ok(_) => single(*change),
+                Ok(found) => found_for(*change, &found),
                 Err(status) => done(Err(status)),
             },
             Stage::Applying(mut apply) => {
@@ -218,7 +214,12 @@ impl Stage {
                 Err(status) => done(Err(status)),
             },
             Stage::History { key, revision, deployment } => match result {
-                Ok(ApiOk::List { items, .. }) => undo(key, revision, &deployment, &items),
+                Ok(ApiOk::List { items, .. }) => match rollout::undo(&deployment, revision, &items)
+                {
+                    Ok(Undo::Write(new)) => write_back(key, Edit::Undo { revision }, *new),
+                    Ok(Undo::Skipped(text)) => done(Ok(text)),
+                    Err(why) => refused(why),
+                },
                 Ok(ApiOk::Object(_) | ApiOk::Token(_) | ApiOk::Done) => done(Ok(Str::new())),
                 Err(status) => done(Err(status)),
             },
@@ -255,6 +256,21 @@ fn job_of(cron: &CronJob) -> api::Job {
 
 fn done(result: Result<Str, Status>) -> (Stage, Next) {
     (Stage::Single, Next::Done(result.map_err(|status| status.message)))
+}
+
+/// kubectl itself refuses, without a further call.
+const fn refused(why: Str) -> (Stage, Next) {
+    (Stage::Single, Next::Done(Err(why)))
+}
+
+/// Sends a patch, unless the object that was read for it forbids that.
+fn found_for(change: ApiCall, found: &ApiOk) -> (Stage, Next) {
+    if let (ApiCall::Patch { patch, .. }, ApiOk::Object(object)) = (&change, found)
+        && let Some(why) = overwrite::refusal(object, patch)
+    {
+        return refused(why);
+    }
+    single(change)
 }
 
 fn single(call: ApiCall) -> (Stage, Next) {
@@ -295,7 +311,7 @@ fn edited(key: ObjectKey, edit: Edit, old: Arc<Deployment>, now: SimTime) -> (St
             let changed = chosen.map(|c| c.image = image.clone()).count();
             if changed == 0 {
                 let message = format!("error: unable to find container named {container:?}");
-                return (Stage::Single, Next::Done(Err(message.into())));
+                return refused(message.into());
             }
             new.spec.template.spec.containers = containers.into();
         }
@@ -305,11 +321,18 @@ fn edited(key: ObjectKey, edit: Edit, old: Arc<Deployment>, now: SimTime) -> (St
             let next = Next::Call(ApiCall::List { kind: Kind::ReplicaSet, scope });
             return (Stage::History { key, revision: *revision, deployment: old }, next);
         }
-        Edit::Pause(paused) => new.spec.paused = *paused,
-        Edit::Restart => {
-            let template = &mut new.spec.template.metadata;
-            template.annotations = template.annotations.with(RESTARTED_AT, Time(now).rfc3339());
+        Edit::Pause(paused) => {
+            if let Err(why) = rollout::pause(&mut new, *paused) {
+                return refused(why);
+            }
         }
+        Edit::Restart => match rollout::restarted_at(&old.into(), Time(now)) {
+            Ok(at) => {
+                let template = &mut new.spec.template.metadata;
+                template.annotations = template.annotations.with(RESTARTED_AT, at);
+            }
+            Err(why) => return refused(why),
+        },
     }
     write_back(key, edit, new)
 }
@@ -323,7 +346,8 @@ fn template_edited(
     let new = match &edit {
         Edit::Image { container, image } => template::with_image(object, container, image),
         Edit::Restart | Edit::Undo { .. } | Edit::Pause(_) => {
-            template::with_annotation(object, &RESTARTED_AT, &Time(now).rfc3339())
+            let at = rollout::restarted_at(object, Time(now));
+            at.and_then(|at| template::with_annotation(object, &RESTARTED_AT, &at))
         }
     };
     match new {
@@ -331,47 +355,11 @@ fn template_edited(
             let call = ApiCall::Update { object, part: Part::Main };
             (Stage::TemplateWrite { of, edit }, Next::Call(call))
         }
-        Err(why) => (Stage::Single, Next::Done(Err(why))),
+        Err(why) => refused(why),
     }
 }
 
 fn write_back(key: ObjectKey, edit: Edit, new: Deployment) -> (Stage, Next) {
     let call = ApiCall::Update { object: new.into(), part: Part::Main };
     (Stage::EditWrite { key, edit }, Next::Call(call))
-}
-
-/// Takes the template of the wanted revision (or of the newest one that is not the present one).
-///
-/// Source: kubernetes/kubectl:pkg/polymorphichelpers/rollback.go.
-fn undo(
-    key: ObjectKey,
-    revision: i64,
-    deployment: &Arc<Deployment>,
-    sets: &[Object],
-) -> (Stage, Next) {
-    let number = |set: &ReplicaSet| -> i64 {
-        let text = set.metadata.annotations.get(&ANNOTATION_REVISION);
-        text.and_then(|text| text.parse().ok()).unwrap_or(0)
-    };
-    let own = |set: &&Arc<ReplicaSet>| {
-        set.metadata.controller().is_some_and(|owner| owner.uid == deployment.metadata.uid)
-    };
-    let mut sets: Vec<&Arc<ReplicaSet>> =
-        sets.iter().filter_map(ReplicaSet::of).filter(own).collect();
-    sets.sort_by_key(|set| std::cmp::Reverse(number(set)));
-    let chosen =
-        if revision == 0 { sets.get(1) } else { sets.iter().find(|set| number(set) == revision) };
-    let Some(chosen) = chosen else {
-        let message = if revision == 0 {
-            Str::from("error: no rollout history found for deployment")
-        } else {
-            format!("error: unable to find specified revision {revision} in history").into()
-        };
-        return (Stage::Single, Next::Done(Err(message)));
-    };
-    let mut new = Deployment::clone(deployment);
-    new.spec.template = chosen.spec.template.clone();
-    let labels = &new.spec.template.metadata.labels;
-    new.spec.template.metadata.labels = labels.without(&LABEL_POD_TEMPLATE_HASH);
-    write_back(key, Edit::Undo { revision }, new)
 }

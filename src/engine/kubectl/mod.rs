@@ -10,6 +10,7 @@
 //! | `mod` | the actor: jobs, answers, retries, what is noted |
 //! | `jobs` | each command's program |
 //! | `apply` `drain` | that of `kubectl apply`, and of `kubectl drain` |
+//! | `rollout` `overwrite` | what `rollout`, `taint` and `label` refuse in the wrong state |
 //! | `merge` | what an apply makes of three versions of an object |
 //! | `etcdctl` | questions to etcd itself |
 //! | `flood` | a careless program on the same machine |
@@ -23,6 +24,8 @@ mod etcdctl;
 mod flood;
 mod jobs;
 pub mod merge;
+mod overwrite;
+mod rollout;
 mod template;
 
 use std::sync::Arc;

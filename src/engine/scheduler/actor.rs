@@ -112,6 +112,8 @@ pub struct Scheduler {
     /// Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go `handleSchedulingFailure`;
     /// the gate SchedulerAsyncAPICalls, which ends that, is off by default.
     pub(super) writes_failure: bool,
+    /// Whether FailedScheduling leaves out which taints a pod does not tolerate.
+    hides_taints: bool,
     flush: Alarm,
 }
 
@@ -157,13 +159,22 @@ impl Scheduler {
             cycle: Timer::default(),
             decision: None,
             writes_failure: false,
+            hides_taints: false,
             flush: Alarm::default(),
             config,
         }
     }
 
+    /// Leaves the keys and values of taints out of FailedScheduling.
+    #[must_use]
+    pub(crate) const fn hiding_taints(mut self, hides: bool) -> Self {
+        self.hides_taints = hides;
+        self
+    }
+
     /// Begins a life: watches at once, works as soon as it leads.
     pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
+        self.snapshot.hides_taints = self.hides_taints;
         self.snapshot.ignores_declared_features = !self.config.node_declared_features;
         self.snapshot.devices.ignores_extended = !self.config.extended_resources_by_class;
         self.client.start(cx);

@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use crate::api::persistent_volume::ClaimReference;
 use crate::api::persistent_volume_claim::SELECTED_NODE;
 use crate::api::storage_capacity::{Capacity, is_tracked, wanted};
 use crate::api::{
@@ -313,11 +312,7 @@ impl Claims {
         match choice {
             Choice::Volume(volume) => {
                 let mut kept = PersistentVolume::clone(volume);
-                kept.spec.claim_ref = Some(ClaimReference {
-                    namespace: meta.namespace.clone(),
-                    name: meta.name.clone(),
-                    uid: meta.uid,
-                });
+                kept.bind_to(claim);
                 let kept = Arc::new(kept);
                 self.set_volume(&volume.metadata.name, Some(kept.clone()));
                 Some(kept)

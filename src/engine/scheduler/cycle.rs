@@ -118,7 +118,7 @@ impl Algorithm {
         self.memory.turn_to(pod, snapshot.places());
         self.find(profile, pod, snapshot, (&states, only));
         match self.suitable.as_slice() {
-            [] => self.diagnose(nodes, narrowed.map(|(_, by)| by)),
+            [] => self.diagnose(nodes, narrowed.map(|(_, by)| by), snapshot.hides_taints),
             [only] => Outcome::Node(*only),
             _ => {
                 let into = (&mut self.table, &mut self.memory);
@@ -214,7 +214,12 @@ impl Algorithm {
         self.suitable[chosen]
     }
 
-    fn diagnose(&self, nodes: usize, narrowed_by: Option<PluginSet>) -> Outcome {
+    fn diagnose(
+        &self,
+        nodes: usize,
+        narrowed_by: Option<PluginSet>,
+        hides_taints: bool,
+    ) -> Outcome {
         let mut error = FitError { nodes, ..FitError::default() };
         let mut refused_by = narrowed_by.unwrap_or_default();
         let mut counts: OrderedMap<&Reason, usize> = OrderedMap::new();
@@ -222,8 +227,10 @@ impl Algorithm {
             refused_by.insert(rejection.plugin);
             *counts.entry(&rejection.reason).or_insert(0) += 1;
         }
+        let unnamed = Reason::Plain("node(s) had untolerated taint(s)");
         for (reason, count) in counts {
-            error.count(reason, count);
+            let is_hidden = hides_taints && matches!(reason, Reason::Untolerated { .. });
+            error.count(if is_hidden { &unnamed } else { reason }, count);
         }
         let absent = nodes - self.refused.len();
         if let Some(by) = narrowed_by.filter(|_| absent > 0) {

@@ -37,6 +37,8 @@ struct Placed {
 pub struct Snapshot {
     /// Whether no kubelet declares features yet, as before 1.36.
     pub(super) ignores_declared_features: bool,
+    /// Whether FailedScheduling leaves out which taints a pod does not tolerate.
+    pub(super) hides_taints: bool,
     nodes: Vec<NodeInfo>,
     /// How often each of them has changed, from 1 on.
     changes: Vec<u32>,

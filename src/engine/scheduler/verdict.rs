@@ -60,8 +60,7 @@ impl Reason {
             Reason::Plain(text) => vec![(*text).to_owned()],
             Reason::Several(texts) => texts.iter().map(|text| (*text).to_owned()).collect(),
             Reason::Text(text) => vec![text.to_string()],
-            // Simplified: newest releases say `untolerated taint(s)` here, and which one only in the
-            // scheduler's log.
+            // Some versions leave the taint out of FailedScheduling: see `Algorithm::diagnose`.
             Reason::Untolerated { key, value } => {
                 vec![format!("node(s) had untolerated taint {{{key}: {value}}}")]
             }

@@ -79,16 +79,12 @@ fn resolve(call: &Attributes<'_>, pod: &mut Arc<Pod>) -> Result<(), Stop> {
     if let Some(stated) = stated.filter(|stated| *stated != policy) {
         return refused("string value of PreemptionPolicy", stated, policy);
     }
-    if states_zero {
-        Arc::make_mut(pod).spec.rest.set("priority", None);
-    }
+    let spec = &mut Arc::make_mut(pod).spec;
+    spec.rest.set("priority", None);
+    spec.rest.set("preemptionPolicy", Some(policy.into()));
     if let Some(class) = class {
-        let spec = &mut Arc::make_mut(pod).spec;
         spec.priority = class.value;
         spec.priority_class_name = class.metadata.name.clone();
-        if never {
-            spec.rest.set("preemptionPolicy", Some("Never".into()));
-        }
     }
     Ok(())
 }

@@ -44,7 +44,6 @@ pub(super) fn bind(
     let mut next = pod.clone();
     let bound = Arc::make_mut(&mut next);
     bound.spec.node_name = node.clone();
-    bound.metadata.generation += 1;
     // What it was promised is history now (ClearingNominatedNodeNameAfterBinding, on since 1.35).
     bound.status.nominated_node_name = Str::new();
     let scheduled = Condition::new(POD_SCHEDULED, true, Str::new(), Str::new());

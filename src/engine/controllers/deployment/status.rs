@@ -228,5 +228,7 @@ fn deadline(deployment: &Deployment) -> Span {
 /// The failure of the new ReplicaSet, or else of an old one.
 fn replica_failure(all: &[Arc<ReplicaSet>], new_rs: Option<&Arc<ReplicaSet>>) -> Option<Condition> {
     let of = |rs: &Arc<ReplicaSet>| rs.status.conditions.get(&REPLICA_FAILURE).cloned();
-    new_rs.and_then(of).or_else(|| all.iter().find_map(of))
+    let failure = new_rs.and_then(of).or_else(|| all.iter().find_map(of))?;
+    // The condition of a ReplicaSet has no update time; a Deployment shows its transition as one.
+    Some(Condition { last_heartbeat_time: failure.last_transition_time, ..failure })
 }

@@ -12,19 +12,24 @@ pub mod count;
 
 use std::sync::Arc;
 
-use crate::api::{Kind, Object, ObjectKey, Pod, PodDisruptionBudget, Resource};
+use crate::api::{
+    Kind, LabelSelector, Object, ObjectKey, Pod, PodDisruptionBudget, Requirement, Resource, Str,
+};
 use crate::wire::api::{ApiCall, Part};
 
 use super::caches::Change;
 use super::config::Config;
 use super::reconcile::{Controller, Next, Plan, Queue, View, Voice};
 
+/// Begins the name in a key that stands for a pod; the name of a budget has no slash.
+const POD: &str = "pod/";
+
 /// The disruption controller.
 #[derive(Clone, Debug)]
 pub struct DisruptionController;
 
 impl Controller for DisruptionController {
-    /// A budget.
+    /// A budget; or a pod of several budgets, with `pod/` before its name.
     type Key = ObjectKey;
     type Progress = ();
 
@@ -46,10 +51,15 @@ impl Controller for DisruptionController {
         let namespace = change.key().namespace;
         let sides = [change.old.as_ref(), change.new.as_ref()];
         let pods: Vec<&Arc<Pod>> = sides.into_iter().flatten().filter_map(Pod::of).collect();
+        let mut budgets = 0;
         for budget in view.caches.in_namespace::<PodDisruptionBudget>(&namespace) {
             if pods.iter().any(|pod| budget.selects(pod)) {
                 queue.add(budget.key());
+                budgets += 1;
             }
+        }
+        if budgets > 1 {
+            queue.add(ObjectKey::new(namespace, format!("{POD}{}", change.key().name)));
         }
     }
 
@@ -60,6 +70,9 @@ impl Controller for DisruptionController {
     }
 
     fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
+        if let Some(name) = key.name.strip_prefix(POD) {
+            return warn_of_several(view, &ObjectKey::new(key.namespace.clone(), name));
+        }
         let Some(budget) = view.caches.get::<PodDisruptionBudget>(key) else { return Plan::done() };
         let selector = budget.spec.selector.as_ref();
         let pods: Vec<&Arc<Pod>> = selector
@@ -94,8 +107,43 @@ impl Controller for DisruptionController {
     }
 }
 
+/// Warns of a pod that several budgets select: it cannot be evicted.
+///
+/// Simplified: upstream then counts only the budget that it chose; here all are counted.
+/// Source: as above, `getPdbForPod`.
+fn warn_of_several(view: &View<'_>, key: &ObjectKey) -> Plan<()> {
+    let Some(pod) = view.caches.get::<Pod>(key) else { return Plan::done() };
+    let budgets = view.caches.in_namespace::<PodDisruptionBudget>(&key.namespace);
+    let mut budgets = budgets.filter(|budget| budget.selects(pod));
+    let (Some(chosen), Some(_)) = (budgets.next(), budgets.next()) else { return Plan::done() };
+    let message = format!(
+        "Pod \"{}\"/\"{}\" matches multiple PodDisruptionBudgets.  Chose \"{}\" arbitrarily.",
+        key.namespace, key.name, chosen.metadata.name
+    );
+    let mut voice = Voice::about(Kind::Pod, &pod.metadata);
+    voice.warn("MultiplePodDisruptionBudgets", message);
+    Plan::done().saying(voice.take())
+}
+
+/// A selector as Go prints it.
+///
+/// Source: kubernetes/apimachinery:pkg/apis/meta/v1/generated.pb.go `LabelSelector.String`.
+fn as_go_prints(selector: &LabelSelector) -> String {
+    let label = |(key, value): (&Str, &Str)| format!("{key}: {value},");
+    let requirement = |Requirement { key, operator, values }: &Requirement| {
+        let values = values.join(" ");
+        format!("LabelSelectorRequirement{{Key:{key},Operator:{operator:?},Values:[{values}],}},")
+    };
+    let labels: String = selector.match_labels.iter().map(label).collect();
+    let requirements: String = selector.match_expressions.iter().map(requirement).collect();
+    format!(
+        "&LabelSelector{{MatchLabels:map[string]string{{{labels}}},\
+         MatchExpressions:[]LabelSelectorRequirement{{{requirements}}},}}"
+    )
+}
+
 fn unmanaged(budget: &PodDisruptionBudget) -> String {
-    let selector = serde_json::to_string(&budget.spec.selector).unwrap_or_default();
+    let selector = budget.spec.selector.as_ref().map(as_go_prints).unwrap_or_default();
     format!(
         "Pods selected by this PodDisruptionBudget (selector: {selector}) were found to be unmanaged. As a result, the status of the PDB cannot be calculated correctly, which may result in undefined behavior. To account for these pods please set \".spec.minAvailable\" field of the PDB to an integer value."
     )

@@ -49,11 +49,11 @@ pub(super) fn scale_of<'a>(
     let missing = |what: &str| NoScale::Refused(format!("{what} \"{}\" not found", target.name));
     let (replicas, existing, selector) = if target.kind == Kind::Deployment {
         let found = caches.get::<Deployment>(&key);
-        let found = found.ok_or_else(|| missing("deployments/scale.apps"))?;
+        let found = found.ok_or_else(|| missing("deployments.apps"))?;
         (found.spec.replicas, found.status.replicas, Cow::Borrowed(&found.spec.selector))
     } else if target.kind == Kind::ReplicaSet {
         let found = caches.get::<ReplicaSet>(&key);
-        let found = found.ok_or_else(|| missing("replicasets/scale.apps"))?;
+        let found = found.ok_or_else(|| missing("replicasets.apps"))?;
         (found.spec.replicas, found.status.replicas, Cow::Borrowed(&found.spec.selector))
     } else if target.kind == Kind::StatefulSet {
         let found = caches.get::<StatefulSet>(&key);
@@ -61,7 +61,7 @@ pub(super) fn scale_of<'a>(
         (found.spec.replicas, found.status.replicas, Cow::Borrowed(&found.spec.selector))
     } else if target.kind == Kind::ReplicationController {
         let found = caches.get::<ReplicationController>(&key);
-        let found = found.ok_or_else(|| missing("replicationcontrollers/scale.autoscaling"))?;
+        let found = found.ok_or_else(|| missing("replicationcontrollers"))?;
         (
             found.spec.replicas,
             found.status.replicas,

@@ -31,6 +31,7 @@ pub mod ttl;
 use std::sync::Arc;
 
 use crate::api::{Job, Kind, LabelSelector, ObjectKey, Pod, Resource};
+use crate::client::RetryLimit;
 use crate::kernel::Span;
 
 use super::adoption::{matters, owner_of};
@@ -45,6 +46,9 @@ use look::{Memory, free};
 /// Changes of pods are gathered for so long before their Job is looked at.
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `SyncJobBatchPeriod`.
 const BATCH_PERIOD: Span = Span::secs(1);
+/// The first and the longest delay after a failed API call, such as a pod that admission refuses.
+/// Source: as above, `DefaultJobApiBackOff`, `MaxJobApiBackOff`.
+const API_BACKOFF: (Span, Span) = (Span::secs(1), Span::mins(1));
 /// Its own name in `managedBy`. Source: kubernetes/api:batch/v1/types.go `JobControllerName`.
 const OWN_NAME: &str = "kubernetes.io/job-controller";
 
@@ -76,6 +80,11 @@ impl Controller for JobController {
 
     fn workers(config: &Config) -> u32 {
         config.concurrent_job_syncs
+    }
+
+    fn retry_limit() -> RetryLimit {
+        let (base, max) = API_BACKOFF;
+        RetryLimit { base, max, qps: 0, ..RetryLimit::default() }
     }
 
     fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, Key>) {

@@ -15,6 +15,9 @@ const UPSTREAM: &[&str] = &[
     "root-ca-certificate-publisher-controller",
     "serviceaccount-token-controller",
     "endpointslice-controller",
+    "endpointslice-mirroring-controller",
+    // A part of the API server upstream: kubernetes/kube-aggregator.
+    "apiservice-available-controller",
     "replicationcontroller-controller",
     "persistentvolumeclaim-protection-controller",
     "pod-garbage-collector-controller",

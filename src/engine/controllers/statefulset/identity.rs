@@ -157,6 +157,7 @@ pub fn update_storage(set: &StatefulSet, pod: &mut Pod) {
 pub fn new_pod(set: &StatefulSet, template: &PodTemplateSpec, ordinal: i32) -> Pod {
     let metadata = ObjectMeta {
         name: format!("{}-{ordinal}", set.metadata.name).into(),
+        generate_name: format!("{}-", set.metadata.name).into(),
         namespace: set.metadata.namespace.clone(),
         labels: template.metadata.labels.clone(),
         annotations: template.metadata.annotations.clone(),

@@ -4,9 +4,12 @@
 //! or has its dots escaped as in kubectl's jsonpath, `…annotations.deployment\.kubernetes\.io/revision`.
 
 use std::fmt;
+use std::sync::LazyLock;
 
 use serde::Deserialize;
 use serde_json::Value;
+
+use crate::api::omitted::is_omitted_when_zero;
 
 /// One step of a way.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -81,8 +84,18 @@ fn bracket(letters: &mut std::str::Chars<'_>) -> Step {
 }
 
 impl FieldPath {
-    /// What stands at the end of the way; null where it leads nowhere.
+    /// What stands at the end of the way; null where it leads nowhere, and 0 for a counter that
+    /// Kubernetes omits while it is zero.
     pub fn find<'v>(&self, object: &'v Value) -> &'v Value {
+        static ZERO: LazyLock<Value> = LazyLock::new(|| Value::from(0));
+        if let ([Step::Key(part), Step::Key(field)], Some(kind)) =
+            (self.steps.as_slice(), object["kind"].as_str())
+            && object[part][field].is_null()
+            && matches!(object["apiVersion"].as_str(), Some("apps/v1" | "v1"))
+            && is_omitted_when_zero(kind, (part, field))
+        {
+            return &ZERO;
+        }
         self.steps.iter().fold(object, |at, step| match step {
             Step::Key(key) => &at[key],
             Step::Item(number) => &at[number],

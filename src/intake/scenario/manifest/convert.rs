@@ -3,7 +3,9 @@
 use serde_json::{Value as Json, json};
 
 use super::kinds::KindRow;
+use super::nulls::Nulls;
 use crate::api::custom::is_defined;
+use crate::api::json::remove_nulls;
 use crate::api::{Kind, Object, reasons};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::{FileId, Place, Span};
@@ -103,7 +105,7 @@ const ANNOTATIONS_MAX: usize = 256 * 1024;
 /// Errors: the API's own types cannot take it.
 pub(super) fn object(
     (row, mut json): (&KindRow, Json),
-    root: &Node,
+    (root, nulls): (&Node, &Nulls),
     ignored: &mut Ignored,
 ) -> Result<(Object, bool), String> {
     let kind = row.stored_as();
@@ -111,7 +113,8 @@ pub(super) fn object(
     let mut note = |path: &str| {
         ignored.add(kind, &without_indexes(path), root);
     };
-    let written = json.clone();
+    let mut written = json.clone();
+    nulls.restore(&mut written);
     let mut object = Object::read(kind, json, &mut note).map_err(|error| error.to_string())?;
     // Admission tells a stated 0 from none, which the type cannot.
     if let Object::Pod(pod) = &mut object
@@ -156,9 +159,10 @@ fn as_applied(mut object: Object, mut written: Json) -> (Object, bool) {
 /// Makes a custom resource.
 ///
 /// Errors: its metadata has another shape than Kubernetes'.
-pub(super) fn custom(kind: Kind, mut json: Json) -> Result<Object, String> {
+pub(super) fn custom(kind: Kind, mut json: Json, nulls: &Nulls) -> Result<Object, String> {
     without_server_fields(kind, &mut json);
     let object = Object::from_json(kind, json.clone()).map_err(|error| error.to_string())?;
+    nulls.restore(&mut json);
     Ok(as_applied(object, json).0)
 }
 
@@ -215,7 +219,7 @@ pub(super) fn as_written(version: &str, path: &str) -> String {
 /// Brings the JSON into the form in which the API server takes it.
 fn prepare(kind: Kind, row: &KindRow, json: &mut Json) {
     without_server_fields(kind, json);
-    without_nulls(json);
+    remove_nulls(json);
     if row.api_version == "autoscaling/v1" {
         from_v1(json);
     }
@@ -233,17 +237,6 @@ fn from_events(json: &mut Json) {
         if let Some(value) = event.remove(new) {
             event.insert(old.to_owned(), value);
         }
-    }
-}
-
-/// A field that is `null` is not there.
-fn without_nulls(json: &mut Json) {
-    if let Json::Object(fields) = json {
-        fields.retain(|_, value| !value.is_null());
-        fields.values_mut().for_each(without_nulls);
-    }
-    if let Json::Array(items) = json {
-        items.iter_mut().for_each(without_nulls);
     }
 }
 
@@ -305,7 +298,8 @@ mod tests {
                 json!({"metadata": {"name": "a"}, "data": {"a": "x".repeat(size), "b": null}});
             let row = super::super::kinds::find("ConfigMap", None).unwrap();
             let root = Node { id: 0, span: Span::default(), value: Value::Null };
-            let (object, fits) = object((row, json), &root, &mut Ignored::default()).unwrap();
+            let (object, fits) =
+                object((row, json), (&root, &Nulls::default()), &mut Ignored::default()).unwrap();
             (object.meta().annotations.get(&reasons::ANNOTATION_LAST_APPLIED).is_some(), fits)
         };
         assert_eq!(applied(1_000), (true, true));

@@ -1,6 +1,7 @@
 //! From one YAML document to one object, or to every reason why not.
 
 use super::kinds::{self, KindRow};
+use super::nulls::Nulls;
 use super::{causes, convert, refused, rules, tidy};
 use crate::api::{Kind, Object};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
@@ -179,6 +180,7 @@ impl Reading<'_> {
 
     /// A custom resource: kept as it is written. What its definition demands is not checked.
     fn custom(&mut self, (version, kind): (&str, &str), root: &Node, manifest: &mut Manifest) {
+        let nulls = Nulls::of(root);
         let mut root = root.clone();
         tidy::metadata(&mut root, true);
         let mut cx = Cx::new(self.file, self.id);
@@ -186,7 +188,7 @@ impl Reading<'_> {
         let json: Option<serde_json::Value> = de::read(&root, kind, &mut cx);
         rules::check_name(&root, &mut cx);
         let its_kind = Kind::in_version(version, kind);
-        let view = json.clone().and_then(|json| convert::custom(its_kind, json).ok());
+        let view = json.clone().and_then(|json| convert::custom(its_kind, json, &nulls).ok());
         if let Some(object) = view {
             refused::judge(object, kind, &root, &mut cx);
         }
@@ -195,7 +197,7 @@ impl Reading<'_> {
         let Some(json) = json.filter(|_| clean) else { return };
         let span = root.at(&["metadata", "name"]).map_or(root.span, |node| node.span);
         let place = Place { file: self.id, span };
-        match convert::custom(its_kind, json) {
+        match convert::custom(its_kind, json, &nulls) {
             Ok(object) => {
                 manifest.objects.push(ManifestObject { object, place, node: root });
             }
@@ -212,6 +214,7 @@ impl Reading<'_> {
         let mut early = Cx::new(self.file, self.id);
         rules::check_empty(row.kind, &root, &mut early);
         let empty = std::mem::take(&mut early.found);
+        let nulls = Nulls::of(&root);
         tidy::metadata(&mut root, is_namespaced);
         tidy::typed(&mut root, &row.shape);
         tidy::values(&mut root, row.kind);
@@ -238,7 +241,7 @@ impl Reading<'_> {
         let Some(json) = de::read(&root, row.kind, &mut plain) else { return };
         let place = root.at(&["metadata", "name"]).map_or(root.span, |node| node.span);
         let place = Place { file: self.id, span: place };
-        let object = match convert::object((row, json), &root, self.ignored) {
+        let object = match convert::object((row, json), (&root, &nulls), self.ignored) {
             Ok((object, fits)) => {
                 if !fits {
                     let large = Diagnostic::warning(&kubernetes::TOO_LARGE_TO_APPLY, place);

@@ -12,6 +12,7 @@ mod definitions;
 mod document;
 mod folder;
 mod kinds;
+mod nulls;
 mod refused;
 pub mod rules;
 mod shapes;

@@ -2,9 +2,8 @@
 //!
 //! Most fields of Kubernetes' own types cannot tell an empty value from one that is not there.
 
-use super::document::FREE;
 use super::shapes::Type;
-use crate::scenario::tree::{Node, Value};
+use crate::scenario::tree::{Entry, Node, Value};
 
 /// Choices that may be left empty: what holds them, and their names. An empty text (of a port also 0)
 /// is the same as none, so that the default is taken, or nothing is asked for.
@@ -52,6 +51,16 @@ pub(super) fn metadata(root: &mut Node, is_namespaced: bool) {
     let Some(meta) = entries.iter_mut().find(|entry| entry.key == "metadata") else { return };
     values(&mut meta.value, "metadata");
     let Value::Map(fields) = &mut meta.value.value else { return };
+    for field in fields.iter_mut() {
+        let Value::Map(pairs) = &mut field.value.value else { continue };
+        if field.key == "labels" {
+            pairs.retain(|label| !is_null(label));
+        } else if field.key == "annotations" {
+            // kubectl reads the annotations as texts, to add its own.
+            let nulls = pairs.iter_mut().filter(|annotation| is_null(annotation));
+            nulls.for_each(|annotation| annotation.value.value = Value::Str(String::new()));
+        }
+    }
     fields.retain(|field| match field.key.as_str() {
         "namespace" => is_namespaced && !is_empty(&field.value.value),
         "annotations" | "finalizers" | "labels" | "ownerReferences" => {
@@ -61,8 +70,7 @@ pub(super) fn metadata(root: &mut Node, is_namespaced: bool) {
     });
 }
 
-/// An empty value in a map of texts is an empty text, an empty choice is none, and bytes in base64 may be
-/// wrapped, as `base64` and `openssl` write them.
+/// An empty choice is none, and bytes in base64 may be wrapped, as `base64` and `openssl` write them.
 pub(super) fn values(node: &mut Node, owner: &str) {
     if let Value::Seq(items) = &mut node.value {
         items.iter_mut().for_each(|item| values(item, owner));
@@ -73,9 +81,7 @@ pub(super) fn values(node: &mut Node, owner: &str) {
         let value = &mut entry.value.value;
         let bytes =
             owner == "binaryData" || (owner, key) == ("Secret", "data") || key == "caBundle";
-        if FREE.contains(&owner) && *value == Value::Null {
-            *value = Value::Str(String::new());
-        } else if may_be_empty(owner, key)
+        if may_be_empty(owner, key)
             && (is_empty(value) || *value == Value::Int(0) && key.ends_with("Port"))
         {
             *value = Value::Null;
@@ -87,8 +93,9 @@ pub(super) fn values(node: &mut Node, owner: &str) {
     }
 }
 
-/// What Go makes of values of the type `of`: `1.0` is a whole number, since kubectl sends it as `1`; and in a
-/// list or a map `null` is the zero of its type.
+/// What Go makes of values of the type `of`: `1.0` is a whole number, since kubectl sends it as `1`; in a
+/// list `null` is the zero of its type; and a key of a map with the value `null` is not there, since
+/// `kubectl apply` removes it.
 ///
 /// Source: kubernetes-sigs/yaml:yaml.go `YAMLToJSON`; kubernetes/apimachinery:pkg/api/resource/quantity.go
 /// `UnmarshalJSON`.
@@ -103,16 +110,17 @@ pub(super) fn typed(node: &mut Node, of: &'static Type) {
         items.iter_mut().for_each(|own| member(own, item));
     }
     let Value::Map(entries) = &mut node.value else { return };
+    if matches!(of, Type::Map(_)) {
+        entries.retain(|entry| !is_null(entry));
+    }
     for entry in entries {
-        match of.under(&entry.key) {
-            Some(inner) if matches!(of, Type::Map(_)) => member(&mut entry.value, inner),
-            Some(inner) => typed(&mut entry.value, inner),
-            None => {}
+        if let Some(inner) = of.under(&entry.key) {
+            typed(&mut entry.value, inner);
         }
     }
 }
 
-/// The same for an item of a list or a value of a map.
+/// The same for an item of a list.
 fn member(node: &mut Node, of: &'static Type) {
     if node.value == Value::Null && node.id != Node::BROKEN {
         if matches!(of, Type::Text | Type::Bytes) {
@@ -122,6 +130,10 @@ fn member(node: &mut Node, of: &'static Type) {
         }
     }
     typed(node, of);
+}
+
+fn is_null(entry: &Entry) -> bool {
+    entry.value.value == Value::Null && entry.value.id != Node::BROKEN
 }
 
 fn may_be_empty(owner: &str, key: &str) -> bool {
@@ -173,7 +185,7 @@ mod tests {
             exactly: {deviceClassName: gpu@}}]}}";
         for (kind, body, empty) in [
             ("Pod", "metadata: {name: a@}, spec: {POD}", "namespace: \"\""),
-            ("Pod", "metadata: {name: a@}, spec: {POD}", "namespace: null, labels: null"),
+            ("Pod", "metadata: {name: a@}, spec: {POD}", "namespace: null, annotations: null"),
             ("Thing", "metadata: {name: a@}", "namespace: null, annotations: null"),
             ("Thing", "metadata: {name: a@}", "namespace: \"\""),
             ("Pod", "metadata: {name: a}, spec: {POD@}", "restartPolicy: \"\", dnsPolicy: \"\""),
@@ -212,12 +224,10 @@ mod tests {
                 "metadata: {{name: a}}, spec: {{containers: [{{name: c, image: x, {fields}}}]}}"
             )
         };
-        let (args, limits) = (pod("args: [a, @]"), pod("resources: {limits: {cpu: @}}"));
-        for (kind, body, written, meant) in [
-            ("Deployment", sized, "2.0", "2"),
-            ("Pod", &args, "null", "''"),
-            ("Pod", &limits, "null", "0"),
-        ] {
+        let args = pod("args: [a, @]");
+        for (kind, body, written, meant) in
+            [("Deployment", sized, "2.0", "2"), ("Pod", &args, "null", "''")]
+        {
             let text = of(kind, body);
             assert!(read(&text.replace('@', meant)).is_some(), "{text}");
             assert_eq!(

@@ -1,0 +1,234 @@
+//! EndpointSlice mirroring controller: copies the Endpoints of a Service without a selector into
+//! EndpointSlices, one for each address family and set of ports.
+//!
+//! The slices are owned by the Endpoints, so the garbage collector deletes them with it.
+//!
+//! Soft state: the slices that were created and are not in the cache yet.
+//!
+//! Simplified: no Event reports addresses that are left out.
+//! Source: kubernetes/kubernetes:pkg/controller/endpointslicemirroring.
+
+use std::sync::Arc;
+
+use serde_json::Value;
+
+use crate::api::reasons::ANNOTATION_LAST_APPLIED;
+use crate::api::service::{Endpoint, EndpointConditions, EndpointPort, SERVICE_NAME_LABEL};
+use crate::api::{
+    EndpointSlice, Kind, Object, ObjectKey, ObjectMeta, Resource as _, Service, Str, json,
+};
+use crate::client::RetryLimit;
+use crate::kernel::{OrderedMap, Span};
+use crate::wire::api::{ApiCall, DeleteOptions, Part};
+
+use super::caches::Change;
+use super::claim::owner_reference;
+use super::config::Config;
+use super::endpoint_slice::packing::MANAGED_BY_LABEL;
+use super::expectations::Expectations;
+use super::reconcile::{Answer, Controller, Plan, Queue, View};
+
+const MANAGED_BY: Str = arcstr::literal!("endpointslicemirroring-controller.k8s.io");
+const SKIP_MIRROR_LABEL: &str = "endpointslice.kubernetes.io/skip-mirror";
+/// Marks Endpoints that are a lock for leader election.
+const LEADER_ANNOTATION: &str = "control-plane.alpha.kubernetes.io/leader";
+const TRIGGER_TIME_ANNOTATION: &str = "endpoints.kubernetes.io/last-change-trigger-time";
+/// Source: `--mirroring-max-endpoints-per-subset`.
+const ENDPOINTS_MAX: usize = 1_000;
+
+/// The EndpointSlice mirroring controller.
+#[derive(Clone, Debug, Default)]
+pub(super) struct EndpointSliceMirroringController {
+    expectations: Expectations,
+}
+
+impl Controller for EndpointSliceMirroringController {
+    /// An Endpoints object, and the Service of the same name.
+    type Key = ObjectKey;
+    /// How many of the calls under way, the first ones, create a slice.
+    type Progress = usize;
+
+    const NAME: &'static str = "endpointslice-mirroring-controller";
+    const ACCOUNT: &'static str = "endpointslicemirroring-controller";
+    const KINDS: &'static [Kind] = &[Kind::Endpoints, Kind::Service, Kind::EndpointSlice];
+    const MAX_RETRIES: Option<u32> = Some(15);
+
+    fn new(_config: &Config) -> Self {
+        EndpointSliceMirroringController::default()
+    }
+
+    fn retry_limit() -> RetryLimit {
+        RetryLimit { base: Span::secs(1), max: Span::secs(100), ..RetryLimit::default() }
+    }
+
+    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+        if change.kind() == Kind::EndpointSlice {
+            let meta = change.object().meta();
+            let name = meta.labels.get(&SERVICE_NAME_LABEL).filter(|_| is_mirrored(meta));
+            let Some(name) = name else { return };
+            let key = ObjectKey::new(meta.namespace.clone(), name.clone());
+            if change.old.is_none() {
+                self.expectations.creation_observed(&key);
+            }
+            queue.add(key);
+        } else if view.caches.object(Kind::Endpoints, &change.key()).is_some() {
+            queue.add(change.key());
+        } else if change.kind() == Kind::Endpoints {
+            self.expectations.forget(&change.key());
+        }
+    }
+
+    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<usize> {
+        let Some(endpoints) = view.caches.object(Kind::Endpoints, key) else { return Plan::done() };
+        if !self.expectations.satisfied(key, view.now) {
+            return Plan::done();
+        }
+        let meta = endpoints.meta();
+        let service = view.caches.get::<Service>(key);
+        let mirrors = service.is_some_and(|service| service.spec.selector.is_empty())
+            && meta.labels.get(SKIP_MIRROR_LABEL).is_none_or(|skip| skip != "true")
+            && meta.annotations.get(LEADER_ANNOTATION).is_none();
+        let wanted = if mirrors { slices(&endpoints) } else { Vec::new() };
+        let existing = view.caches.controlled_by::<EndpointSlice>(meta.uid);
+        let existing = existing.filter(|slice| is_mirrored(&slice.metadata));
+        let (mut create, others) = changes(wanted, existing.collect());
+        if meta.is_terminating() {
+            create.clear();
+        }
+        let created = create.len();
+        self.expectations.expect_creations(key, created, view.now);
+        Plan::then(create.into_iter().chain(others).collect(), created)
+    }
+
+    fn resume(
+        &mut self,
+        _: &View<'_>,
+        key: &ObjectKey,
+        created: usize,
+        answers: Vec<Answer>,
+    ) -> Plan<usize> {
+        let refused = answers.iter().take(created).filter(|answer| answer.is_err()).count();
+        self.expectations.creations_observed(key, refused);
+        super::made_or_there(&answers)
+    }
+}
+
+fn is_mirrored(slice: &ObjectMeta) -> bool {
+    slice.labels.get(&MANAGED_BY_LABEL) == Some(&MANAGED_BY)
+}
+
+fn items<'v>(owner: &'v Value, field: &str) -> impl Iterator<Item = &'v Value> + use<'v> {
+    owner.get(field).and_then(Value::as_array).into_iter().flatten()
+}
+
+/// The slices, without names, that mirror an Endpoints object.
+fn slices(endpoints: &Object) -> Vec<EndpointSlice> {
+    let mut groups: OrderedMap<(&str, Vec<EndpointPort>), OrderedMap<Vec<Str>, Endpoint>> =
+        OrderedMap::new();
+    let written = endpoints.to_json();
+    for subset in items(&written, "subsets") {
+        let mut ports: Vec<EndpointPort> = items(subset, "ports").filter_map(port).collect();
+        ports.sort();
+        for (list, ready) in [("addresses", true), ("notReadyAddresses", false)] {
+            for endpoint in items(subset, list).filter_map(|address| endpoint(address, ready)) {
+                let is_v6 = endpoint.addresses.iter().any(|address| address.contains(':'));
+                let family = if is_v6 { "IPv6" } else { "IPv4" };
+                let group = groups.entry((family, ports.clone())).or_default();
+                if group.len() < ENDPOINTS_MAX {
+                    group.insert(endpoint.addresses.clone(), endpoint);
+                }
+            }
+        }
+    }
+    let metadata = slice_metadata(endpoints.meta());
+    let slices = groups.into_iter().map(|((family, ports), group)| EndpointSlice {
+        metadata: metadata.clone(),
+        address_type: family.into(),
+        endpoints: group.into_values().collect(),
+        ports,
+    });
+    slices.collect()
+}
+
+fn slice_metadata(endpoints: &ObjectMeta) -> ObjectMeta {
+    let labels = endpoints.labels.with(SERVICE_NAME_LABEL, endpoints.name.clone());
+    let annotations = endpoints.annotations.without(&ANNOTATION_LAST_APPLIED);
+    ObjectMeta {
+        generate_name: arcstr::format!("{}-", endpoints.name),
+        namespace: endpoints.namespace.clone(),
+        labels: labels.with(MANAGED_BY_LABEL, MANAGED_BY),
+        annotations: annotations.without(TRIGGER_TIME_ANNOTATION),
+        owner_references: vec![owner_reference(Kind::Endpoints, endpoints)].into(),
+        ..ObjectMeta::default()
+    }
+}
+
+fn port(written: &Value) -> Option<EndpointPort> {
+    let mut port: EndpointPort = json::read(written).ok()?;
+    if port.protocol.is_empty() {
+        port.protocol = arcstr::literal!("TCP");
+    }
+    Some(port)
+}
+
+fn endpoint(address: &Value, ready: bool) -> Option<Endpoint> {
+    let text = |field: &str| address.get(field).and_then(Value::as_str).map(Str::from);
+    Some(Endpoint {
+        addresses: vec![text("ip")?],
+        // Upstream leaves `serving` unset, which readers take to equal `ready`.
+        conditions: EndpointConditions { ready, serving: ready, terminating: false },
+        hostname: text("hostname").unwrap_or_default(),
+        node_name: text("nodeName").unwrap_or_default(),
+        target_ref: address.get("targetRef").and_then(|target| json::read(target).ok()),
+        ..Endpoint::default()
+    })
+}
+
+/// The calls that turn `existing` into `wanted`: those that create a slice, and the others. A slice
+/// that is no longer wanted is reused for other ports of its family.
+fn changes(
+    wanted: Vec<EndpointSlice>,
+    mut existing: Vec<&Arc<EndpointSlice>>,
+) -> (Vec<ApiCall>, Vec<ApiCall>) {
+    let mut missing = Vec::new();
+    for slice in wanted {
+        match existing.iter().position(|known| says_the_same(known, &slice)) {
+            Some(place) => _ = existing.remove(place),
+            None => missing.push(slice),
+        }
+    }
+    let (mut create, mut others) = (Vec::new(), Vec::new());
+    for mut slice in missing {
+        match existing.iter().position(|known| known.address_type == slice.address_type) {
+            Some(place) => {
+                let known = existing.remove(place);
+                let ObjectMeta { labels, annotations, .. } = slice.metadata;
+                slice.metadata = ObjectMeta { labels, annotations, ..known.metadata.clone() };
+                others.push(ApiCall::Update { object: slice.into(), part: Part::Main });
+            }
+            None => create.push(ApiCall::Create { object: slice.into() }),
+        }
+    }
+    others.extend(existing.into_iter().map(|slice| ApiCall::Delete {
+        kind: Kind::EndpointSlice,
+        key: slice.key(),
+        options: DeleteOptions::default(),
+    }));
+    (create, others)
+}
+
+/// Whether a slice needs no write. The order of ports and endpoints does not count: a slice from a
+/// real cluster has them in any order.
+fn says_the_same(known: &EndpointSlice, wanted: &EndpointSlice) -> bool {
+    fn essence(of: &Endpoint) -> (&[Str], bool, &Str, &Str) {
+        (&of.addresses, of.conditions.ready, &of.hostname, &of.node_name)
+    }
+    let (mut ports, mut endpoints) = (known.ports.clone(), known.endpoints.clone());
+    ports.sort();
+    endpoints.sort_by(|one, other| one.addresses.cmp(&other.addresses));
+    known.address_type == wanted.address_type
+        && known.metadata.labels == wanted.metadata.labels
+        && known.metadata.annotations == wanted.metadata.annotations
+        && ports == wanted.ports
+        && endpoints.iter().map(essence).eq(wanted.endpoints.iter().map(essence))
+}

@@ -1,0 +1,160 @@
+//! What controllers do about refusals, missing parts and objects that were written by hand.
+
+use super::{POD_SPEC, apply, at, core, deployment, event, field, play, step};
+
+#[test]
+fn a_job_retries_a_refused_pod_in_seconds_and_the_refusal_names_the_prefix() {
+    let job = "{apiVersion: batch/v1, kind: Job, metadata: {name: batch}, spec: {template: {spec: \
+               {restartPolicy: Never, priorityClassName: none, containers: [{name: c, image: 'app:1'}]}}}}";
+    let steps = [apply(10, &[job.to_owned()])];
+    let refusals = "event(about: \"job/batch\", reason: \"FailedCreate\")";
+    let expect = [
+        event("job/batch", "FailedCreate", "pods \"batch-\" is forbidden: no PriorityClass"),
+        // After 0, 1, 3, 7 and 15 s.
+        format!("count(of: {refusals}, at_least: 5, until: \"35s\")"),
+        format!("count(of: {refusals}, at_most: 6, until: \"35s\")"),
+    ];
+    play("refused-job", &steps, &expect);
+}
+
+#[test]
+fn the_replica_failure_of_a_deployment_has_an_update_time() {
+    let spec = POD_SPEC.replacen('{', "{serviceAccountName: none, ", 1);
+    let has_time = |place: u32| {
+        let path = format!("status.conditions[{place}].lastUpdateTime");
+        at(30, &format!("not({})", field("deployment/web", &path, "null")))
+    };
+    let failure = "condition(of: \"deployment/web\", kind: \"ReplicaFailure\", is: True)";
+    let expect = [at(30, failure), has_time(0), has_time(1), has_time(2)];
+    play("replica-failure", &[apply(10, &[deployment("", &spec)])], &expect);
+}
+
+#[test]
+fn endpoints_are_mirrored_while_their_service_has_no_selector() {
+    let service =
+        |more: &str| core("Service", "db", &format!("spec: {{{more} ports: [{{port: 80}}]}}"));
+    let endpoints = |ready: &str| {
+        let addresses = format!("addresses: [{ready}], notReadyAddresses: [{{ip: 192.0.2.9}}]");
+        core("Endpoints", "db", &format!("subsets: [{{{addresses}, ports: [{{port: 80}}]}}]"))
+    };
+    let steps = [
+        apply(10, &[endpoints("{ip: 192.0.2.1}")]),
+        apply(20, &[service("")]),
+        apply(30, &[endpoints("{ip: 192.0.2.1}, {ip: 192.0.2.2}")]),
+        step(40, "delete(\"endpointslice/db-*\")"),
+        apply(50, &[service("selector: {app: none},")]),
+        apply(60, &[service("")]),
+        step(70, "delete(\"endpoints/db\")"),
+    ];
+    let ready =
+        |at_s, count: u32| at(at_s, &format!("endpoints(service: \"db\", exactly: {count})"));
+    let expect = [
+        at(15, "not(exists(\"endpointslice/db-*\"))"),
+        ready(25, 1),
+        ready(35, 2),
+        ready(45, 2),
+        ready(55, 0),
+        ready(65, 2),
+        ready(75, 0),
+    ];
+    play("mirroring", &steps, &expect);
+}
+
+#[test]
+fn a_released_volume_fails_when_nothing_can_reclaim_it() {
+    let local = "local: {path: /d}, nodeAffinity: {required: {nodeSelectorTerms: \
+                 [{matchExpressions: [{key: kubernetes.io/os, operator: Exists}]}]}}";
+    let nfs = "nfs: {server: files.example, path: /}";
+    let rows = [
+        ("local", "Delete", local, "Failed", "no volume plugin matched"),
+        ("nfs", "Delete", nfs, "Failed", "no deletable volume plugin matched"),
+        ("data", "Delete", "hostPath: {path: /data}", "Failed", "only supports /tmp/.+"),
+        ("recycled", "Recycle", local, "Failed", "No recycler plugin found"),
+        ("csi", "Delete", "csi: {driver: d.example, volumeHandle: h}", "Released", ""),
+        ("kept", "Retain", local, "Released", ""),
+        ("tmp", "Delete", "hostPath: {path: /tmp/data}", "", ""),
+    ];
+    let (mut objects, mut expect) = (Vec::new(), Vec::new());
+    for (name, policy, source, phase, message) in rows {
+        let common = format!("storageClassName: {name}, accessModes: [ReadWriteOnce]");
+        let policy_field = format!("persistentVolumeReclaimPolicy: {policy}");
+        let spec =
+            format!("spec: {{{common}, capacity: {{storage: 1Gi}}, {policy_field}, {source}}}");
+        objects.push(core("PersistentVolume", name, &spec));
+        let spec = format!("spec: {{{common}, resources: {{requests: {{storage: 1Gi}}}}}}");
+        objects.push(core("PersistentVolumeClaim", &format!("c-{name}"), &spec));
+        let volume = format!("persistentvolume/{name}");
+        expect.push(at(35, &field(&volume, "status.phase", "Bound")));
+        let gone = format!("not(exists({volume:?}))");
+        let end = if phase.is_empty() { gone } else { field(&volume, "status.phase", phase) };
+        expect.push(at(60, &end));
+        if !message.is_empty() {
+            expect.push(event(&volume, &format!("VolumeFailed{policy}"), message));
+        }
+    }
+    let steps = [apply(10, &objects), step(40, "delete(\"persistentvolumeclaim/c-*\")")];
+    play("reclaim", &steps, &expect);
+}
+
+#[test]
+fn an_unavailable_api_service_holds_a_namespace_until_a_pod_answers() {
+    let objects = [
+        "{apiVersion: v1, kind: Namespace, metadata: {name: old}}".to_owned(),
+        "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: old}}".to_owned(),
+        core("Service", "web", "spec: {selector: {app: web}, ports: [{port: 443}]}"),
+        "{apiVersion: apiregistration.k8s.io/v1, kind: APIService, metadata: {name: v1.shop.example}, \
+         spec: {group: shop.example, version: v1, groupPriorityMinimum: 1, versionPriority: 1, \
+         service: {name: web, namespace: default}}}"
+            .to_owned(),
+    ];
+    let steps = [
+        apply(10, &objects),
+        step(15, "delete(\"namespace/old\")"),
+        apply(40, &[deployment("", POD_SPEC)]),
+    ];
+    let reason = |is| field("apiservice/v1.shop.example", "status.conditions[0].reason", is);
+    let held = "condition(of: \"namespace/old\", kind: \"NamespaceDeletionDiscoveryFailure\", \
+                is: True, reason: \"DiscoveryFailed\")";
+    let expect = [
+        at(39, &reason("MissingEndpoints")),
+        at(39, held),
+        at(39, "not(exists(\"configmap/old/c\"))"),
+        at(115, &reason("Passed")),
+        at(115, "not(exists(\"namespace/old\"))"),
+    ];
+    play("api-service", &steps, &expect);
+}
+
+#[test]
+fn events_have_the_wording_of_kubernetes() {
+    let budget = |name: &str, selector: &str| {
+        format!(
+            "{{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {{name: {name}}}, \
+             spec: {{maxUnavailable: 1, selector: {selector}}}}}"
+        )
+    };
+    let scaler = "{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: h}, \
+        spec: {maxReplicas: 2, scaleTargetRef: {apiVersion: apps/v1, kind: ReplicaSet, name: none}}}";
+    let pod = "{apiVersion: v1, kind: Pod, metadata: {name: p, labels: {app: p}}, spec: \
+               {nodeSelector: {disk: none}, containers: [{name: c, image: 'app:1'}]}}";
+    let objects = [
+        budget("a", "{matchLabels: {app: p}}"),
+        budget("b", "{matchExpressions: [{key: app, operator: In, values: [p, q]}]}"),
+        scaler.to_owned(),
+        pod.to_owned(),
+    ];
+    let steps =
+        [step(8, "taint(node: \"n1\", key: \"busy\", effect: NoSchedule)"), apply(10, &objects)];
+    let several = "Pod \"default\"/\"p\" matches multiple PodDisruptionBudgets.  Chose \"a\"";
+    let by_label = "(selector: &LabelSelector{MatchLabels:map[string]string{app: p,},\
+                    MatchExpressions:[]LabelSelectorRequirement{},})";
+    let by_expression = "{LabelSelectorRequirement{Key:app,Operator:In,Values:[p q],},},})";
+    let expect = [
+        event("pod/p", "MultiplePodDisruptionBudgets", several),
+        event("pod/p", "FailedScheduling", "2 node(s) had untolerated taint(s)"),
+        event("poddisruptionbudget/a", "UnmanagedPods", by_label),
+        event("poddisruptionbudget/b", "UnmanagedPods", by_expression),
+        event("horizontalpodautoscaler/h", "FailedGetScale", "replicasets.apps \"none\" not found"),
+    ];
+    play("wording", &steps, &expect);
+}

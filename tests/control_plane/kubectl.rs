@@ -1,0 +1,115 @@
+//! What kubectl refuses, what an undo restores, and what `null` clears.
+
+use super::{POD_SPEC, apply, at, core, deployment, field, play, step};
+
+const WEB: &str = "deployment/web";
+const REVISION: &str = "metadata.annotations['deployment.kubernetes.io/revision']";
+
+#[test]
+fn a_verb_in_the_wrong_state_is_refused_and_changes_nothing() {
+    let taint = |value: &str| {
+        format!("taint(node: \"n1\", key: \"busy\", value: \"{value}\", effect: PreferNoSchedule)")
+    };
+    let steps = [
+        apply(10, &[deployment("", POD_SPEC)]),
+        step(20, "rollback(\"deployment/web\")"),
+        step(22, "resume_rollout(\"deployment/web\")"),
+        step(25, "restart(\"deployment/web\")"),
+        "(at: \"25500ms\", do: restart(\"deployment/web\"))".to_owned(),
+        step(50, "pause_rollout(\"deployment/web\")"),
+        step(52, "pause_rollout(\"deployment/web\")"),
+        step(54, "rollback(\"deployment/web\")"),
+        step(56, "restart(\"deployment/web\")"),
+        step(58, "resume_rollout(\"deployment/web\")"),
+        step(60, &taint("one")),
+        step(62, &taint("two")),
+    ];
+    let expect = [
+        at(90, &field(WEB, REVISION, "2")),
+        at(90, &field("node/n1", "spec.taints[0].value", "one")),
+    ];
+    let output = play("wrong-state", &steps, &expect);
+    for refusal in [
+        "no rollout history found for deployment \"web\"",
+        "deployments.apps \"web\" is not paused",
+        "restart has already been triggered within the past second",
+        "deployments.apps \"web\" is already paused",
+        "you cannot rollback a paused deployment",
+        "can't restart paused deployment (run rollout resume first)",
+        "node n1 already has busy taint(s) with same effect(s) and --overwrite is false",
+    ] {
+        assert!(output.contains(refusal), "{refusal} is missing in\n{output}");
+    }
+}
+
+#[test]
+fn an_undo_restores_the_annotations_of_its_revision() {
+    let second = POD_SPEC.replace("app:1", "app:2");
+    let steps = [
+        apply(10, &[deployment("kubernetes.io/change-cause: first", POD_SPEC)]),
+        apply(30, &[deployment("kubernetes.io/change-cause: second, ticket: t2", &second)]),
+        step(50, "rollback(\"deployment/web\")"),
+        step(70, "rollback(\"deployment/web\")"),
+    ];
+    let cause = "metadata.annotations['kubernetes.io/change-cause']";
+    let expect = [
+        at(65, &field(WEB, cause, "first")),
+        at(65, &field(WEB, "metadata.annotations.ticket", "null")),
+        at(85, &field(WEB, cause, "second")),
+        at(85, &field(WEB, "metadata.annotations.ticket", "t2")),
+        at(85, &field(WEB, REVISION, "4")),
+    ];
+    play("undo", &steps, &expect);
+}
+
+#[test]
+fn null_clears_a_field_that_was_never_applied() {
+    let node = "{apiVersion: v1, kind: Node, metadata: {name: n1, labels: {kubernetes.io/arch: null}}, \
+                spec: {unschedulable: null, taints: null}}";
+    let cleared = deployment("", POD_SPEC)
+        .replace("spec: {selector", "spec: {replicas: null, selector")
+        .replace("{metadata: {labels", "{metadata: {annotations: null, labels");
+    let steps = [
+        apply(10, &[deployment("", POD_SPEC)]),
+        step(20, "cordon(\"n1\")"),
+        step(21, "taint(node: \"n1\", key: \"busy\", effect: NoSchedule)"),
+        step(22, "scale(\"deployment/web\", 3)"),
+        step(23, "restart(\"deployment/web\")"),
+        apply(60, &[node.to_owned(), cleared]),
+    ];
+    let arch = "metadata.labels['kubernetes.io/arch']";
+    let expect = [
+        at(55, &field("node/n1", arch, "amd64")),
+        at(55, &field(WEB, "spec.replicas", "3")),
+        at(70, "not(cordoned(\"n1\"))"),
+        at(70, &field("node/n1", "spec.taints", "null")),
+        at(61, &field("node/n1", arch, "null")),
+        at(70, &field(WEB, "spec.replicas", "1")),
+        at(70, &field(WEB, "spec.template.metadata.annotations", "null")),
+    ];
+    play("null-clears", &steps, &expect);
+}
+
+#[test]
+fn null_in_a_map_or_inside_a_list_is_no_value() {
+    let pod_spec = |key: &str| {
+        format!(
+            "{{tolerations: [{{key: {key}, operator: Exists, value: null}}], containers: \
+             [{{name: c, image: 'app:1', resources: {{limits: {{cpu: null, memory: 64Mi}}}}}}]}}"
+        )
+    };
+    let map = |data: &str| core("ConfigMap", "c", &format!("data: {{{data}}}"));
+    let steps = [
+        apply(10, &[deployment("note: null", &pod_spec("a")), map("one: x, two: z, three: null")]),
+        apply(30, &[deployment("note: null", &pod_spec("b")), map("one: x, two: null")]),
+    ];
+    let limits = "spec.template.spec.containers[0].resources.limits";
+    let expect = [
+        at(20, &field("configmap/c", "data", r#"{"one":"x","two":"z"}"#)),
+        at(20, &field(WEB, limits, r#"{"memory":"64Mi"}"#)),
+        at(40, &field("configmap/c", "data", r#"{"one":"x"}"#)),
+        at(40, &field(WEB, "spec.template.spec.tolerations[0].key", "b")),
+        at(40, &field(WEB, "metadata.annotations.note", "")),
+    ];
+    play("null-inside", &steps, &expect);
+}

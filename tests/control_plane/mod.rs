@@ -1,0 +1,60 @@
+//! Short scenarios whose expectations are what a real control plane and kubectl (1.34.3) do.
+
+use super::{code, err, out, prova, with};
+
+mod controllers;
+mod kubectl;
+mod stored_fields;
+
+const POD_SPEC: &str = "{containers: [{name: c, image: 'app:1'}]}";
+
+/// A Deployment `web` with these annotations and this pod spec.
+fn deployment(annotations: &str, pod_spec: &str) -> String {
+    format!(
+        "{{apiVersion: apps/v1, kind: Deployment, metadata: {{name: web, annotations: {{{annotations}}}}}, \
+         spec: {{selector: {{matchLabels: {{app: web}}}}, \
+         template: {{metadata: {{labels: {{app: web}}}}, spec: {pod_spec}}}}}}}"
+    )
+}
+
+/// An object of the core group; `body` is everything beside its name.
+fn core(kind: &str, name: &str, body: &str) -> String {
+    format!("{{apiVersion: v1, kind: {kind}, metadata: {{name: {name}}}, {body}}}")
+}
+
+/// A step at a second.
+fn step(at_s: u32, action: &str) -> String {
+    format!("(at: \"{at_s}s\", do: {action})")
+}
+
+/// A step that applies these objects.
+fn apply(at_s: u32, objects: &[String]) -> String {
+    step(at_s, &format!("apply(inline(r#\"{}\"#))", objects.join("\n---\n")))
+}
+
+fn field(of: &str, path: &str, is: &str) -> String {
+    format!("field(of: {of:?}, path: {path:?}, is: {is:?})")
+}
+
+fn event(about: &str, reason: &str, contains: &str) -> String {
+    format!("eventually(that: event(about: {about:?}, reason: {reason:?}, contains: {contains:?}))")
+}
+
+/// An expectation that holds at a second.
+fn at(at_s: u32, predicate: &str) -> String {
+    format!("eventually(that: {predicate}, from: \"{at_s}s\", within: \"500ms\")")
+}
+
+/// Plays two minutes, asserts that every expectation holds, and returns the output.
+fn play(name: &str, steps: &[String], expect: &[String]) -> String {
+    let text = format!(
+        "(title: \"t\", until: \"2m\", cluster: (kubernetes: \"1.34\", nodes: [(name: \"n\", count: 2)]),\n\
+         steps: [\n{}\n],\nexpect: [\n{}\n])",
+        steps.join(",\n"),
+        expect.join(",\n")
+    );
+    let place = with(&format!("control-plane-{name}"), "s.ron", &text);
+    let output = prova(&["run", "s.ron", "--lang", "en", "--plain"], &place);
+    assert_eq!(code(&output), 0, "{text}\n{}\n{}", out(&output), err(&output));
+    out(&output)
+}
