@@ -230,21 +230,29 @@ fn demand(object: &Object, all: Option<&Objects<'_>>) -> Option<Expectation> {
 pub(crate) fn stays(standing: &Standing, manifests: &[Manifest]) -> Vec<Spanned<Expectation>> {
     let objects = &standing.snapshot.objects;
     let theirs = Objects::in_all(manifests);
+    let closing = objects.iter().filter(|own| own.kind() == Kind::Namespace).map(Object::meta);
+    let closing: OrderedSet<_> =
+        closing.filter(|meta| meta.is_terminating()).map(|meta| &meta.name).collect();
+    let leaves = |own: &Object| closing.contains(&own.meta().namespace);
     let changed = |own: &Object| {
         let meta = own.meta();
         theirs.named(own.kind(), (&meta.namespace, &meta.name)).is_some()
     };
-    let was_well =
-        |own: &&Object| is_well(own) && own.meta().controller().is_none() && !changed(own);
+    let was_well = |own: &&Object| {
+        is_well(own) && own.meta().controller().is_none() && !changed(own) && !leaves(own)
+    };
     let demands = objects.iter().filter(was_well).filter_map(|own| demand(own, None));
     demands.map(Spanned::bare).collect()
 }
 
-/// Whether a workload has all its pods, and they are ready.
+/// Whether a workload has all its pods, they are ready, and it is neither being deleted nor rolling out.
 #[must_use]
 pub fn is_well(object: &Object) -> bool {
     let (wanted, ready) = if let Object::Deployment(own) = object {
-        (own.spec.replicas, own.status.ready_replicas)
+        // The old pods of a stuck rollout are ready, too.
+        let status = &own.status;
+        let rolls = !own.spec.paused && (1..status.replicas).contains(&status.updated_replicas);
+        (own.spec.replicas, if rolls { 0 } else { status.ready_replicas })
     } else if let Object::ReplicaSet(own) = object {
         (own.spec.replicas, own.status.ready_replicas)
     } else if let Object::Pod(own) = object {
@@ -252,7 +260,7 @@ pub fn is_well(object: &Object) -> bool {
     } else {
         object.progress().map_or((0, 0), |progress| (progress.wanted, progress.ready))
     };
-    wanted > 0 && ready >= wanted
+    wanted > 0 && ready >= wanted && !object.meta().is_terminating()
 }
 
 /// Whether there are to be pods of it by now.
