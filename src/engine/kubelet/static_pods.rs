@@ -16,7 +16,8 @@ use std::sync::Arc;
 use crate::api::pod::PodStatus;
 use crate::api::reasons::NS_DEFAULT;
 use crate::api::{
-    Kind, Object, ObjectKey, ObjectMeta, OwnerReference, Pod, Str, TaintEffect, Toleration, Uid,
+    Kind, Object, ObjectKey, ObjectMeta, OwnerReference, Pod, PodPhase, Str, TaintEffect,
+    Toleration, Uid,
 };
 use crate::client::Delta;
 use crate::kernel::{Digest, Shared};
@@ -110,6 +111,23 @@ impl Kubelet {
         }
     }
 
+    /// Restores the manifest behind a mirror pod that existed before the run; any other pod is ignored.
+    ///
+    /// The static pod takes the mirror's UID and status, so it adopts the containers that already run.
+    pub(crate) fn restore_manifest(&mut self, mirror: &Pod) {
+        if !is_mirror(mirror) {
+            return;
+        }
+        let meta = &mirror.metadata;
+        let metadata = ObjectMeta {
+            uid: meta.uid,
+            labels: meta.labels.clone(),
+            annotations: meta.annotations.without(&MIRROR),
+            ..ObjectMeta::named(meta.namespace.clone(), meta.name.clone())
+        };
+        self.manifests.insert(meta.key(), Arc::new(Pod { metadata, ..mirror.clone() }));
+    }
+
     /// Somebody takes the manifest of this pod out of the folder.
     pub fn remove_manifest(&mut self, pod: &ObjectKey) {
         let name = arcstr::format!("{}-{}", pod.name, self.node());
@@ -120,6 +138,13 @@ impl Kubelet {
     pub(super) fn begin_static_pods(&mut self, cx: &mut Cx<'_>) {
         let Some(found) = self.found.as_ref().filter(|_| !self.reads_manifests) else { return };
         self.reads_manifests = true;
+        // The status in a restored manifest is true for the kubelet's first life only.
+        let is_stale =
+            |pod: &&mut Arc<Pod>| !self.hub.stands && pod.status.phase != PodPhase::Pending;
+        for pod in self.manifests.values_mut().filter(is_stale) {
+            let qos_class = pod.status.qos_class;
+            Arc::make_mut(pod).status = PodStatus { qos_class, ..PodStatus::default() };
+        }
         let own = |uid: Uid| self.manifests.values().any(|pod| pod.metadata.uid == uid);
         let standing: Vec<_> =
             found.iter().filter(|info| info.ready && own(info.pod)).cloned().collect();

@@ -17,6 +17,7 @@
 //! Imports: kernel, api, wire
 
 mod config;
+mod workload_load;
 
 use std::sync::Arc;
 
@@ -28,6 +29,7 @@ use crate::wire::kubelet::KubeletIn;
 use crate::wire::metrics::{Measured, MetricsIn, MetricsTimer, PodPlace, PodSample, Usage};
 
 pub use config::{Config, SETTINGS};
+pub(crate) use workload_load::{ContainerLoad, WorkloadLoad};
 
 /// The metrics server's process.
 #[derive(Clone, Debug)]
@@ -38,6 +40,8 @@ pub struct MetricsServer {
     round: Timer,
     /// Custom and external metrics. They lie outside the cluster, and outlast this process.
     served: Arc<OrderedMap<Str, i64>>,
+    /// The load of the workloads of a cluster dump, by namespace. It outlasts this process, too.
+    loads: Arc<OrderedMap<Str, Vec<WorkloadLoad>>>,
 }
 
 /// What the pods of a node used, as the node's kubelet last told.
@@ -57,6 +61,15 @@ impl MetricsServer {
             windows: OrderedMap::new(),
             round: Timer::default(),
             served: Arc::default(),
+            loads: Arc::default(),
+        }
+    }
+
+    /// From now on the pods of each of these workloads share its load.
+    pub(crate) fn share(&mut self, loads: Vec<WorkloadLoad>) {
+        let known = Arc::make_mut(&mut self.loads);
+        for load in loads {
+            known.entry(load.key.namespace.clone()).or_default().push(load);
         }
     }
 
@@ -122,6 +135,9 @@ impl MetricsServer {
             if let Some(sample) = window.samples.iter().find(|sample| sample.pod == place.pod) {
                 samples.push(Measured { at: Time(window.at), sample: sample.clone() });
             }
+        }
+        if let Some(loads) = pods.first().and_then(|place| self.loads.get(&place.pod.namespace)) {
+            workload_load::add_shares(loads, &mut samples);
         }
         Usage { id, samples: samples.into(), served: Arc::clone(&self.served) }
     }

@@ -22,7 +22,8 @@ impl Runtime {
         let Some((process, sandbox)) = self.asked(container) else { return };
         let own = process.index.of(&sandbox.pod.spec);
         let port = own.and_then(|own| program::probed_port(own, ask.0));
-        let closed = port.is_some_and(|port| !self.is_open((process, sandbox), port));
+        let closed =
+            !process.proven && port.is_some_and(|port| !self.is_open((process, sandbox), port));
         let spec: &PodSpec = &sandbox.pod.spec;
         let refused = || {
             let probe = program::probe(own?, ask.0).filter(|_| !process.proven)?;

@@ -119,6 +119,9 @@ impl Runtime {
         let place = (pod.metadata.uid, id, index);
         let bounded = spec.bounded_by(&pod.spec);
         let mut process = Process::new(place, attempt, model, (&bounded, self.machine.cpu_milli));
+        if self.proven.has(&pod, index) {
+            process.prove();
+        }
         let left = self.sandboxes.get(&id).map_or(0, |sandbox| sandbox.left_in_memory(index));
         process.memory = process.memory.saturating_add(left);
         if played.as_ref().is_some_and(|course| course.in_vain.is_some()) {
@@ -285,6 +288,10 @@ impl Runtime {
 
     fn stats(&mut self, cx: &mut Cx<'_>) {
         let now = cx.now();
+        // A terminating pod takes no share of the load of a dumped workload; autoscalers ignore it anyway.
+        let shares_load = !self.config.apps.by_owner.is_empty();
+        let counts =
+            |process: &Process| process.is_running() && !(shares_load && process.terminating);
         let containers = &mut self.containers;
         let samples =
             self.sandboxes.values().filter(|sandbox| sandbox.ready).filter_map(|sandbox| {
@@ -296,8 +303,7 @@ impl Runtime {
                     containers: Vec::with_capacity(sandbox.containers.len()),
                 };
                 for id in &sandbox.containers {
-                    if let Some(process) = containers.get_mut(id).filter(|known| known.is_running())
-                    {
+                    if let Some(process) = containers.get_mut(id).filter(|known| counts(known)) {
                         add_use(&mut sample, (process, &sandbox.pod.spec), now);
                     }
                 }

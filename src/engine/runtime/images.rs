@@ -33,6 +33,26 @@ struct Pull {
     began: SimTime,
 }
 
+/// The name of an image without its tag and its digest.
+pub(super) fn tagless(image: &str) -> &str {
+    let named = image.split('@').next().unwrap_or(image);
+    // A colon before a slash belongs to the port of a registry.
+    named.rsplit_once(':').filter(|(_, tag)| !tag.contains('/')).map_or(named, |(name, _)| name)
+}
+
+/// Whether a fault's `pattern` means `image`. A name without a tag means every tag, and `*` at the end every
+/// image that begins so; an image without a tag has the tag `latest`.
+#[doc(hidden)]
+#[must_use]
+pub fn matches_image(pattern: &str, image: &str) -> bool {
+    if let Some(start) = pattern.strip_suffix('*') {
+        return image.starts_with(start);
+    }
+    let named = image.split('@').next().unwrap_or(image);
+    [image, named, tagless(image)].contains(&pattern)
+        || pattern.strip_suffix(":latest") == Some(image)
+}
+
 impl Images {
     /// Whether the image is on the disk.
     pub(super) fn has(&self, image: &str) -> bool {
@@ -67,12 +87,9 @@ impl Images {
         }
     }
 
-    /// Whether fetching `image` fails; a name with `*` at its end means all that begin so.
+    /// Whether fetching `image` fails.
     fn fails(&self, image: &str) -> bool {
-        let is_meant = |own: &Str| {
-            own.strip_suffix('*').map_or(own == image, |start| image.starts_with(start))
-        };
-        self.all_failing || self.failing.iter().any(is_meant)
+        self.all_failing || self.failing.iter().any(|pattern| matches_image(pattern, image))
     }
 
     /// When an image for this pod began to come, and how long that takes.

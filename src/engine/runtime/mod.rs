@@ -19,7 +19,7 @@
 //! | `program` | what is assumed of a program: memory, ports, hooks |
 //! | `programs` `shell` | how a program behaves; what its command says of that |
 //! | `sandbox` | one pod's sandbox, addresses |
-//! | `standing` | pods that ran here before the run began |
+//! | `standing` `proven` | pods that ran here before the run began; containers like theirs |
 //! | `usage` `oom_score` `tmpfs` | memory and disk that run short |
 //! | `calls` `asks` | CRI, call by call; probes and hooks |
 //! | `requests` | rules, connections, requests |
@@ -53,6 +53,7 @@ mod plain;
 mod process;
 mod program;
 mod programs;
+mod proven;
 mod requests;
 mod resize;
 mod resolver;
@@ -77,9 +78,12 @@ pub use crate::wire::routes::Routes;
 pub use aboard::Life;
 pub use config::{AppModels, Config, ImageModel, ImageSpec, SETTINGS};
 use images::Images;
+#[doc(hidden)]
+pub use images::matches_image;
 pub use kube_proxy::is_kube_proxy;
 use process::Process;
 pub use program::listens;
+pub(crate) use proven::Proven;
 pub use resolver::Lookups;
 use sandbox::Sandbox;
 pub use usage::Stock;
@@ -123,6 +127,7 @@ pub struct Runtime {
     /// Behaviour set by faults, over that of the configuration.
     models: OrderedMap<Str, Arc<AppModel>>,
     plain: plain::PlainPrograms,
+    proven: Proven,
     sandboxes: OrderedMap<SandboxId, Shared<Sandbox>>,
     containers: OrderedMap<ContainerId, Shared<Process>>,
     /// Containers that asked for a Service in vain.
@@ -149,6 +154,7 @@ impl Runtime {
             last_id: 0,
             models: OrderedMap::new(),
             plain: plain::PlainPrograms::default(),
+            proven: Proven::default(),
             sandboxes: OrderedMap::new(),
             containers: OrderedMap::new(),
             asking: OrderedSet::new(),

@@ -141,6 +141,14 @@ impl Process {
         }
     }
 
+    /// It is known to work: it passes its probes, and fits into its limit whatever its image suggests.
+    pub(super) fn prove(&mut self) {
+        self.proven = true;
+        if self.model.memory.is_none() && self.is_out_of_memory() {
+            self.memory = self.memory_limit / 2;
+        }
+    }
+
     /// The most memory that a container may hold \[bytes\].
     pub(super) fn memory_limit_of(spec: &Container) -> u64 {
         let limit = spec.resources.limits.get(&reasons::MEMORY);

@@ -28,13 +28,36 @@ impl Runtime {
         if runs.is_empty() && pod.status.pod_ip.is_empty() {
             return Vec::new();
         }
-        let sandbox = self.standing_sandbox(pod.clone(), pod.status.pod_ip.clone());
+        let fresh = pod.status.pod_ip.is_empty().then(|| self.new_sandbox(pod.clone())).flatten();
+        let sandbox = match fresh {
+            Some((sandbox, _)) => sandbox,
+            None => self.standing_sandbox(pod.clone(), pod.status.pod_ip.clone()),
+        };
         let uid = pod.metadata.uid;
         let found = runs.into_iter().filter_map(|(index, status, state)| {
             let id = self.stand((uid, sandbox, index), pod, (status, state))?;
             Some((index, id))
         });
         found.collect()
+    }
+
+    /// The node reported no memory pressure, so the containers that were taken over fit on it. Their memory is
+    /// a guess: where the guesses add up to too much, they are scaled down to three quarters of the eviction
+    /// threshold.
+    pub(crate) fn fit_memory(&mut self) {
+        let (held, most) = (self.held_memory(), self.machine.stock.memory_watched);
+        if held <= most {
+            return;
+        }
+        for process in self.containers.values_mut().filter(|process| process.is_running()) {
+            let share = u128::from(process.memory) * u128::from(most / 4 * 3) / u128::from(held);
+            process.memory = u64::try_from(share).unwrap_or(process.memory);
+        }
+    }
+
+    /// Containers like these are known to work.
+    pub(crate) fn trust(&mut self, proven: super::Proven) {
+        self.proven = proven;
     }
 
     /// An image that is on the disk from the beginning.
@@ -44,6 +67,9 @@ impl Runtime {
 
     /// An image that cannot be fetched from the beginning.
     pub fn miss_image(&mut self, image: Str) {
+        // Without a tag the name would stand for every tag.
+        let is_bare = super::images::tagless(&image) == image.as_str();
+        let image = if is_bare { arcstr::format!("{image}:latest") } else { image };
         self.images.set_failing(Some(image), true);
     }
 
@@ -67,7 +93,9 @@ impl Runtime {
         let model = Arc::new(model);
         let attempt = u32::try_from(status.restart_count).unwrap_or(0);
         let mut process = Process::new(place, attempt, model, (spec, self.machine.cpu_milli));
-        process.proven = status.ready;
+        if status.ready {
+            process.prove();
+        }
         match state {
             RunState::Running { since } => process.run(since),
             RunState::Created | RunState::Exited { .. } => process.state = state,

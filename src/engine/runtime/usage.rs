@@ -68,7 +68,7 @@ impl Runtime {
         }
     }
 
-    fn held_memory(&self) -> u64 {
+    pub(super) fn held_memory(&self) -> u64 {
         let running = self.containers.values().filter(|process| process.is_running());
         running.map(|process| process.memory).sum()
     }

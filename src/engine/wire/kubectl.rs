@@ -269,6 +269,9 @@ impl fmt::Display for Command {
             Command::Delete { kind, key, grace_period_seconds } => {
                 write!(f, "kubectl delete {} {}", lower(kind), name(key))?;
                 match grace_period_seconds {
+                    // Without `--force`, kubectl sends 1 in place of 0.
+                    // Source: kubernetes/kubectl:pkg/cmd/delete/delete.go `Complete`.
+                    Some(0) => f.write_str(" --grace-period=0 --force"),
                     Some(seconds) => write!(f, " --grace-period={seconds}"),
                     None => Ok(()),
                 }

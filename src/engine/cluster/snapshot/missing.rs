@@ -195,22 +195,26 @@ fn histories(objects: &[Object]) -> Vec<ControllerRevision> {
     for object in objects.iter().filter(|object| !known.contains(&object.meta().uid)) {
         let meta = object.meta();
         let own = pods.get(&meta.uid).map(Vec::as_slice).unwrap_or_default();
+        // A set whose status was stripped counts as rolled out.
+        let all = i32::try_from(own.len()).unwrap_or(i32::MAX);
         if let Some(set) = StatefulSet::of(object) {
-            let status = &set.status;
+            let said = Some(set.status.update_revision.clone()).filter(|name| !name.is_empty());
             let wanted = Past {
                 owner: (Kind::StatefulSet, meta),
                 template: &set.spec.template,
                 pods: own,
-                present: status.update_revision.clone(),
+                present: said.unwrap_or_else(|| present_hash(own, all)),
                 lead: "",
             };
             made.extend(wanted.revisions());
         } else if let Some(set) = DaemonSet::of(object) {
+            let has_status = set.status.desired_number_scheduled > 0;
+            let updated = if has_status { set.status.updated_number_scheduled } else { all };
             let wanted = Past {
                 owner: (Kind::DaemonSet, meta),
                 template: &set.spec.template,
                 pods: own,
-                present: present_hash(own, set.status.updated_number_scheduled),
+                present: present_hash(own, updated),
                 lead: &format!("{}-", meta.name),
             };
             made.extend(wanted.revisions());

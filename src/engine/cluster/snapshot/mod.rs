@@ -4,6 +4,7 @@
 //! every kubelet has its pods in hand. What no list of objects holds but every cluster has is added
 //! (`missing`), so that no controller finds anything to do.
 
+mod load;
 mod missing;
 
 use std::sync::Arc;
@@ -15,6 +16,7 @@ use crate::apiserver::keys;
 use crate::etcd::store::Store;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::kubelet::container_name;
+use crate::runtime::Proven;
 use crate::wire::cri::{ContainerId, ContainerIndex};
 use crate::wire::runtime::AppSaid;
 
@@ -56,13 +58,19 @@ impl Snapshot {
         }
         let mut objects = Vec::with_capacity(self.objects.len() + places.len());
         for object in &self.objects {
-            let pod = Pod::of(object).filter(|pod| !pod.is_terminal());
+            let pod = Pod::of(object);
             let place = pod.and_then(|pod| places.get(&pod.spec.node_name));
             objects.push(match (pod, place) {
                 (Some(pod), Some(place)) => {
                     let node = &mut cluster.nodes[*place];
-                    let runs = node.runtime.take_over(pod);
-                    named(pod, node.kubelet.node(), &runs).into()
+                    let pod = if pod.is_terminal() {
+                        pod.clone()
+                    } else {
+                        let runs = node.runtime.take_over(pod);
+                        named(pod, node.kubelet.node(), &runs)
+                    };
+                    node.kubelet.restore_manifest(&pod);
+                    pod.into()
                 }
                 _ => object.clone(),
             });
@@ -73,6 +81,20 @@ impl Snapshot {
             .flat_map(|image| (0..places.len()).map(move |node| (image.clone(), node)))
         {
             cluster.nodes[node].runtime.miss_image(image);
+        }
+        for node in self.objects.iter().filter_map(Node::of) {
+            let is_calm = !node.status.conditions.is_true(&reasons::MEMORY_PRESSURE);
+            if let Some(place) = places.get(&node.metadata.name).filter(|_| is_calm) {
+                cluster.nodes[*place].runtime.fit_memory();
+            }
+        }
+        // The system pods of a new cluster are no evidence: only a dump has Nodes.
+        if self.objects.iter().any(|object| object.kind() == Kind::Node) {
+            let proven = Proven::of(self.objects.iter().filter_map(Pod::of));
+            cluster.nodes.iter_mut().for_each(|node| node.runtime.trust(proven.clone()));
+        }
+        if let Some(metrics) = &mut cluster.metrics {
+            metrics.share(load::of_workloads(&self.objects));
         }
         missing::tell_apart(&mut objects);
         missing::add(&mut objects, first);
