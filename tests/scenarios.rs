@@ -1,6 +1,8 @@
 //! Every scenario parses without a finding, runs, meets its expectations and breaks no law.
 
 mod common;
+#[path = "scenarios/dump_variants.rs"]
+mod dump_variants;
 #[path = "scenarios/dumps.rs"]
 mod dumps;
 #[path = "scenarios/judge.rs"]

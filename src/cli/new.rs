@@ -7,6 +7,7 @@ use std::path::Path;
 use crate::course::shelf;
 use crate::kernel::OrderedMap;
 use crate::scenario::load::{is_manifest, load};
+use crate::scenario::plan::ClusterPlan;
 use crate::scenario::splice::{moved, with_entry, with_field};
 use crate::scenario::written::written;
 use crate::scenario::{Overrides, template};
@@ -155,18 +156,30 @@ fn copied(name: &str, screen: &mut Screen) -> Result<(String, OrderedMap<String,
     Ok((beside.remove(own).unwrap_or_default(), beside))
 }
 
+/// The first worker, or else the first control plane node. The only node of a cluster is not drained: its pods
+/// would have nowhere to go.
+fn node_to_drain(cluster: &ClusterPlan) -> Option<&str> {
+    let workers = cluster.nodes.iter().map(|node| node.name.as_str());
+    let planes = cluster.control_plane.iter().filter(|node| node.registers);
+    let mut nodes = workers.chain(planes.map(|node| node.name.as_str()));
+    nodes.next().filter(|_| nodes.next().is_some())
+}
+
 /// A scenario that begins with a dumped cluster, expects that all stays well, and drains a node.
 ///
 /// Errors: the exit code, after the reason was shown.
 fn of_cluster(dump: &str, file: &str, screen: &mut Screen) -> Result<String, Exit> {
     let staged = load_given(&[dump.to_owned()], &Overrides::default(), false, screen)?;
     let names: Vec<&str> = staged.names.iter().map(String::as_str).collect();
-    let first = staged.plan.cluster.nodes.first().map(|node| node.name.as_str());
+    let first = node_to_drain(&staged.plan.cluster);
     let drain = |name: &str| format!("(at: \"1m\", do: drain({name:?}))");
     let text = (!staged.plan.cluster.dumps.is_empty())
         .then(|| written(&names, &staged.overrides, &staged.plan, &staged.shelf))
         .flatten()
-        .and_then(|written| with_entry(&written.text, "steps", &drain(first?)))
+        .and_then(|written| match first {
+            Some(node) => with_entry(&written.text, "steps", &drain(node)),
+            None => Some(written.text),
+        })
         .and_then(|text| with_field(&text, &["until"], "\"20m\""))
         .and_then(|text| moved(&text, "dump.ron", file));
     text.ok_or_else(|| {

@@ -12,6 +12,7 @@ pub(super) mod doors;
 mod files;
 mod judges;
 mod labelled;
+pub(super) mod left_out;
 mod machine;
 pub(super) mod made;
 mod mounts;
@@ -86,6 +87,8 @@ pub struct Doubt {
     of: ObjectRef,
     /// The only clients that it concerns; none means all.
     client: Option<String>,
+    /// How many objects of a dump could not be read, this one first; 0 for every other caveat.
+    left_out: usize,
 }
 
 /// The field that leads to a name outside the cluster.
@@ -269,6 +272,7 @@ impl Doubt {
             turn,
             of: ObjectRef { kind, namespace, name },
             client: None,
+            left_out: 0,
         }
     }
 
@@ -312,6 +316,9 @@ impl Doubt {
     /// missing could have come from here. One that held must speak of the object, of its pods, or of
     /// what it rules.
     pub fn turns(&self, expectation: &Expectation, broken: bool) -> bool {
+        if self.is_left_out() {
+            return true;
+        }
         if self.turn == Turn::Brings && !broken {
             return false;
         }

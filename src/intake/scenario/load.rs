@@ -1,5 +1,6 @@
 //! The way in: names of texts go in, a plan and every finding come out.
 
+mod advice;
 mod arguments;
 mod standing;
 mod texts;
@@ -268,7 +269,7 @@ impl<'s> Loading<'s> {
             self.found.push(later.error(&names::LANGUAGE_VERSION, id));
             return None;
         }
-        self.found.extend(std::mem::take(&mut cx.found));
+        self.found.extend(advice::of_scenario(std::mem::take(&mut cx.found)));
         self.name_invisible(id);
         let mut scenario = scenario?;
         scenario.steps.extend(self.besides.steps.iter().cloned());

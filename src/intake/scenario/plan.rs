@@ -263,7 +263,8 @@ impl Plan {
     /// still come up is open.
     #[must_use]
     pub fn is_open(&self, expectation: &Expectation, broken: bool) -> bool {
-        let counts = |doubt: &&Doubt| !self.is_bare || doubt.turn == Turn::Brings;
+        let counts =
+            |doubt: &&Doubt| !self.is_bare || doubt.turn == Turn::Brings || doubt.is_left_out();
         self.doubts.iter().filter(counts).any(|doubt| doubt.turns(expectation, broken))
     }
 }

@@ -16,7 +16,7 @@ pub fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Vec<
     }
     let allowed = (folded.len() / 3).clamp(1, 3);
     let mut found: Vec<(usize, &str)> = Vec::new();
-    for candidate in known {
+    for candidate in known.into_iter().filter(|candidate| !are_opposite(word, candidate)) {
         let other: Vec<char> = fold(candidate).chars().collect();
         let far = folded.len().abs_diff(other.len()) > allowed;
         let distance = if far { usize::MAX } else { distance(&folded, &other) };
@@ -32,6 +32,13 @@ pub fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Vec<
     let best = found.first().map_or(0, |(distance, _)| *distance);
     let near = found.into_iter().filter(|(distance, _)| *distance <= best + 1);
     near.take(3).map(|(_, candidate)| candidate.to_owned()).collect()
+}
+
+/// Whether one word is an upper bound and the other a lower one: following such a suggestion would invert what
+/// the writer meant.
+fn are_opposite(a: &str, b: &str) -> bool {
+    let differ = |a: &str, b: &str| a.ends_with("at_most") && b.ends_with("at_least");
+    differ(a, b) || differ(b, a)
 }
 
 fn starts(a: &[char], b: &[char]) -> bool {

@@ -338,6 +338,25 @@ crate::texts! {
     }
 }
 
+crate::texts! {
+    /// Repeats that were folded, and causes that no object records.
+    #[doc(hidden)]
+    #[non_exhaustive]
+    pub enum Summary {
+        MoreLikeIt { tr: "{text} (benzeri {count} tane daha var)", en: "{text} (and {count} more like it)" },
+        MoreLines { tr: "… ve {count} satır daha", en: "… and {count} more line(s)" },
+        SameFor { tr: "{count} nesnede daha aynı durum ({what}): {names}", en: "the same for {count} more ({what}): {names}" },
+        MoreOfCode {
+            tr: "{code} kodlu {count} bulgu daha gösterilmedi; `--json` hepsini listeler",
+            en: "{count} more finding(s) with the code {code} are not shown; `--json` lists all",
+        },
+        EtcdFull {
+            tr: "etcd doldu: veritabanı `quota-backend-bytes` sınırını aştı (NOSPACE alarmı); yer açılıp `etcdctl alarm disarm` çalıştırılana kadar yazmalar reddedilir",
+            en: "etcd is full: its database exceeds `quota-backend-bytes` (alarm NOSPACE); writes fail until space is freed and `etcdctl alarm disarm` is run",
+        },
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -9,6 +9,7 @@ mod etcd;
 mod live;
 mod names;
 mod predicates;
+mod reasons;
 mod sides;
 mod timeline;
 mod webhooks;

@@ -1,8 +1,10 @@
 //! Every name must mean something.
 
 use super::Check;
+use super::reasons::REASONS;
 use crate::api::priority_class::SYSTEM_CLASSES;
 use crate::api::{Kind, ObjectKey, rbac};
+use crate::runtime::matches_image;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::expect::path::FieldPath;
 use crate::scenario::file::{Rate, RatePoint};
@@ -14,118 +16,6 @@ use crate::scenario::target::Target;
 use crate::scenario::tree::spanned::Spanned;
 use crate::scenario::values::ObjectRef;
 use crate::texts::diagnostics::{CodeText, Label, names, physics};
-
-/// Reasons of Events that the simulated components write, for did-you-mean.
-///
-/// Source: kubernetes/kubernetes:pkg/kubelet/events/event.go, pkg/controller/*, pkg/scheduler.
-const REASONS: &[&str] = &[
-    "AmbiguousSelector",
-    "BackOff",
-    "BackoffLimitExceeded",
-    "ClaimLost",
-    "ClaimMisbound",
-    "ClusterUnhealthy",
-    "Completed",
-    "Created",
-    "DeadlineExceeded",
-    "DeleteUnregistered",
-    "DeletedLoadBalancer",
-    "DeletingLoadBalancer",
-    "DeletingNode",
-    "DeploymentRollback",
-    "DeviceTaintManagerEviction",
-    "DisruptionTarget",
-    "EnsuredLoadBalancer",
-    "EnsuringLoadBalancer",
-    "ErrImageNeverPull",
-    "Evicted",
-    "EvictionThresholdMet",
-    "ExternalProvisioning",
-    "Failed",
-    "FailedAttachVolume",
-    "FailedBinding",
-    "FailedComputeMetricsReplicas",
-    "FailedCreate",
-    "FailedDaemonPod",
-    "FailedDelete",
-    "FailedGetContainerResourceMetric",
-    "FailedGetResourceMetric",
-    "FailedGetScale",
-    "FailedIndexes",
-    "FailedKillPod",
-    "FailedMount",
-    "FailedPostStartHook",
-    "FailedPreStopHook",
-    "FailedScheduling",
-    "FailedToUpdateEndpointSlices",
-    "FailedUpdate",
-    "InspectFailed",
-    "InvalidSchedule",
-    "JobAlreadyActive",
-    "Killing",
-    "LeaderElection",
-    "MaxFailedIndexesExceeded",
-    "MissSchedule",
-    "MissingJob",
-    "NodeAllocatableEnforced",
-    "NodeHasDiskPressure",
-    "NodeHasInsufficientMemory",
-    "NodeHasNoDiskPressure",
-    "NodeHasSufficientMemory",
-    "NodeHasSufficientPID",
-    "NodeNotReady",
-    "NodeNotSchedulable",
-    "NodeReady",
-    "NodeSchedulable",
-    "NodeShutdown",
-    "NotTriggerScaleUp",
-    "OOMKilling",
-    "PodFailurePolicy",
-    "Preempted",
-    "Provisioning",
-    "ProvisioningFailed",
-    "ProvisioningSucceeded",
-    "Pulled",
-    "Pulling",
-    "Rebooted",
-    "RegisteredNode",
-    "RemovingNode",
-    "ResizeCompleted",
-    "ResizeDeferred",
-    "ResizeError",
-    "ResizeInfeasible",
-    "ResizeStarted",
-    "Resizing",
-    "Resumed",
-    "SandboxChanged",
-    "SawCompletedJob",
-    "ScaleDown",
-    "ScaleDownEmpty",
-    "ScaleDownFailed",
-    "ScaleUpFailed",
-    "ScaleUpTimedOut",
-    "ScaledUpGroup",
-    "ScalingReplicaSet",
-    "Scheduled",
-    "Started",
-    "Starting",
-    "SucceededDaemonPod",
-    "SuccessfulAttachVolume",
-    "SuccessfulCreate",
-    "SuccessfulDelete",
-    "SuccessfulRescale",
-    "SuccessfulUpdate",
-    "Suspended",
-    "TaintManagerEviction",
-    "TooManyMissedTimes",
-    "TriggeredScaleUp",
-    "UnexpectedJob",
-    "Unhealthy",
-    "VolumeMismatch",
-    "VolumeResizeSuccessful",
-    "WaitForFirstConsumer",
-    "WaitForPodScheduled",
-];
 
 /// A pod, and what makes pods.
 pub(super) const POD_OWNERS: &[Kind] = &[
@@ -158,10 +48,12 @@ impl Check<'_> {
         self.push(found);
     }
 
-    /// A worker machine.
+    /// A node: a worker, or one of the control plane.
     pub fn node(&mut self, name: &Spanned<String>) {
-        if !self.world.nodes.contains(&name.value) {
-            let known = self.world.nodes.iter().map(String::as_str);
+        let planes = self.world.control_plane_nodes();
+        if !self.world.nodes.contains(&name.value) && !planes.contains(&name.value) {
+            let planes = planes.iter().filter(|_| name.value.starts_with("cp"));
+            let known = self.world.nodes.iter().chain(planes).map(String::as_str);
             self.unknown(&names::UNKNOWN_NODE, (&name.value, name.span), known);
         }
     }
@@ -410,11 +302,7 @@ impl Check<'_> {
     /// An image that some pod uses; a pattern must match one.
     pub fn image(&mut self, image: &Spanned<String>) {
         let images = &self.world.images;
-        let known = match image.value.strip_suffix('*') {
-            Some(start) => images.iter().any(|name| name.starts_with(start)),
-            None => images.contains(&image.value),
-        };
-        if !known {
+        if !images.iter().any(|name| matches_image(&image.value, name)) {
             let near = nearest(&image.value, images.iter().map(String::as_str));
             let found = Diagnostic::warning(&names::UNKNOWN_IMAGE, self.place(image.span));
             self.push(found.arg("name", image.value.as_str()).suggest(near));

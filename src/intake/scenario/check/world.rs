@@ -193,6 +193,13 @@ impl World {
         self.objects.entry(object.kind()).or_default().insert((namespace, name));
     }
 
+    /// The nodes of a new cluster's control plane; a dump and a running cluster list theirs among `nodes`.
+    pub(super) fn control_plane_nodes(&self) -> Vec<String> {
+        let is_new = !self.stands && !self.live && !self.by_hand;
+        let numbers = (1..=self.control_planes).take(if is_new { NODES_REFUSED } else { 0 });
+        numbers.map(|number| format!("cp-{number}")).collect()
+    }
+
     /// The names of the objects of a kind, as a scenario would write them.
     pub(crate) fn names_of(&self, kind: Kind) -> Vec<String> {
         let all = self.objects.get(&kind).into_iter().flatten();

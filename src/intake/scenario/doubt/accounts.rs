@@ -25,6 +25,7 @@ pub(in crate::scenario) fn deleted(steps: &[&Action]) -> Vec<Doubt> {
             turn: Turn::Forbidden,
             of: of.clone(),
             client: None,
+            left_out: 0,
         })
     };
     steps.iter().filter_map(doubt).collect()

@@ -21,6 +21,7 @@ type Wanted = OrderedMap<(Kind, ObjectKey), OrderedSet<Str>>;
 /// Adds what is missing; gives its names.
 pub(super) fn add(objects: &mut Vec<Object>) -> Vec<String> {
     let mut made = owners(objects);
+    super::deployments::adopt(&mut made, objects);
     let known: OrderedSet<(Kind, ObjectKey)> =
         objects.iter().chain(&made).map(|object| (object.kind(), object.key())).collect();
     let mut wanted = Wanted::new();
@@ -199,7 +200,7 @@ fn owners(objects: &mut [Object]) -> Vec<Object> {
                 object.meta_mut().owner_references.retain(|it| it.uid != owner.uid);
                 continue;
             };
-            let count = i64::from(!pod.is_terminal());
+            let count = i64::from(!pod.is_terminal() && !pod.metadata.is_terminating());
             if let Some((_, json)) = made.get_mut(&owner.uid) {
                 let replicas = json["spec"]["replicas"].as_i64().unwrap_or_default() + count;
                 json["spec"]["replicas"] = replicas.into();

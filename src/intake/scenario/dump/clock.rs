@@ -20,12 +20,27 @@ const STEP: u64 = 1_000;
 /// Moments that lie ahead: a pod will be gone then.
 const AHEAD: &str = "deletionTimestamp";
 
-/// When the dump was taken, by the youngest moment in it \[ns since 1970\].
+/// The fields that record when something happened, besides those that begin with `last`. Others, such as the
+/// expiry of a certificate, may lie in the future.
+const HAPPENED: [&str; 9] = [
+    "acquireTime",
+    "completionTime",
+    "creationTimestamp",
+    "eventTime",
+    "finishedAt",
+    "renewTime",
+    "startTime",
+    "startedAt",
+    "timeAdded",
+];
+
+/// When the dump was taken, by the youngest past moment in it \[ns since 1970\].
 pub(super) fn taken(all: &mut [Raw]) -> Option<u64> {
     let mut newest = None;
     for (_, json) in all.iter_mut() {
         each(json, "", &mut |key, text| {
-            newest = newest.max(Time::unix_nanos(text).filter(|_| key != AHEAD));
+            let happened = key.starts_with("last") || HAPPENED.contains(&key);
+            newest = newest.max(Time::unix_nanos(text).filter(|_| happened));
         });
     }
     newest
@@ -37,7 +52,8 @@ pub(super) fn shift(all: &mut [Raw], taken: u64) -> String {
     let mut past: OrderedMap<u64, u64> = OrderedMap::new();
     for (_, json) in all.iter_mut() {
         each(json, "", &mut |key, text| {
-            past.extend(Time::unix_nanos(text).filter(|_| key != AHEAD).map(|at| (at, 0)));
+            let at = Time::unix_nanos(text).filter(|at| key != AHEAD && *at <= taken);
+            past.extend(at.map(|at| (at, 0)));
         });
     }
     let step = STEP.min(Time::PAST / (past.len() as u64 + 1)).max(1);
@@ -56,7 +72,9 @@ pub(super) fn shift(all: &mut [Raw], taken: u64) -> String {
 /// Every text that could be a moment; what people write into objects is none.
 fn each(json: &mut Json, key: &str, act: &mut impl FnMut(&str, &mut String)) {
     match json {
-        Json::String(text) if text.len() >= 20 && text.ends_with('Z') => act(key, text),
+        Json::String(text) if text.len() >= 20 && text.as_bytes().get(10) == Some(&b'T') => {
+            act(key, text)
+        }
         Json::Array(items) => items.iter_mut().for_each(|item| each(item, key, act)),
         Json::Object(fields) => {
             for (name, value) in fields {

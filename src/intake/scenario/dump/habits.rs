@@ -1,9 +1,6 @@
 //! What the statuses of a dump tell of its programs, which nobody can run: a container that crashes
 //! again and again goes on so, one that is not ready does not become so, work that is under way goes
-//! on, and autoscaled pods carry the load that was measured.
-//!
-//! Simplified: the load of a pod stays the same however many share it, and the pods of a new template
-//! have none.
+//! on.
 
 use serde_json::Value as Json;
 
@@ -16,19 +13,18 @@ use crate::wire::runtime::AppSaid;
 const NEVER: Span = Span::hours(24 * 365 * 50);
 /// A container that is not ready after this time will not become so by itself \[ns\].
 const PATIENCE: u64 = 120_000_000_000;
+/// How long a container runs that started and ended in the same second: too short to be seen as ready.
+const SHORTEST_RUN: Span = Span::millis(10);
 /// Reasons to wait for an image that does not come.
 const NO_IMAGE: [&str; 3] = ["ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull"];
 
 /// What is known of containers, by their pod or its controller.
-type Habits = OrderedMap<(Uid, Str), AppSaid>;
+pub(super) type Habits = OrderedMap<(Uid, Str), AppSaid>;
 
 /// What the objects of a dump that was taken at `taken` tell: of containers, and of images that cannot
 /// be fetched.
 pub(super) fn of(all: &[Raw], taken: u64) -> (Habits, OrderedSet<Str>) {
     let (mut habits, mut lost) = (Habits::new(), OrderedSet::new());
-    for (_, scaler) in all.iter().filter(|(kind, _)| *kind == Kind::HorizontalPodAutoscaler) {
-        load(scaler, all, &mut habits);
-    }
     let mut crashes: OrderedMap<(Uid, Str), (usize, AppSaid)> = OrderedMap::new();
     let mut pods: OrderedMap<Uid, usize> = OrderedMap::new();
     for (_, pod) in all.iter().filter(|(kind, _)| *kind == Kind::Pod) {
@@ -88,7 +84,8 @@ fn took(all: &[Raw], pod: &Json, name: &str) -> Option<Span> {
 /// What one container does that an ordinary one would not.
 fn habit(pod: &Json, status: &Json, taken: u64) -> Option<AppSaid> {
     let ends = matches!(text(pod, "/spec/restartPolicy"), "Never" | "OnFailure");
-    if let Some(since) = moment(status, "/state/running/startedAt") {
+    if status.pointer("/state/running").is_some_and(Json::is_object) {
+        let since = moment(status, "/state/running/startedAt").unwrap_or_default();
         let ready = status.get("ready").and_then(Json::as_bool) == Some(true);
         let stuck = !ready && taken.saturating_sub(since) > PATIENCE;
         let runs_for = ends.then_some(NEVER);
@@ -102,8 +99,9 @@ fn habit(pod: &Json, status: &Json, taken: u64) -> Option<AppSaid> {
     if !backs_off && (ends || status.pointer("/state/terminated").is_none()) {
         return None;
     }
-    let ran = moment(end, "/finishedAt")?.saturating_sub(moment(end, "/startedAt")?);
-    let runs_for = Span::nanos(ran).max(Span::secs(1));
+    let ran = moment(end, "/finishedAt").zip(moment(end, "/startedAt"));
+    let ran = ran.map(|(finished, started)| finished.saturating_sub(started));
+    let runs_for = Span::nanos(ran.or(backs_off.then_some(0))?).max(SHORTEST_RUN);
     let code = end.get("exitCode").and_then(Json::as_i64).unwrap_or_default();
     let mut said = AppSaid {
         runs_for: Some(runs_for),
@@ -116,49 +114,6 @@ fn habit(pod: &Json, status: &Json, taken: u64) -> Option<AppSaid> {
         (said.listens_after, said.ready_after) = (Some(runs_for), Some(runs_for));
     }
     Some(said)
-}
-
-/// The load that an autoscaler has measured goes to the first container of the pods that it counts.
-fn load(scaler: &Json, all: &[Raw], habits: &mut Habits) {
-    let (kind, name) = ("/spec/scaleTargetRef/kind", "/spec/scaleTargetRef/name");
-    let is_target = |(own, json): &&Raw| {
-        own.name() == text(scaler, kind)
-            && text(json, "/metadata/name") == text(scaler, name)
-            && text(json, "/metadata/namespace") == text(scaler, "/metadata/namespace")
-    };
-    let Some((_, target)) = all.iter().find(is_target) else { return };
-    let first = target.pointer("/spec/template/spec/containers/0");
-    let own = uid(target, "/metadata/uid");
-    let sets = all.iter().filter(|(kind, _)| *kind == Kind::ReplicaSet);
-    let between = sets.filter(|(_, set)| own.is_some() && controller(set) == own);
-    let owners = between.filter_map(|(_, set)| uid(set, "/metadata/uid")).chain(own);
-    let number = |path| scaler.pointer(path).and_then(Json::as_i64).filter(|count| *count > 0);
-    // It has decided on another number already: the load will be shared by so many.
-    let (have, want) = (number("/status/currentReplicas"), number("/status/desiredReplicas"));
-    let (have, want) = (have.unwrap_or(1), want.or(have).unwrap_or(1));
-    let share = |amount: i64| u64::try_from(amount.saturating_mul(have) / want).ok();
-    let mut said: OrderedMap<Str, AppSaid> = OrderedMap::new();
-    for metric in
-        scaler.pointer("/status/currentMetrics").and_then(Json::as_array).into_iter().flatten()
-    {
-        let of_one = metric.get("containerResource");
-        let Some(resource) = metric.get("resource").or(of_one) else { continue };
-        let container = match text(resource, "/container") {
-            "" => first.map_or("", |own| text(own, "/name")),
-            one => one,
-        };
-        let Some(value) = quantity(resource.pointer("/current/averageValue")) else { continue };
-        let of = said.entry(Str::from(container)).or_default();
-        match text(resource, "/name") {
-            "cpu" => of.idle_cpu_milli = share(value.milli_value()),
-            "memory" => of.memory = share(value.value()),
-            _ => {}
-        }
-    }
-    for owner in owners {
-        let known = said.iter().map(|(name, said)| ((owner, name.clone()), said.clone()));
-        habits.extend(known);
-    }
 }
 
 fn statuses(pod: &Json) -> impl Iterator<Item = &Json> {

@@ -1,6 +1,6 @@
 //! Trees become JSON, as the API server would have sent it.
 
-use serde_json::Value as Json;
+use serde_json::{Value as Json, json};
 
 use super::Raw;
 use crate::api::{Kind, Uid};
@@ -8,6 +8,9 @@ use crate::scenario::tree::Node;
 
 /// Metadata that says nothing here: who wrote which field.
 const LEFT_OUT: [&str; 3] = ["managedFields", "resourceVersion", "selfLink"];
+
+/// The kinds that have left the group `extensions` unchanged.
+const MOVED: [&str; 4] = ["DaemonSet", "Deployment", "NetworkPolicy", "ReplicaSet"];
 
 /// The objects of a document, which may be a list.
 pub(super) fn objects(root: &Node, all: &mut Vec<Raw>) {
@@ -34,12 +37,22 @@ fn object((version, kind): (&str, &str), node: &Node) -> Option<Raw> {
     let mut json = node.json();
     if version == "autoscaling/v1" {
         crate::scenario::manifest::from_v1(&mut json);
+        if let Some(percent) = json.pointer("/status/currentCPUUtilizationPercentage").cloned() {
+            let cpu = json!({"name": "cpu", "current": {"averageUtilization": percent}});
+            json["status"]["currentMetrics"] = json!([{"type": "Resource", "resource": cpu}]);
+        }
     }
     if let Some(meta) = json.get_mut("metadata").and_then(Json::as_object_mut) {
         LEFT_OUT.iter().for_each(|field| drop(meta.remove(*field)));
     }
     identify(&mut json);
-    Some((Kind::in_version(version, kind), json))
+    Some((kind_of(version, kind), json))
+}
+
+/// Clusters before 1.16 show workloads in the group `extensions`; the fields are those of today's groups.
+fn kind_of(version: &str, kind: &str) -> Kind {
+    let has_moved = version == "extensions/v1beta1" && MOVED.contains(&kind);
+    Kind::in_version(if has_moved { "" } else { version }, kind)
 }
 
 /// Namespace and name.
@@ -74,7 +87,7 @@ fn identify(json: &mut Json) {
 }
 
 /// FNV-1a, 64 bits.
-fn fingerprint(text: &str) -> u64 {
+pub(super) fn fingerprint(text: &str) -> u64 {
     text.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
     })

@@ -33,8 +33,8 @@ pub(super) fn of(objects: &[Object]) -> Standing {
             standing.nodes.push(machine(node));
         }
     }
-    let version = nodes.first().map(|node| node.status.node_info.kubelet_version.clone());
-    let version = version.unwrap_or_default();
+    let mut versions = nodes.iter().map(|node| node.status.node_info.kubelet_version.as_str());
+    let version = versions.find(|version| !version.is_empty()).unwrap_or_default();
     let mut parts = version.trim_start_matches('v').split('.');
     standing.version =
         format!("{}.{}", parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
@@ -77,6 +77,8 @@ fn machine(node: &Arc<Node>) -> NodeSpec {
         labels: meta.labels.clone(),
         taints: node.spec.taints.clone(),
         known: Some(node.clone()),
+        // Only a kubelet writes the first Ready condition.
+        registers: node.status.conditions.get(&reasons::READY).is_some(),
         ..usual
     }
 }

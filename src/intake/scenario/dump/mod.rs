@@ -8,16 +8,22 @@
 //! | `veil` | values of environments and Secrets are taken out before anybody can see them |
 //! | `clock` | what has happened before lies before the run, in its order |
 //! | `machines` | nodes become machines |
-//! | `habits` | what the statuses tell of programs: crashes, load, work that ends |
+//! | `gaps` | fields that old servers do not write, or that were stripped |
+//! | `habits` | what the statuses tell of programs: crashes, work that ends |
+//! | `usage` | CPU and memory that autoscalers have measured |
 //! | `assumed` | what the dump leaves out and its pods use |
+//! | `deployments` | the ReplicaSets of Deployments, where the dump leaves them out |
 //! | `json` | trees become JSON |
 
 mod assumed;
 mod clock;
+mod deployments;
+mod gaps;
 mod habits;
 mod json;
 mod machines;
 mod storage;
+mod usage;
 mod veil;
 
 use std::sync::Arc;
@@ -83,7 +89,7 @@ impl Standing {
             let minor = |version: &str| version.split_once('.').and_then(|it| it.1.parse().ok());
             let own: Option<u32> = minor(&self.version);
             let newest = minor(VERSIONS[1]).max(minor(&usual.kubernetes.value));
-            let within = own.clamp(minor(VERSIONS[0]), newest);
+            let within = own.and(own.clamp(minor(VERSIONS[0]), newest));
             cluster.kubernetes.value =
                 within.map_or(usual.kubernetes.value, |it| format!("1.{it}"));
         }
@@ -144,8 +150,9 @@ pub(crate) fn read(files: &mut Files, ids: &[FileId], found: &mut Diagnostics) -
     }
     let place = Place { file: ids.first().copied().unwrap_or_default(), span: Span::default() };
     tell_hidden(hidden, place, found);
+    gaps::fill(&mut all);
     let taken = clock::taken(&mut all).unwrap_or_default();
-    let (habits, lost_images) = habits::of(&all, taken);
+    let (mut habits, lost_images) = habits::of(&all, taken);
     let clock = clock::shift(&mut all, taken);
     let mut objects = Vec::with_capacity(all.len());
     for (kind, json) in all {
@@ -162,12 +169,16 @@ pub(crate) fn read(files: &mut Files, ids: &[FileId], found: &mut Diagnostics) -
             }
         }
     }
+    usage::settle(&mut objects, &mut habits);
     let assumed = assumed::add(&mut objects);
     if !assumed.is_empty() {
         let note = Diagnostic::note(&texts::ASSUMED_THERE, place);
         found.push(note.arg("count", assumed.len().to_string()).arg("names", shown(&assumed)));
     }
     let mut standing = machines::of(&objects);
+    let machines = standing.nodes.iter().chain(&standing.control_plane);
+    let idle = machines.filter(|own| own.known.is_some() && !own.registers);
+    tell_without_kubelet(&idle.map(|own| own.name.to_string()).collect::<Vec<_>>(), place, found);
     standing.settings.insert("kube-controller-manager.wall-clock".to_owned(), clock);
     standing.snapshot = Arc::new(Snapshot { objects, habits, lost_images });
     Reading { standing, clean, changes }
@@ -181,8 +192,16 @@ pub(crate) fn tell_hidden(count: usize, place: Place, found: &mut Diagnostics) {
     }
 }
 
+/// Warns of Nodes for which no kubelet reports.
+pub(crate) fn tell_without_kubelet(names: &[String], place: Place, found: &mut Diagnostics) {
+    if !names.is_empty() {
+        let warning = Diagnostic::warning(&texts::NO_KUBELET, place);
+        found.push(warning.arg("count", names.len().to_string()).arg("names", shown(names)));
+    }
+}
+
 /// The first names, and how many more there are.
-fn shown(names: &[String]) -> String {
+pub(crate) fn shown(names: &[String]) -> String {
     let first = names[..names.len().min(NAMES_SHOWN)].join(", ");
     match names.len().checked_sub(NAMES_SHOWN) {
         Some(more) if more > 0 => format!("{first} … (+{more})"),

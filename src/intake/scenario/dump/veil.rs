@@ -67,18 +67,34 @@ fn wordless(mut found: Diagnostic) -> Diagnostic {
     found
 }
 
-/// Whether a text holds nodes that were registered, as only an API server shows them.
+/// Whether a text holds nodes that were registered, as only an API server shows them. Tools that shorten a
+/// dump strip `nodeInfo` or `resourceVersion`; one of the two is enough.
 pub(crate) fn is_dump(text: &str) -> bool {
-    text.contains("nodeInfo") && text.contains("kubeletVersion") && is_of_a_dump(text)
+    let has_info = text.contains("nodeInfo") && text.contains("kubeletVersion");
+    let is_node = |rest: &str| {
+        let rest = value_of(rest).strip_prefix("Node");
+        rest.is_some_and(|rest| rest.starts_with("List") || !rest.starts_with(char::is_alphabetic))
+    };
+    let has_nodes = || text.split("kind").skip(1).any(is_node);
+    if is_of_a_dump(text) {
+        return has_info || text.contains("allocatable") && has_nodes();
+    }
+    let is_uuid = |rest: &str| {
+        let head = value_of(rest).as_bytes().get(..9).and_then(<[u8]>::split_last);
+        head.is_some_and(|(dash, hex)| *dash == b'-' && hex.iter().all(u8::is_ascii_hexdigit))
+    };
+    has_info && has_nodes() && text.split("uid").skip(1).any(is_uuid)
+}
+
+/// What follows the name of a field in YAML or JSON, from its value on.
+fn value_of(rest: &str) -> &str {
+    rest.trim_start_matches(['"', '\'', ':', ' ', '\t'])
 }
 
 /// Whether a text holds objects as an API server shows them: their versions are numbers. (The schema
 /// of a custom resource may speak of the field, too.)
 pub(crate) fn is_of_a_dump(text: &str) -> bool {
-    let is_number = |rest: &str| {
-        let value = rest.trim_start_matches(['"', '\'', ':', ' ', '\t']);
-        value.starts_with(|first: char| first.is_ascii_digit())
-    };
+    let is_number = |rest: &str| value_of(rest).starts_with(|first: char| first.is_ascii_digit());
     text.contains("uid") && text.split("resourceVersion").skip(1).any(is_number)
 }
 

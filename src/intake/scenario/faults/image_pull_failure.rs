@@ -18,7 +18,7 @@ use crate::wire::runtime::RuntimeFault;
 /// ImagePullBackOff.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct ImagePullFailure {
-    /// The image; `*` at the end means every image that begins so.
+    /// The image; a name without a tag means every tag, and `*` at the end every image that begins so.
     pub image: Spanned<String>,
     /// On this machine only. Default: on all.
     #[serde(default)]

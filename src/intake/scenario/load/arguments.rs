@@ -14,6 +14,7 @@ impl Loading<'_> {
         folders: &[String],
         first: usize,
     ) -> Vec<Manifest> {
+        let names = self.without_charts(names);
         let mut read = Vec::new();
         let mut argument = first;
         for (place, name) in names.iter().enumerate() {

@@ -1,7 +1,8 @@
 //! A load that begins with a cluster as it was dumped.
 
-use super::Loading;
+use super::{Loading, advice};
 use crate::scenario::diagnostic::Diagnostic;
+use crate::scenario::doubt::left_out;
 use crate::scenario::dump;
 use crate::scenario::file::Cluster;
 use crate::scenario::manifest::{self, Manifest};
@@ -17,6 +18,10 @@ impl Loading<'_> {
         let standing = self.standing.as_ref().map(|(standing, _)| standing.beside(manifests));
         let all: Vec<&Manifest> = standing.iter().chain(manifests).collect();
         manifest::check_together(&all, &mut self.found);
+        advice::definitions_first(standing.as_ref(), manifests, &mut self.found);
+        if standing.is_none() {
+            advice::nodes_without_kubelet(manifests, &mut self.found);
+        }
     }
 
     /// Takes the dump of a cluster from among the texts of these names; the other names come back.
@@ -30,7 +35,8 @@ impl Loading<'_> {
         }
         let texts = texts.into_iter().map(Option::unwrap_or_default);
         let all = names.iter().copied().zip(texts);
-        let (own, others): (Vec<_>, Vec<_>) = all.partition(|(_, text)| dump::is_of_a_dump(text));
+        let (own, others): (Vec<_>, Vec<_>) =
+            all.partition(|(_, text)| dump::is_of_a_dump(text) || dump::is_dump(text));
         let texts = own.iter().map(|(name, text)| ((*name).to_owned(), text.clone())).collect();
         let changes = self.begin_with(texts);
         let changed = own.iter().filter(|(name, _)| changes.iter().any(|it| it == name));
@@ -98,6 +104,7 @@ impl Loading<'_> {
     pub(super) fn plan(&mut self, mut plan: Plan) -> Plan {
         if let Some((standing, names)) = self.standing.take() {
             plan.cluster.begin_with(&standing, names);
+            plan.doubts.extend(left_out::of(&self.found));
         }
         plan
     }

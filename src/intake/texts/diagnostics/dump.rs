@@ -43,4 +43,30 @@ super::codes! {
               "`cluster: (from: …)` wants a dump of a cluster, taken with `kubectl get … -o yaml`. The machines are \
                made from its nodes; a file without nodes is a manifest and belongs into the `apply` list.";
     }
+    NO_KUBELET = "P0605" {
+        "{count} Node nesnesinin kubelet'i yok, üzerlerinde pod çalışmaz: {names}",
+        "{count} Node object(s) have no kubelet, so no pod runs on them: {names}";
+        help: "düğümleri `--nodes` ya da `cluster.nodes` ile tanımlayın veya `kubectl get nodes -o yaml` çıktısını kısaltmadan verin",
+              "define nodes with `--nodes` or `cluster.nodes`, or pass the unabridged output of `kubectl get nodes -o yaml`";
+        page: "Node nesnesi yalnızca bir kayıttır; podları çalıştıran ve Ready koşulunu yazan kubelet'tir. Elle \
+               yazılan bir Node için makine kurulmaz. Dökümdeki bir Node, Ready koşulu, kubelet sürümü ya da \
+               çalışan bir podu varsa kubelet'li sayılır. Ötekileri düğüm denetleyicisi bir süre sonra \
+               Ready=Unknown olarak işaretler.",
+              "A Node object is only a record; the kubelet runs the pods and writes the Ready condition. A \
+               hand-written Node gets no machine. A Node of a dump has a kubelet if it has a Ready condition, \
+               a kubelet version or a running pod. The node controller marks the others Ready=Unknown after \
+               a while.";
+    }
+}
+
+crate::texts! {
+    /// What a verdict says about an incomplete dump.
+    #[doc(hidden)]
+    #[non_exhaustive]
+    pub enum Caveat {
+        LeftOut {
+            tr: "dökümdeki {count} {kind} nesnesi okunamadı, benzetimde yer almıyor (ilki {object}); nedenini `prova check` gösterir (P0603)",
+            en: "{count} {kind} object(s) of the dump could not be read and were not simulated (the first is {object}); `prova check` shows why (P0603)",
+        },
+    }
 }

@@ -5,6 +5,7 @@
 
 use super::{Lang, Pair};
 
+pub mod advice;
 pub mod course;
 pub mod dump;
 pub mod files;
@@ -76,6 +77,7 @@ pub fn all() -> impl Iterator<Item = &'static CodeText> {
         course::ALL,
         keys::ALL,
         webhooks::ALL,
+        advice::ALL,
     ];
     areas.into_iter().flatten().copied()
 }

@@ -6,9 +6,11 @@ super::codes! {
         help: "düğüm adları `cluster.nodes` içinden gelir; `count` yazılmışsa ada sıra numarası eklenir: n1, n2, …",
               "node names come from `cluster.nodes`; with `count` a number is added: n1, n2, …";
         page: "İşçi düğümler senaryonun `cluster.nodes` listesinde tanımlanır. `(name: \"n\", count: 3)` \
-               n1, n2 ve n3 adlı üç düğüm demektir; `count` yazılmazsa düğümün adı tam olarak `name` olur.",
+               n1, n2 ve n3 adlı üç düğüm demektir; `count` yazılmazsa düğümün adı tam olarak `name` olur. \
+               Kontrol düzlemi düğümlerinin adları cp-1, cp-2, … biçimindedir.",
               "Worker nodes are defined in `cluster.nodes`. `(name: \"n\", count: 3)` means three nodes n1, \
-               n2 and n3; without `count` the node is called exactly `name`.";
+               n2 and n3; without `count` the node is called exactly `name`. The control plane nodes are \
+               called cp-1, cp-2, …";
     }
     UNKNOWN_ZONE = "P0402" {
         "{name} adlı bir bölge yok", "there is no zone called {name}";
@@ -105,9 +107,11 @@ super::codes! {
     UNKNOWN_IMAGE = "P0411" {
         "hiçbir pod {name} imajını kullanmıyor", "no pod uses the image {name}";
         page: "Arıza, bildirimlerde ya da `set_image` adımlarında geçen bir imajı anmalıdır; yoksa hiçbir \
-               etkisi olmaz. Sonda `*` bulunan ad, öyle başlayan bütün imajlar demektir.",
+               etkisi olmaz. Etiketsiz bir ad imajın bütün etiketleri, sonda `*` bulunan bir ad ise öyle \
+               başlayan bütün imajlar demektir.",
               "The fault should name an image of the manifests or of a `set_image` step; otherwise it has no \
-               effect. A name that ends with `*` means every image that begins so.";
+               effect. A name without a tag means every tag, and one that ends with `*` every image that \
+               begins so.";
     }
     UNKNOWN_REASON = "P0412" {
         "Prova'nın bileşenleri {name} nedeniyle olay yazmaz", "no component of Prova writes events with reason {name}";
@@ -125,7 +129,8 @@ super::codes! {
     }
     CLIENT_PLACE = "P0414" {
         "istemciler {target} üzerinde duramaz", "clients cannot stand at {target}";
-        help: "`outside` ya da `node(\"n1\")` yazın", "write `outside` or `node(\"n1\")`";
+        help: "`outside` ya da `node(\"n1\")` yazın; bir servis ötekini çağırıyorsa ilkini `service` alanına, sonrakileri `through` listesine yazın",
+              "write `outside` or `node(\"n1\")`; for one Service that calls another, name the first in `service` and the next in `through`";
         page: "İstemciler ya kümenin dışındadır ya da bir işçi düğümün üzerinde; istekleri o düğümün \
                kube-proxy kurallarıyla yönlendirilir.",
               "Clients stand outside the cluster or on a worker node; their requests follow the kube-proxy \

@@ -1,0 +1,5 @@
+apiVersion: v1
+kind: Node
+metadata: {name: big}
+status:
+  allocatable: {cpu: "64", memory: 256Gi}

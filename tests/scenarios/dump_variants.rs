@@ -1,0 +1,279 @@
+//! Healthy dumps in the forms that real clusters and tools give them: left alone, each stays as it is.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use prova::api::{Kind, Pod, Resource as _};
+use prova::lab::{Options, Run};
+use prova::scenario::source::Texts;
+use prova::scenario::{Overrides, Plan, load};
+use serde_json::{Value, json};
+
+const THEN: &str = "2026-03-20T09:00:00Z";
+
+fn uid(name: &str) -> String {
+    let number =
+        name.bytes().fold(7_u32, |sum, byte| sum.wrapping_mul(31).wrapping_add(byte.into()));
+    format!("{number:08x}-0000-4000-8000-000000000000")
+}
+
+fn object((version, kind): (&str, &str), name: &str, spec: &Value, status: &Value) -> Value {
+    let mut metadata =
+        json!({"name": name, "uid": uid(name), "resourceVersion": "5", "creationTimestamp": THEN});
+    if kind != "Node" {
+        metadata["namespace"] = "default".into();
+    }
+    json!({"apiVersion": version, "kind": kind, "metadata": metadata, "spec": spec, "status": status})
+}
+
+fn owned(mut object: Value, (version, kind, name): (&str, &str, &str), labels: &Value) -> Value {
+    let owner = json!({"apiVersion": version, "kind": kind, "name": name, "uid": uid(name), "controller": true});
+    object["metadata"]["ownerReferences"] = json!([owner]);
+    object["metadata"]["labels"] = labels.clone();
+    object
+}
+
+fn pod_spec() -> Value {
+    let requests = |cpu, memory| json!({"requests": {"cpu": cpu, "memory": memory}, "limits": {"memory": memory}});
+    json!({
+        "initContainers": [{"name": "prepare", "image": "prepare:1"}],
+        "containers": [
+            {"name": "app", "image": "app:1", "resources": requests("400m", "100Mi"),
+                "readinessProbe": {"httpGet": {"port": 8080}}},
+            {"name": "agent", "image": "agent:1", "resources": requests("100m", "300Mi")},
+        ],
+    })
+}
+
+fn pod(name: &str, number: usize) -> Value {
+    let mut spec = pod_spec();
+    spec["nodeName"] = "one".into();
+    spec["tolerations"] = json!([{"key": "added-by-admission", "operator": "Exists"}]);
+    let running = |name| json!({"name": name, "ready": true, "started": true, "state": {"running": {"startedAt": THEN}}});
+    let ended = json!({"terminated": {"exitCode": 0, "startedAt": THEN, "finishedAt": THEN}});
+    let status = json!({
+        "phase": "Running", "podIP": format!("10.244.7.{}", number + 2),
+        "conditions": [{"type": "Ready", "status": "True", "lastTransitionTime": THEN}],
+        "initContainerStatuses": [{"name": "prepare", "ready": true, "state": ended}],
+        "containerStatuses": [running("app"), running("agent")],
+    });
+    object(("v1", "Pod"), name, &spec, &status)
+}
+
+/// One node with a static pod and a Deployment of four pods.
+fn cluster() -> Vec<Value> {
+    let size = json!({"cpu": "4", "memory": "8Gi", "pods": "110"});
+    let status = json!({"capacity": size, "allocatable": size, "nodeInfo": {"kubeletVersion": "v1.33.1"},
+        "conditions": [{"type": "Ready", "status": "True", "lastHeartbeatTime": "2026-03-20T10:00:00Z"}]});
+    let node = object(("v1", "Node"), "one", &json!({}), &status);
+    let mut mirror = owned(pod("relay-one", 9), ("v1", "Node", "one"), &json!({}));
+    mirror["metadata"]["annotations"] = json!({"kubernetes.io/config.mirror": "5a1"});
+    let workload = |kind, name, labels: &Value| {
+        let spec = json!({"replicas": 4, "selector": {"matchLabels": labels},
+            "template": {"metadata": {"labels": labels}, "spec": pod_spec()}});
+        let status = json!({"replicas": 4, "readyReplicas": 4, "availableReplicas": 4, "updatedReplicas": 4});
+        object(("apps/v1", kind), name, &spec, &status)
+    };
+    let labels = json!({"app": "web", "pod-template-hash": "7c9"});
+    let set = owned(
+        workload("ReplicaSet", "web-7c9", &labels),
+        ("apps/v1", "Deployment", "web"),
+        &labels,
+    );
+    let replica = |number| {
+        owned(
+            pod(&format!("web-7c9-p{number}"), number),
+            ("apps/v1", "ReplicaSet", "web-7c9"),
+            &labels,
+        )
+    };
+    let mut all = vec![node, mirror, workload("Deployment", "web", &json!({"app": "web"})), set];
+    all.extend((0..4).map(replica));
+    all
+}
+
+fn text(items: &[Value]) -> String {
+    json!({"apiVersion": "v1", "kind": "List", "items": items}).to_string()
+}
+
+fn plan(dump: &str, scenario: Option<&str>) -> Plan {
+    let sources = Texts::new().with("dump.json", dump).with("s.ron", scenario.unwrap_or_default());
+    let name = if scenario.is_some() { "s.ron" } else { "dump.json" };
+    let until = scenario.is_none().then(|| "7m".to_owned());
+    let loaded = load(&[name], &Overrides { until, ..Overrides::default() }, &sources);
+    loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics))
+}
+
+/// Plays a plan in which every expectation must hold.
+fn played(what: &str, plan: Plan) -> Run {
+    assert!(!plan.expect.is_empty() && plan.doubts.is_empty(), "{what}: {:?}", plan.doubts);
+    let mut run = Run::new(Arc::new(plan), Options::default()).expect("a checked plan is built");
+    let report = run.finish();
+    assert!(report.outcomes.iter().all(|own| !own.is_broken()), "{what}: {:?}", report.outcomes);
+    assert!(report.violations.is_empty(), "{what}: {:?}", report.violations);
+    run
+}
+
+fn expect(dump: &[Value], rest: &str) -> Run {
+    let scenario = format!("(title: \"t\", cluster: (from: \"dump.json\"), {rest})");
+    played(rest, plan(&text(dump), Some(&scenario)))
+}
+
+/// The five pods of [`cluster`] are still there, ready and never restarted, and there are no others.
+fn assert_stays(what: &str, dump: &str) {
+    let run = played(what, plan(dump, None));
+    let stored = run.sim().world().stored(Kind::Pod);
+    let state = |pod: &Arc<Pod>| {
+        let restarts: i32 = pod.status.container_statuses.iter().map(|own| own.restart_count).sum();
+        (pod.metadata.name.to_string(), (pod.is_ready() && !pod.status.pod_ip.is_empty(), restarts))
+    };
+    let found: BTreeMap<_, _> = stored.iter().filter_map(Pod::of).map(state).collect();
+    let names = ["relay-one", "web-7c9-p0", "web-7c9-p1", "web-7c9-p2", "web-7c9-p3"];
+    assert_eq!(found, names.map(|name| (name.to_owned(), (true, 0))).into(), "{what}");
+    assert_eq!(run.seen().expect("it is observed").metrics.created.get(&Kind::Pod), None, "{what}");
+    assert_eq!(prova::lab::down(&run).len(), 0, "{what}");
+}
+
+fn strip(value: &mut Value, field: &str) {
+    if let Some(fields) = value.as_object_mut() {
+        fields.remove(field);
+        fields.values_mut().for_each(|own| strip(own, field));
+    } else if let Some(items) = value.as_array_mut() {
+        items.iter_mut().for_each(|own| strip(own, field));
+    }
+}
+
+#[test]
+fn an_absent_field_is_derived_from_the_others() {
+    let fields = "started ready state startedAt containerStatuses initContainerStatuses conditions \
+                  phase podIP capacity allocatable nodeInfo resourceVersion";
+    for field in fields.split(' ') {
+        let mut dump = cluster();
+        dump.iter_mut().for_each(|object| strip(object, field));
+        assert_stays(field, &text(&dump));
+    }
+}
+
+#[test]
+fn a_time_means_the_same_with_any_offset() {
+    for time in ["09:00:00+00:00", "14:30:00+05:30", "01:00:00.123456-08:00"] {
+        assert_stays(time, &text(&cluster()).replace("09:00:00Z", time));
+    }
+}
+
+#[test]
+fn a_deployment_keeps_its_pods_without_its_replica_set_and_in_an_old_group() {
+    let mut dump = cluster();
+    dump.retain(|object| object["kind"] != "ReplicaSet");
+    assert_stays("no ReplicaSet", &text(&dump));
+    let mut dump = cluster();
+    dump[2]["apiVersion"] = "extensions/v1beta1".into();
+    dump[3]["apiVersion"] = "extensions/v1beta1".into();
+    assert_stays("extensions", &text(&dump));
+}
+
+#[test]
+fn a_pod_that_was_leaving_is_not_expected_to_stay() {
+    let mut leaving = pod("leaving", 20);
+    leaving["metadata"]["deletionTimestamp"] = "2026-03-20T10:00:20Z".into();
+    leaving["metadata"]["deletionGracePeriodSeconds"] = 30.into();
+    assert_stays("terminating", &text(&[cluster(), vec![leaving]].concat()));
+}
+
+#[test]
+fn a_ready_container_is_believed_over_what_its_image_suggests() {
+    // The heap exceeds the limit, and the node's memory too where there is no limit.
+    for has_limits in [true, false] {
+        let mut dump = cluster();
+        for pod in dump.iter_mut().filter(|object| object["kind"] == "Pod") {
+            pod["spec"]["containers"][0]["command"] =
+                json!(["java", "-Xms4g", "-Xmx4g", "-jar", "a.jar"]);
+            if !has_limits {
+                strip(pod, "limits");
+            }
+        }
+        assert_stays(&format!("limits: {has_limits}"), &text(&dump));
+    }
+}
+
+#[test]
+fn a_replica_of_a_ready_container_passes_the_same_probes() {
+    // nginx does not listen on 8080 unless a configuration says so, which the dump does not show.
+    let dump: Vec<Value> = cluster()
+        .iter()
+        .map(|own| {
+            serde_json::from_str(&own.to_string().replace("app:1", "nginx:1")).expect("JSON")
+        })
+        .collect();
+    expect(
+        &dump,
+        r#"until: "3m", steps: [(at: "1m", do: delete("pod/web-7c9-p0"))], expect: [
+            always(that: ready("deployment/web", 4), until: "1m"),
+            always(that: ready("deployment/web", 4), from: "2m")]"#,
+    );
+}
+
+#[test]
+fn a_static_pod_keeps_its_room_and_outlives_its_mirror_and_a_reboot() {
+    // Of 4 CPUs the static pod has 0.5, so there is room for 7 replicas.
+    expect(
+        &cluster(),
+        r#"until: "5m", steps: [
+            (at: "10s", do: scale("deployment/web", 8)), (at: "1m", do: delete("pod/relay-one")),
+            (at: "2m", do: crash(node("one"), for: "20s"))],
+        expect: [
+            eventually(that: ready("deployment/web", 7), within: "1m"), never(that: ready("deployment/web", 8)),
+            always(that: ready("pod/relay-one"), from: "70s", until: "2m"),
+            always(that: ready("pod/relay-one"), from: "4m")]"#,
+    );
+}
+
+fn autoscaler(resource: &str, current: &Value) -> Value {
+    let target = json!({"type": "Utilization", "averageUtilization": 60});
+    let spec = json!({"minReplicas": 1, "maxReplicas": 7,
+        "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"},
+        "behavior": {"scaleDown": {"stabilizationWindowSeconds": 30}},
+        "metrics": [{"type": "Resource", "resource": {"name": resource, "target": target}}]});
+    let measured =
+        json!([{"type": "Resource", "resource": {"name": resource, "current": current}}]);
+    let status = json!({"currentReplicas": 4, "desiredReplicas": 4, "currentMetrics": measured});
+    object(("autoscaling/v2", "HorizontalPodAutoscaler"), "scaler", &spec, &status)
+}
+
+#[test]
+fn an_autoscaler_at_its_target_keeps_its_replicas() {
+    for (resource, current) in [
+        ("cpu", json!({"averageValue": "290m"})),
+        ("cpu", json!({"averageUtilization": 58})),
+        ("cpu", json!({})),
+        // More than the limit of the first container.
+        ("memory", json!({"averageValue": "240Mi"})),
+    ] {
+        let dump = [cluster(), vec![autoscaler(resource, &current)]].concat();
+        assert_stays(&format!("{resource} {current}"), &text(&dump));
+    }
+}
+
+#[test]
+fn the_load_of_a_workload_outlasts_its_pods() {
+    let dump = [cluster(), vec![autoscaler("cpu", &json!({"averageValue": "150m"}))]].concat();
+    expect(
+        &dump,
+        r#"until: "10m", steps: [(at: "4m", do: set_image("deployment/web", "app:2", container: "app"))],
+        expect: [always(that: field(of: "deployment/web", path: "spec.replicas", is: 2), from: "2m")]"#,
+    );
+}
+
+#[test]
+fn objects_that_cannot_be_read_leave_every_answer_open() {
+    let plan_of = |scenario| {
+        let mut dump = cluster();
+        dump[2]["spec"]["replicas"] = "many".into();
+        plan(&text(&dump), scenario)
+    };
+    assert_eq!(plan_of(None).doubts.len(), 1);
+    let scenario =
+        r#"(title: "t", cluster: (from: "dump.json"), expect: [never(that: cordoned("one"))])"#;
+    let plan = plan_of(Some(scenario));
+    assert!(plan.is_open(&plan.expect[0].value, false));
+}
