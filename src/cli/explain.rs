@@ -157,7 +157,12 @@ fn answer(run: &Run, question: &Question, as_json: bool, screen: &mut Screen) ->
         return refuse(&text, screen);
     };
     let kind = question.object.kind;
-    let reasons = explain_held(seen, (kind, &key), run.now());
+    let mut reasons = explain_held(seen, (kind, &key), run.now());
+    // While etcd is full, no object can change; that comes before its own history.
+    if let Some(fact) = seen.etcd_alarm().filter(|fact| reasons.iter().all(|own| own.fact != *fact))
+    {
+        reasons.insert(0, Reason { fact, depth: 0 });
+    }
     if as_json {
         screen.line(&to_json((kind, &key), run.now(), seen, &reasons).to_string());
         return Exit::Fine;

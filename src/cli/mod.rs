@@ -14,6 +14,7 @@
 //! | `sources` | files, stdin, folders, the built-in scenarios |
 //! | `text_file` | reads a file or pipe as text: encodings, the limit of size |
 //! | `stage` | loading a plan and beginning its run |
+//! | `remarks` | the findings of a load, repeats folded |
 //! | `play` | plays a run mark by mark and lets readers look |
 //! | `narrate` | the story of a run on a screen, routine folded |
 //! | `verdict`, `report` | the end of a run, for people and for programs |
@@ -68,6 +69,7 @@ mod program;
 mod quiz;
 mod recording;
 mod refusal;
+mod remarks;
 mod repair;
 mod replay;
 mod report;

@@ -77,32 +77,11 @@ pub(super) fn load_named(
         show_errors(found, files, json, screen);
         return Err(exit_of(found, files, &names));
     };
-    let mut remarks = remarks(found, files, lang);
+    let mut remarks = super::remarks::lines(found, files, lang);
     remarks.extend(from_inside(&plan, lang));
     remarks.extend(one_by_one(&plan, lang));
     Texts::of(lang).put_into(&mut plan);
     Ok(Staged { plan: Arc::new(plan), names, overrides: overrides.clone(), shelf, remarks })
-}
-
-/// One line for each warning. Notes change no verdict: one line for each kind of them is enough.
-fn remarks(found: &[Diagnostic], files: &Files, lang: Lang) -> Vec<String> {
-    let is_note = |one: &Diagnostic| one.severity == Severity::Note;
-    let same = |one: &Diagnostic, other: &Diagnostic| std::ptr::eq(one.code, other.code);
-    let mut remarks = Vec::new();
-    for (place, one) in found.iter().enumerate() {
-        if is_note(one) && found[..place].iter().any(|before| same(before, one)) {
-            continue;
-        }
-        let text = render::to_text(one, files, lang);
-        let mut line = text.lines().next().map(str::to_owned).unwrap_or_default();
-        let more =
-            found[place + 1..].iter().filter(|after| is_note(one) && same(after, one)).count();
-        if more > 0 {
-            line.push_str(&Talk::MoreFiles.fill(lang, &[("count", more.to_string())]));
-        }
-        remarks.push(line);
-    }
-    remarks
 }
 
 /// Clients that nobody placed begin inside where their Service has no door to the outside.
@@ -143,7 +122,7 @@ pub(super) fn show_errors(found: &[Diagnostic], files: &Files, json: bool, scree
     // Errors last and whole: they are what must be read. Remarks would only hide them.
     let errors: Vec<Diagnostic> =
         found.iter().filter(|one| one.severity != Severity::Note).cloned().collect();
-    screen.complain(&render::all_to_text(&errors, files, lang));
+    screen.complain(&super::remarks::blocks(&errors, files, lang));
 }
 
 /// Begins the run of a plan.

@@ -1,5 +1,6 @@
 //! What the program tells of the three guards and of the network: warnings, rights, the way of a request.
 
+mod cures;
 mod failures;
 
 use super::{code, err, folder, out, prova, with};

@@ -129,7 +129,7 @@ fn assert_stays(what: &str, dump: &str) {
     };
     let found: BTreeMap<_, _> = stored.iter().filter_map(Pod::of).map(state).collect();
     let names = ["relay-one", "web-7c9-p0", "web-7c9-p1", "web-7c9-p2", "web-7c9-p3"];
-    assert_eq!(found, names.map(|name| (name.to_owned(), (true, 0))).into(), "{what}");
+    assert_eq!(found, BTreeMap::from(names.map(|name| (name.to_owned(), (true, 0)))), "{what}");
     assert_eq!(run.seen().expect("it is observed").metrics.created.get(&Kind::Pod), None, "{what}");
     assert_eq!(prova::lab::down(&run).len(), 0, "{what}");
 }

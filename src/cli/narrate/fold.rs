@@ -4,12 +4,7 @@
 //! until nothing was added for a moment, or for too long altogether; then it is told as one line
 //! at the moment at which it began.
 
-use std::sync::Arc;
-
-use crate::api::Kind;
-use crate::api::ObjectKey;
-use crate::api::reasons::NS_KUBE_SYSTEM;
-use crate::api::{Node, Object, OwnerReference, Pod, ReplicaSet, Resource as _, Str, Uid};
+use crate::api::{Kind, Node, ObjectKey, Resource as _, reasons};
 use crate::kernel::Span;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime};
 use crate::observe::Observation;
@@ -22,6 +17,8 @@ use crate::texts::narration::Narration;
 use super::group::{Group, Grown};
 use super::losses::Losses;
 use super::page::{Line, Page};
+use super::pods::{PodMemo, is_of_machine, memos};
+use super::repeats::Repeats;
 use crate::tell::Tone;
 use crate::tell::sentence::{field, object, one_sentence, workload_of};
 
@@ -38,59 +35,8 @@ const LARGE: usize = 120;
 /// Before this moment the cluster boots: its own nodes and leaders are one line.
 const BOOT: SimTime = SimTime::from_secs(5);
 
-/// What is remembered of a pod: the model may be ahead of the story.
-#[derive(Clone, Debug, Default)]
-struct PodMemo {
-    owner: String,
-    node: String,
-    /// It was ready once.
-    ready: bool,
-    /// It has ended: that it is not ready any more is no news.
-    ended: bool,
-    /// Its deletion was told; what follows from it is no news.
-    leaving: bool,
-    /// It is one of the cluster's own pods that each machine has: what becomes of that is told.
-    of_machine: bool,
-}
-
-/// Whether a pod is one of those that each machine of kubeadm has, or a process of the control plane.
-fn is_of_machine(key: &ObjectKey, told: &Told, seen: &Observation) -> bool {
-    let of = |kind: &str, name: &str| {
-        kind == Kind::Node.name() || ["kube-proxy", "kindnet"].contains(&name)
-    };
-    let pod = || seen.model.get(Kind::Pod, key)?.meta().controller();
-    let said = told.field("owner").and_then(|owner| owner.split_once('/'));
-    key.namespace == NS_KUBE_SYSTEM
-        && said.map_or_else(
-            || pod().is_some_and(|owner| of(owner.kind.name(), &owner.name)),
-            |(kind, name)| of(kind, name),
-        )
-}
-
-/// What is known of the pods that were there before the run.
-fn memos(objects: &[Object]) -> OrderedMap<ObjectKey, PodMemo> {
-    let sets = objects.iter().filter_map(ReplicaSet::of);
-    let above: OrderedMap<Uid, &Str> =
-        sets.filter_map(|set| Some((set.metadata.uid, &set.metadata.controller()?.name))).collect();
-    let memo = |pod: &Arc<Pod>| {
-        let meta = &pod.metadata;
-        let owner = meta.controller();
-        let named =
-            |own: &OwnerReference| above.get(&own.uid).copied().unwrap_or(&own.name).clone();
-        let name = owner.map_or_else(|| meta.name.clone(), named);
-        let home = Some(&meta.namespace).filter(|home| *home != "default");
-        PodMemo {
-            owner: home.map_or_else(|| name.to_string(), |home| format!("{home}/{name}")),
-            node: pod.spec.node_name.to_string(),
-            ready: pod.is_ready(),
-            ended: pod.is_terminal(),
-            leaving: meta.is_terminating(),
-            of_machine: false,
-        }
-    };
-    objects.iter().filter_map(Pod::of).map(|pod| (pod.metadata.key(), memo(pod))).collect()
-}
-
+/// The reason of the Ready condition of a Node for which no kubelet has ever reported.
+const NEVER_REPORTED: &str = "NodeStatusNeverUpdated";
 /// Phases of a pod that has ended.
 const ENDS: [&str; 2] = ["Failed", "Succeeded"];
 
@@ -102,6 +48,7 @@ pub(super) struct Folder {
     bookmarks: OrderedMap<String, String>,
     groups: OrderedMap<Group, Grown>,
     losses: Losses,
+    repeats: Repeats,
     /// Nodes that were ready once, and taints that were told.
     ready_nodes: OrderedSet<String>,
     pods: OrderedMap<ObjectKey, PodMemo>,
@@ -143,6 +90,7 @@ impl Folder {
             bookmarks: marks.collect(),
             groups: OrderedMap::new(),
             losses: Losses::new(lang),
+            repeats: Repeats::default(),
             ready_nodes: nodes.map(|node| node.metadata.name.to_string()).collect(),
             pods: standing.map(|it| memos(&it.objects)).unwrap_or_default(),
             taints: OrderedSet::new(),
@@ -163,7 +111,7 @@ impl Folder {
             "hand.set-up" | "hand.first-table" => self.set_up(page, at),
             hand if hand.starts_with("hand.") => self.act(page, at, told),
             "node.ready" => self.node_ready(page, at, (told, named)),
-            "node.tainted" | "node.untainted" => self.taint(page, at, (told, named)),
+            "node.tainted" | "node.untainted" => self.taint(page, at, (told, named), seen),
             machine if machine.starts_with("machine.") => self.tell(page, at, told),
             "pod.held" | "node.pressure" | "access.denied" | "access.warned" | "etcd.restored" => {
                 self.tell(page, at, told);
@@ -268,17 +216,31 @@ impl Folder {
     }
 
     fn node_ready(&mut self, page: &mut Page, at: SimTime, (told, node): (&Told, String)) {
-        if self.ready_nodes.contains(&node) {
-            self.tell(page, at, told);
+        if self.ready_nodes.contains(&node) || field(told, "reason") == NEVER_REPORTED {
+            self.tell_of_node(page, at, told, format!("Ready={}", field(told, "status")));
         } else if field(told, "status") == "True" {
             self.joined(page, at, node);
         }
     }
 
     /// Taints of a node that has not been ready yet belong to its birth.
-    fn taint(&mut self, page: &mut Page, at: SimTime, (told, node): (&Told, String)) {
+    fn taint(
+        &mut self,
+        page: &mut Page,
+        at: SimTime,
+        (told, node): (&Told, String),
+        seen: &Observation,
+    ) {
         if told.what == "node.untainted" && !self.ready_nodes.contains(&node) {
-            self.joined(page, at, node);
+            // A Node without conditions loses its taint `not-ready`, too.
+            let stored = seen.model.get(Kind::Node, &ObjectKey::new("", node.as_str()));
+            let has_reported = stored.and_then(Node::of).is_none_or(|own| {
+                let ready = own.status.conditions.get(&reasons::READY);
+                ready.is_some_and(|ready| ready.reason != NEVER_REPORTED)
+            });
+            if has_reported {
+                self.joined(page, at, node);
+            }
             return;
         }
         let mark = (node, field(told, "taints").to_owned());
@@ -288,7 +250,17 @@ impl Folder {
             self.taints.remove(&mark)
         };
         if news {
-            self.tell(page, at, told);
+            let removed = if told.what == "node.tainted" { "" } else { "-" };
+            self.tell_of_node(page, at, told, format!("{}{removed}", field(told, "taints")));
+        }
+    }
+
+    /// Tells what happened to a node, unless `what` has just happened to many others.
+    fn tell_of_node(&mut self, page: &mut Page, at: SimTime, told: &Told, what: String) {
+        let (tone, text) = one_sentence(told, self.lang);
+        let name = told.object.as_ref().map_or("", |(_, key)| key.name.as_str());
+        if !self.repeats.folds(page, (at, tone), (what, name)) {
+            page.put(Line { at, tone, text, note: String::new() });
         }
     }
 
@@ -401,6 +373,7 @@ impl Folder {
         if !warning && !TURNS.contains(&reason) && !COURSE.contains(&(*kind, reason)) {
             return;
         }
+        let Some(message) = self.with_pull_error(key, field(told, "message")) else { return };
         let owner = memo.map_or_else(|| object(*kind, key), |memo| memo.owner);
         // "Readiness probe failed": how exactly may differ from time to time.
         let words = field(told, "message").split(':').next().unwrap_or_default();
@@ -417,9 +390,29 @@ impl Folder {
             }
             return;
         }
+        if warning && self.repeats.folds(page, (at, Tone::Warning), (reason.to_owned(), &owner)) {
+            return;
+        }
         let tone = if warning { "Warning" } else { "" };
         let group = Group::Event(owner, reason.to_owned(), tone.to_owned());
-        self.add(page, at, group, (key.name.to_string(), field(told, "message").to_owned()));
+        self.add(page, at, group, (key.name.to_string(), message));
+    }
+
+    /// The message of an Event. A failed pull causes three Events: the last one is told, with the error of the
+    /// first.
+    fn with_pull_error(&mut self, pod: &ObjectKey, message: &str) -> Option<String> {
+        let Some(memo) = self.pods.get_mut(pod) else { return Some(message.to_owned()) };
+        if message.contains("Failed to pull image") {
+            memo.pull_error = Some(message.to_owned());
+            return None;
+        }
+        match &memo.pull_error {
+            Some(_) if message.ends_with("Error: ErrImagePull") => None,
+            Some(error) if message.ends_with("Error: ImagePullBackOff") => {
+                Some(format!("ImagePullBackOff: {error}"))
+            }
+            Some(_) | None => Some(message.to_owned()),
+        }
     }
 
     fn add(&mut self, page: &mut Page, at: SimTime, group: Group, (name, about): (String, String)) {
@@ -461,5 +454,6 @@ impl Folder {
             }
         }
         self.losses.settle(page, now);
+        self.repeats.settle(page, now, self.lang);
     }
 }

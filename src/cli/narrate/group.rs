@@ -198,7 +198,7 @@ fn event_line(
 }
 
 /// A few names, and how many more there are.
-fn names<'n>(lang: Lang, all: impl Iterator<Item = &'n str>) -> String {
+pub(super) fn names<'n>(lang: Lang, all: impl Iterator<Item = &'n str>) -> String {
     let all: Vec<&str> = all.collect();
     let shown = all.iter().take(NAMES_MAX).copied().collect::<Vec<_>>().join(", ");
     match all.len().saturating_sub(NAMES_MAX) {

@@ -9,12 +9,16 @@
 //! | `page` | lines in the order of time, though some are still growing |
 //! | `fold` | which facts are told, and which belong together |
 //! | `group` | groups that grow, and the one line that each becomes |
+//! | `pods` | what is remembered of pods |
+//! | `repeats` | the same news about many objects |
 //! | `losses` | lost requests as stories with a beginning and an end |
 
 mod fold;
 mod group;
 mod losses;
 mod page;
+mod pods;
+mod repeats;
 
 use crate::kernel::SimTime;
 use crate::lab::{Checkpoint, Run};
@@ -22,6 +26,7 @@ use crate::observe::{FactId, Observation, What, tell};
 use crate::scenario::Plan;
 use crate::tell::Tone;
 use crate::tell::sentence::one_sentence;
+use crate::tell::shorten::bounded;
 use crate::wire::Note;
 
 use super::form;
@@ -64,7 +69,10 @@ impl<'s> Narrator<'s> {
     }
 
     fn print(&mut self) {
-        for line in self.page.take_finished() {
+        for mut line in self.page.take_finished() {
+            if !self.screen.look.verbose {
+                line.text = bounded(&line.text);
+            }
             show(self.screen, &line);
         }
     }

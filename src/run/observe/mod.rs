@@ -18,6 +18,7 @@
 //! | `harm` | which fault silences whom |
 //! | `story` | what a fact says, in words for programs and named values |
 //! | `tape` `chore` | the last messages and API calls, one by one; what timers are for |
+//! | `alarm` | when etcd is full |
 //! | `trace` | facts as JSON lines |
 //! | `trail` | the audit trail as JSON |
 //! | `metrics` `latency` | counts and durations: requests, leaderless time, recovery |
@@ -41,6 +42,7 @@
 extern crate self as observe;
 use prova_engine::{api, cluster, kernel, raft, wire};
 
+mod alarm;
 mod backlog;
 mod calls;
 mod chore;
@@ -70,6 +72,8 @@ mod ways;
 mod web;
 mod why;
 
+#[doc(hidden)]
+pub use alarm::ETCD_FULL;
 pub use backlog::Backlog;
 pub use disks::Disks;
 pub use facts::{Fact, FactId, Facts, What};
@@ -144,6 +148,7 @@ pub struct Observation {
     /// Notes that may have changed the answer to a question.
     changes: u64,
     journal: Journal,
+    alarm: alarm::Alarm,
 }
 
 impl Observation {
@@ -169,6 +174,7 @@ impl Observation {
             trail: Chunks::default(),
             changes: 0,
             journal: Journal::default(),
+            alarm: alarm::Alarm::default(),
         }
     }
 
@@ -308,14 +314,16 @@ impl Observer<Cluster> for Observation {
     fn before(&mut self, event: &Event<Msg>) {
         self.facts.delivery(event);
         self.tape.before(event);
+        self.alarm.before(event);
     }
 
-    fn after(&mut self, _world: &Cluster, notes: &mut Vec<Noted<Note>>) {
+    fn after(&mut self, world: &Cluster, notes: &mut Vec<Noted<Note>>) {
         self.journal.trim();
         for noted in notes.iter() {
             self.take(noted);
         }
         notes.clear();
+        self.look_at_alarm(world);
     }
 }
 

@@ -1,15 +1,19 @@
 //! What a fault strikes, in words: `node("n2")` is "n2 adlı düğüm".
 
+use crate::observe::ETCD_FULL;
 use crate::scenario::steps::telling;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::narration::Faults;
+use crate::texts::narration::{Faults, Summary};
 use crate::wire::FaultEffect;
 
 use super::tone::Tone;
 
 /// The sentence of a fault or of its end.
 pub(super) fn sentence(name: &str, target: &str, lang: Lang) -> (Tone, String) {
+    if name == ETCD_FULL {
+        return (Tone::Bad, Summary::EtcdFull.text(lang).to_owned());
+    }
     let target = if target == "*" {
         Faults::WholeNetwork.text(lang).to_owned()
     } else {

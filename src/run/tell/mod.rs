@@ -19,6 +19,7 @@
 //! | `sights` | what was seen instead, as a sentence |
 //! | `keys` | etcd's keys as a tree |
 //! | `way` | a request's whole way: name, rule, pod, answer |
+//! | `shorten` | folds repeats and bounds the length of lines |
 //! | `form` | times and numbers as a language writes them |
 //!
 //! Floor: 6
@@ -32,6 +33,8 @@ pub mod form;
 pub mod keys;
 mod restored;
 pub mod sentence;
+#[doc(hidden)]
+pub mod shorten;
 pub mod sights;
 pub mod state;
 mod storage;

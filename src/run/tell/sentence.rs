@@ -161,6 +161,7 @@ fn args(told: &Told, lang: Lang) -> Vec<(&str, String)> {
             "identity" | "holder" => {
                 (*name, value.split('_').next().unwrap_or_default().to_owned())
             }
+            "error" => ("error", super::shorten::folded(value, lang)),
             "command" => ("command", command(value, lang)),
             "reason" if told.what == "request.lost" => ("why", why_lost(told, lang)),
             "policy" => ("barred", barred_words(told, lang).unwrap_or_default()),

@@ -33,7 +33,8 @@ pub fn rows(object: &Object, model: &Model, lang: Lang) -> Vec<(&'static str, St
             rows.push((label(Explains::Phase), phase(pod)));
             rows.push((label(Explains::Node), or_none(&pod.spec.node_name, lang)));
             rows.push((label(Explains::Conditions), conditions(&pod.status.conditions.0)));
-            rows.extend(containers(pod, lang).map(|text| (label(Explains::Containers), text)));
+            let all = containers(pod, lang).chain(pull_error(pod, model).map(str::to_owned));
+            rows.extend(all.map(|text| (label(Explains::Containers), text)));
         }
         Object::Node(node) => {
             rows.push((label(Explains::Conditions), conditions(&node.status.conditions.0)));
@@ -178,7 +179,9 @@ pub fn why_not_ready(pod: &Pod, model: &Model) -> String {
     let init = status.init_container_statuses.iter().map(|own| ("Init:", own));
     let others = status.container_statuses.iter().map(|own| ("", own));
     if let Some(trouble) = init.chain(others).find_map(|(stage, own)| trouble(stage, own)) {
-        return format!("{}, {trouble}", phase(pod));
+        let cause = pull_error(pod, model).and_then(|error| error.rsplit(": ").next());
+        let cause = cause.map(|cause| format!(" ({cause})")).unwrap_or_default();
+        return format!("{}, {trouble}{cause}", phase(pod));
     }
     if let Some(told) = volume_trouble(pod, model) {
         return format!("{}, {}: {}", phase(pod), told.reason, told.message);
@@ -216,6 +219,19 @@ fn trouble(stage: &str, status: &ContainerStatus) -> Option<String> {
     let end = status.last_state.terminated.as_ref();
     let end = end.map(|end| format!(" ({})", how_it_ended(end))).unwrap_or_default();
     Some(format!("{stage}{}{message}{end}", waiting.reason))
+}
+
+/// The error behind a pod's ImagePullBackOff: only the Event of the failed pull has it.
+fn pull_error<'m>(pod: &Pod, model: &'m Model) -> Option<&'m str> {
+    let all = pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses);
+    all.filter_map(|own| own.state.waiting.as_ref())
+        .find(|own| own.reason == "ImagePullBackOff")?;
+    let told = model.in_namespace(Kind::Event, &pod.metadata.namespace).filter_map(Event::of);
+    let failed = told.filter(|told| {
+        told.involved_object.uid == pod.metadata.uid
+            && told.message.contains("Failed to pull image")
+    });
+    failed.max_by_key(|told| told.last_timestamp).map(|told| told.message.as_str())
 }
 
 /// The newest Event about a volume that a pod without an address waits for.
