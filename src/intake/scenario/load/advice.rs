@@ -36,11 +36,10 @@ impl Loading<'_> {
     }
 }
 
-/// The kinds that the CustomResourceDefinitions of some manifests define.
-fn defined<'m>(manifests: impl IntoIterator<Item = &'m Manifest>) -> Vec<Kind> {
-    let items = manifests.into_iter().flat_map(|manifest| &manifest.objects);
-    let definitions = items.filter_map(|item| {
-        let Object::Stored(stored) = &item.object else { return None };
+/// The kinds that the CustomResourceDefinitions among some objects define.
+fn defined<'o>(objects: impl Iterator<Item = &'o Object>) -> Vec<Kind> {
+    let definitions = objects.filter_map(|object| {
+        let Object::Stored(stored) = object else { return None };
         stored.definition()
     });
     definitions.flat_map(|definition| definition.served()).collect()
@@ -48,16 +47,16 @@ fn defined<'m>(manifests: impl IntoIterator<Item = &'m Manifest>) -> Vec<Kind> {
 
 /// Warns once of all custom resources that are applied together with their definition.
 pub(super) fn definitions_first(
-    before: Option<&Manifest>,
+    before: &[Object],
     manifests: &[Manifest],
     found: &mut Diagnostics,
 ) {
     let has = |kinds: &[Kind], kind: Kind| kinds.iter().any(|own| is_same_version(*own, kind));
-    let (mut known, mut begin, mut unsent) = (defined(before), 0, Vec::new());
+    let (mut known, mut begin, mut unsent) = (defined(before.iter()), 0, Vec::new());
     for end in further_applies(manifests).into_iter().chain([manifests.len()]) {
         let apply = manifests.get(begin..end).unwrap_or_default();
-        let own = defined(apply);
         let items = apply.iter().flat_map(|manifest| &manifest.objects);
+        let own = defined(items.clone().map(|item| &item.object));
         unsent.extend(
             items.filter(|item| has(&own, item.object.kind()) && !has(&known, item.object.kind())),
         );

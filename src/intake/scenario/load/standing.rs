@@ -18,7 +18,8 @@ impl Loading<'_> {
         let standing = self.standing.as_ref().map(|(standing, _)| standing.beside(manifests));
         let all: Vec<&Manifest> = standing.iter().chain(manifests).collect();
         manifest::check_together(&all, &mut self.found);
-        advice::definitions_first(standing.as_ref(), manifests, &mut self.found);
+        let before = self.standing.as_ref().map(|(own, _)| own.snapshot.objects.as_slice());
+        advice::definitions_first(before.unwrap_or_default(), manifests, &mut self.found);
         if standing.is_none() {
             advice::nodes_without_kubelet(manifests, &mut self.found);
         }
