@@ -165,6 +165,9 @@ pub fn why_open(number: usize, run: &Run, report: &Report, lang: Lang) -> Option
 }
 
 fn caveat_about(objects: &str, caveat: &Doubt, lang: Lang) -> String {
+    if let Some(text) = caveat.left_out_text(lang) {
+        return text;
+    }
     let key = match caveat.turn {
         Turn::Waits => W::Waits,
         Turn::Ends => W::Ends,

@@ -36,7 +36,9 @@ pub(in crate::scenario) fn of(found: &Diagnostics) -> Vec<Doubt> {
 
 impl Doubt {
     /// Whether it is about objects of a dump that could not be read.
-    pub(in crate::scenario) fn is_left_out(&self) -> bool {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_left_out(&self) -> bool {
         self.left_out > 0
     }
 

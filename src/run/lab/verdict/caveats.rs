@@ -24,7 +24,10 @@ pub(super) struct Caveats<'p> {
 
 impl<'p> Caveats<'p> {
     pub(super) fn new(plan: &'p Plan) -> Self {
-        let decides = |number: &usize| !plan.is_bare || plan.doubts[*number].turn == Turn::Brings;
+        let decides = |number: &usize| {
+            let caveat = &plan.doubts[*number];
+            !plan.is_bare || caveat.turn == Turn::Brings || caveat.is_left_out()
+        };
         let deciding = (0..plan.doubts.len()).filter(decides).collect();
         Caveats { plan, deciding, relevant: OrderedSet::new(), failed: OrderedMap::new() }
     }
