@@ -14,6 +14,7 @@ mod control_plane;
 mod explained;
 mod input;
 mod judged;
+mod manual;
 #[cfg(target_os = "linux")]
 mod output;
 
@@ -469,121 +470,6 @@ fn a_reader_that_goes_away_is_no_trouble() {
     let output = child.wait_with_output().unwrap();
     assert_eq!(code(&output), 0, "{}", err(&output));
     assert!(!err(&output).contains("panicked"), "{}", err(&output));
-}
-
-/// The text between a fence and its end.
-fn block<'t>(page: &'t str, fence: &str) -> &'t str {
-    let (_, rest) = page.split_once(fence).unwrap();
-    rest.split_once("```").unwrap().0
-}
-
-/// `PROVA_BLESS=1 cargo test --test cli pages -- --test-threads=1` writes the present run into the pages.
-#[test]
-fn the_pages_show_a_real_run_and_a_valid_scenario() {
-    let root = PathBuf::from(env!("CARGO_MANIFEST_DIR"));
-    for (name, lang) in [("README.md", "en"), ("README.tr.md", "tr")] {
-        let page = std::fs::read_to_string(root.join(name)).unwrap();
-        let run = out(&prova(&["run", "node-failure", "--lang", lang], &root));
-        let shown = block(&page, "```text\n");
-        if std::env::var_os("PROVA_BLESS").is_some() {
-            std::fs::write(root.join(name), page.replace(shown, &shortened(&run))).unwrap();
-            continue;
-        }
-        // Every letter and every number, in the order of the run.
-        let mut real = run.lines();
-        for line in shown.lines().filter(|line| *line != "…") {
-            assert!(real.any(|real| real == line), "{name}: the run does not print `{line}` here");
-        }
-        let place = with("readme", "a.ron", block(&page, "```ron\n"));
-        let played = prova(&["run", "a.ron"], &place);
-        assert_eq!(code(&played), 0, "{name}: {}{}", err(&played), out(&played));
-    }
-}
-
-/// Every screen on a page is what its command draws; `PROVA_BLESS=1` writes them.
-#[test]
-fn the_pages_show_real_screens() {
-    let root = PathBuf::from(env!("CARGO_MANIFEST_DIR"));
-    for name in ["README.md", "README.tr.md"] {
-        let mut page = std::fs::read_to_string(root.join(name)).unwrap();
-        let commands: Vec<String> = page
-            .lines()
-            .filter_map(|line| line.strip_prefix("`prova frame ")?.strip_suffix("`:"))
-            .map(str::to_owned)
-            .collect();
-        assert_eq!(commands.len(), 3, "{name}");
-        for command in commands {
-            let (plain, keys) = command.split_once(" --keys ").unwrap_or((&command, "\"\""));
-            let mut words: Vec<&str> = std::iter::once("frame").chain(plain.split(' ')).collect();
-            words.extend(["--keys", keys.trim_matches('"')]);
-            let drawn = prova(&words, &root);
-            assert_eq!(code(&drawn), 0, "{name}: {command}: {}", err(&drawn));
-            let at = page.find(&format!("`prova frame {command}`:")).unwrap();
-            let from = at + page[at..].find("```screen\n").unwrap() + "```screen\n".len();
-            let to = from + page[from..].find("```").unwrap();
-            if std::env::var_os("PROVA_BLESS").is_some() {
-                page.replace_range(from..to, &out(&drawn));
-                std::fs::write(root.join(name), &page).unwrap();
-            } else {
-                assert_eq!(&page[from..to], out(&drawn), "{name}: {command}");
-            }
-        }
-    }
-}
-
-/// Every picture on a page is what the command above it draws; `PROVA_BLESS=1` writes them.
-#[test]
-fn the_pages_show_real_pictures_with_both_edges() {
-    let root = PathBuf::from(env!("CARGO_MANIFEST_DIR"));
-    for name in ["README.md", "README.tr.md"] {
-        let page = std::fs::read_to_string(root.join(name)).unwrap();
-        let lines: Vec<&str> = page.lines().collect();
-        let pictures = lines.windows(2).filter_map(|pair| {
-            let command = pair[0].strip_prefix("<!-- prova ")?.strip_suffix(" -->")?;
-            Some((command, pair[1].split_once("](")?.1.strip_suffix(')')?))
-        });
-        let pictures: Vec<(&str, &str)> = pictures.collect();
-        assert_eq!(pictures.len(), 2, "{name}");
-        for (command, file) in pictures {
-            // Keys stand in quotes, with blanks between them.
-            let parts = command.split('"').enumerate();
-            let words = parts.flat_map(|(place, part)| match place % 2 {
-                0 => part.split_whitespace().collect(),
-                _ => vec![part],
-            });
-            let drawn = prova(&words.collect::<Vec<&str>>(), &root);
-            assert_eq!(code(&drawn), 0, "{name}: {command}: {}", err(&drawn));
-            let drawn = out(&drawn);
-            if std::env::var_os("PROVA_BLESS").is_some() {
-                std::fs::write(root.join(file), &drawn).unwrap();
-            }
-            let kept = std::fs::read_to_string(root.join(file)).unwrap();
-            assert!(kept == drawn, "{file} is not what `prova {command}` draws; bless it");
-            assert_eq!(beyond(&drawn), None, "{file}: its right edge is cut off");
-        }
-    }
-}
-
-/// What a picture draws beyond its right edge.
-fn beyond(svg: &str) -> Option<&str> {
-    let number = |line: &str, name: &str| -> Option<usize> {
-        let (_, rest) = line.split_once(&format!(" {name}=\""))?;
-        rest.split('"').next()?.parse().ok()
-    };
-    let wide = svg.lines().find_map(|line| number(line, "width")).unwrap();
-    svg.lines().find(|line| {
-        let long = number(line, "textLength").or_else(|| number(line, "width"));
-        number(line, "x").zip(long).is_some_and(|(x, long)| x + long > wide)
-    })
-}
-
-/// A run without its notes and without most of its beginning.
-fn shortened(run: &str) -> String {
-    let lines: Vec<&str> = run.lines().map(str::trim_end).collect();
-    let first = lines.iter().position(|line| line.starts_with('[')).unwrap();
-    let fault = lines.iter().position(|line| line.contains('✖')).unwrap();
-    let parts = [&lines[..2], &["…"], &lines[first..first + 8], &["…"], &lines[fault - 2..]];
-    format!("{}\n", parts.concat().join("\n"))
 }
 
 #[test]

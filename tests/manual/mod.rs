@@ -1,0 +1,127 @@
+//! The READMEs and the manual: their samples, examples, references, links and sizes.
+//!
+//! `PROVA_BLESS=1 cargo test --all-features --test cli --test dashboard manual_samples` regenerates
+//! every output, screen and picture.
+
+use std::path::{Path, PathBuf};
+
+use crate::{code, err, out, prova, with};
+
+mod links;
+mod reference;
+mod samples;
+
+const READMES: [&str; 2] = ["README.md", "README.tr.md"];
+const README_BYTES_MAX: usize = 8_000;
+const TEST_COMMAND: &str = "cargo test --all-features --no-fail-fast";
+
+fn root() -> PathBuf {
+    PathBuf::from(env!("CARGO_MANIFEST_DIR"))
+}
+
+fn read(page: impl AsRef<Path>) -> String {
+    std::fs::read_to_string(root().join(page)).unwrap()
+}
+
+/// The file names of the manual's pages, sorted.
+fn manual_pages() -> Vec<String> {
+    let folder = std::fs::read_dir(root().join("book/manual")).unwrap();
+    let names = folder.map(|entry| entry.unwrap().file_name().to_string_lossy().into_owned());
+    let mut names: Vec<String> = names.filter(|name| name.ends_with(".md")).collect();
+    names.sort();
+    names
+}
+
+/// The paths of both READMEs and of every page of the manual.
+fn pages() -> Vec<String> {
+    let manual = manual_pages().into_iter().map(|name| format!("book/manual/{name}"));
+    READMES.into_iter().map(str::to_owned).chain(manual).collect()
+}
+
+/// The contents of the code blocks whose opening fence has exactly this info string.
+fn blocks<'t>(page: &'t str, info: &str) -> Vec<&'t str> {
+    let fenced = page.split("```").skip(1).step_by(2);
+    fenced.filter_map(|block| block.strip_prefix(info)?.strip_prefix('\n')).collect()
+}
+
+/// Whether `text` has `word` as a whole word; `-` and `_` count as letters.
+fn has_word(text: &str, word: &str) -> bool {
+    text.split(|c: char| !c.is_alphanumeric() && c != '-' && c != '_').any(|own| own == word)
+}
+
+#[test]
+fn the_readmes_stay_short() {
+    for name in READMES {
+        let size = read(name).len();
+        assert!(size <= README_BYTES_MAX, "{name} has {size} bytes; move details to book/manual");
+    }
+}
+
+#[test]
+fn ci_runs_the_test_command_of_the_readmes() {
+    assert!(read(".ci/run").lines().any(|line| line == TEST_COMMAND));
+    for name in READMES {
+        let page = read(name);
+        let commands = page.lines().filter_map(|line| line.split('#').next());
+        let tests: Vec<&str> =
+            commands.map(str::trim_end).filter(|line| line.starts_with("cargo test")).collect();
+        assert_eq!(tests, [TEST_COMMAND], "{name}");
+    }
+}
+
+/// A `ron` block is checked and played; a `ron check-only` block is only checked.
+#[test]
+fn the_example_scenarios_pass_without_a_warning() {
+    let page = read("book/manual/scenarios.md");
+    for (info, verbs) in [("ron", &["check", "run"][..]), ("ron check-only", &["check"][..])] {
+        let examples = blocks(&page, info);
+        assert!(!examples.is_empty(), "no `{info}` block");
+        for example in examples {
+            let place = with("manual", "example.ron", example);
+            for &verb in verbs {
+                let output = prova(&[verb, "example.ron", "--lang", "en"], &place);
+                let printed = format!("{}{}", err(&output), out(&output));
+                assert_eq!(code(&output), 0, "{verb}:\n{example}\n{printed}");
+                assert!(!printed.contains("warning["), "{verb}:\n{example}\n{printed}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_command_line_page_names_every_command_and_option() {
+    let page = read("book/manual/command-line.md");
+    let help =
+        |words: &[&str]| out(&prova(&[words, &["--lang", "en", "--help"]].concat(), &root()));
+    let overview = help(&[]);
+    let listed = overview.lines().skip_while(|line| *line != "Commands:").skip(1);
+    let verbs: Vec<&str> = listed
+        .take_while(|line| !line.is_empty())
+        .filter_map(|line| line.strip_prefix("  ").filter(|rest| !rest.starts_with(' ')))
+        .filter_map(|line| line.split(' ').next())
+        .collect();
+    assert!(verbs.contains(&"run") && verbs.contains(&"completions"), "{overview}");
+    for verb in verbs {
+        assert!(page.contains(&format!("`prova {verb}")), "command-line.md lacks `prova {verb}`");
+        let text = help(&[verb]);
+        // Wrapped descriptions are indented further, and may begin with a Turkish alias.
+        let is_option = |line: &&str| line.starts_with("  -") || line.starts_with("      --");
+        let options = text.lines().filter(is_option);
+        let options =
+            options.filter_map(|line| line.split_whitespace().find(|word| word.starts_with("--")));
+        for option in options {
+            assert!(has_word(&page, option), "command-line.md lacks `{option}` of `{verb}`");
+        }
+    }
+    for measure in prova::lab::MEASURES {
+        assert!(has_word(&page, measure.name), "command-line.md lacks `{}`", measure.name);
+    }
+}
+
+#[test]
+fn the_dashboard_page_names_every_view() {
+    let page = read("book/manual/dashboard.md");
+    for view in prova::dashboard::views::VIEWS {
+        assert!(page.contains(&format!("| `{}` |", view.id)), "dashboard.md lacks `{}`", view.id);
+    }
+}
