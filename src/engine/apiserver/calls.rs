@@ -160,7 +160,7 @@ impl Calls {
         };
         let active = &mut self.active[usize::from(mutating)];
         let is_privileged = call.who.as_ref().is_none_or(|who| who.is_in(MASTERS));
-        if *active < limit || is_privileged {
+        if limit == 0 || *active < limit || is_privileged {
             *active += 1;
             Admitted::Now
         } else {

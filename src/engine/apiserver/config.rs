@@ -6,7 +6,7 @@ use crate::api::Str;
 use crate::api::validation::Gates;
 use crate::kernel::{OrderedMap, Span};
 use crate::setting;
-use crate::wire::setting::Setting;
+use crate::wire::setting::{Setting, read};
 use crate::wire::webhook::WebhookSaid;
 
 use super::access::Access;
@@ -22,7 +22,7 @@ pub struct Config {
     /// Shortest life of a watch; each lives a random time up to twice as long. Default: 30 min.
     pub min_request_timeout: Span,
     /// Reads that may be worked on at one time; with priority and fairness, reads and writes share the sum
-    /// of both limits. Default: 400.
+    /// of both limits; without it, zero means no limit. Default: 400.
     pub max_requests_inflight: usize,
     /// Writes that may be worked on at one time. Default: 200.
     pub max_mutating_requests_inflight: usize,
@@ -142,6 +142,9 @@ impl Config {
     }
 }
 
+/// The admission plugin that keeps a kubelet to its own node and pods.
+const NODE_RESTRICTION: &str = "NodeRestriction";
+
 /// Where the feature gates stand.
 const GATES: &str = "kubernetes/kubernetes:pkg/features/kube_features.go";
 
@@ -166,14 +169,14 @@ pub const SETTINGS: &[Setting<Config>] = &[
         max_requests_inflight,
         "max-requests-inflight",
         "kubernetes/apiserver:pkg/server/options/server_run_options.go",
-        "1"
+        "0"
     ),
     setting!(
         Config,
         max_mutating_requests_inflight,
         "max-mutating-requests-inflight",
         "kubernetes/apiserver:pkg/server/options/server_run_options.go",
-        "1"
+        "0"
     ),
     setting!(
         Config,
@@ -363,6 +366,23 @@ pub const SETTINGS: &[Setting<Config>] = &[
         "disable-admission-plugins",
         "kubernetes/apiserver:pkg/server/options/admission.go"
     ),
+    // Every other simulated plugin is on by default. kubeadm enables this one, and a list replaces kubeadm's.
+    Setting {
+        name: "enable-admission-plugins",
+        source: "kubernetes/kubernetes:cmd/kubeadm/app/phases/controlplane/manifests.go",
+        set: |config, text| {
+            let enabled: PluginNames = read(text)?;
+            config.pod_resize_validator |= enabled.contains("PodResizeValidator");
+            if !enabled.contains(NODE_RESTRICTION) {
+                config.disabled_plugins.insert(NODE_RESTRICTION);
+            }
+            Ok(())
+        },
+        get: |config| {
+            let is_off = config.disabled_plugins.contains(NODE_RESTRICTION);
+            if is_off { String::new() } else { NODE_RESTRICTION.to_owned() }
+        },
+    },
     setting!(
         Config,
         priority_and_fairness,

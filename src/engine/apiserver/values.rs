@@ -22,6 +22,13 @@ impl PluginNames {
     pub fn contains(&self, name: &str) -> bool {
         self.0.contains(&name)
     }
+
+    /// Adds a plugin.
+    pub(super) fn insert(&mut self, name: &'static str) {
+        if !self.contains(name) {
+            self.0.push(name);
+        }
+    }
 }
 
 /// A range of ports, both ends included.

@@ -32,6 +32,7 @@ macro_rules! components {
             ///
             /// Errors: no component has such a flag, several have, or the value does not fit.
             pub fn set(&mut self, name: &str, value: &str) -> Result<(), SettingError> {
+                let name = with_component(name);
                 let mut found: Vec<&'static str> = Vec::new();
                 $(found.extend(find($settings, $name, name).map(|_| $name));)*
                 match found.as_slice() {
@@ -93,6 +94,24 @@ impl fmt::Display for SettingError {
     }
 }
 
+/// Settings that modify the value of another one, and so are applied after all others.
+const APPLIED_LAST: [&str; 6] = [
+    "enable-admission-plugins",
+    "kube-scheduler.leader-elect",
+    "kubeReserved.cpu",
+    "kubeReserved.memory",
+    "ipvs.minSyncPeriod",
+    "nftables.minSyncPeriod",
+];
+
+/// `leader-elect` alone means the controller manager's flag, as it does in stored scenarios.
+fn with_component(name: &str) -> &str {
+    match name.trim_start_matches("--") {
+        "leader-elect" => "kube-controller-manager.leader-elect",
+        _ => name,
+    }
+}
+
 /// The setting of a component that `name` means.
 fn find<C>(
     settings: &'static [Setting<C>],
@@ -117,7 +136,9 @@ impl Configs {
         for (name, value) in spec.kubernetes.older_defaults() {
             configs.set(name, value)?;
         }
-        for (name, value) in &spec.settings {
+        let mut changes: Vec<_> = spec.settings.iter().collect();
+        changes.sort_by_key(|(name, _)| APPLIED_LAST.iter().any(|last| name.ends_with(last)));
+        for (name, value) in changes {
             configs.set(name, value)?;
         }
         Ok(configs)

@@ -6,7 +6,7 @@ use crate::kernel::Span;
 use crate::setting;
 use crate::wire::setting::{Setting, SettingValue};
 
-use super::{hpa, node_lifecycle, service_lb};
+use super::{hpa, node_lifecycle, service_lb, volume_binder};
 
 /// The configuration of a controller manager.
 ///
@@ -68,6 +68,8 @@ pub struct Config {
     pub endpointslice_updates_batch_period: Span,
     /// How long the certificates hold that the cluster signs. Default: a year.
     pub cluster_signing_duration: Span,
+    /// How often a claim without a volume is checked again. Default: 15 s.
+    pub pvclaimbinder_sync_period: Span,
     /// The HorizontalPodAutoscaler controller's own flags.
     pub hpa: hpa::Config,
     /// The node lifecycle controller's own flags.
@@ -107,6 +109,7 @@ impl Default for Config {
             max_endpoints_per_slice: 100,
             endpointslice_updates_batch_period: Span::ZERO,
             cluster_signing_duration: SIGNING_DURATION,
+            pvclaimbinder_sync_period: volume_binder::SYNC_PERIOD,
             hpa: hpa::Config::default(),
             node_lifecycle: node_lifecycle::Config::default(),
             cloud: service_lb::Cloud::default(),
@@ -294,6 +297,13 @@ pub const SETTINGS: &[Setting<Config>] = &[
         max_unavailable_stateful_set,
         "MaxUnavailableStatefulSet",
         "kubernetes/kubernetes:pkg/features/kube_features.go"
+    ),
+    setting!(
+        Config,
+        pvclaimbinder_sync_period,
+        "pvclaimbinder-sync-period",
+        "kubernetes/kubernetes:pkg/controller/volume/persistentvolume/config/v1alpha1/defaults.go",
+        "1s"
     ),
     setting!(Config, wall_clock, "wall-clock", "no flag: the clock of the machine"),
     setting!(Config, hpa.sync_period, "horizontal-pod-autoscaler-sync-period", HPA, "1s"),

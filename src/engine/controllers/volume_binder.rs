@@ -32,7 +32,7 @@ use super::caches::Change;
 use super::config::Config;
 use super::reconcile::{Answer, Controller, Plan, Queue, View, Voice, answered_object, is_failure};
 
-/// How often a claim without a volume is looked at again.
+/// How often a claim without a volume is looked at again, by default.
 /// Source: kubernetes/kubernetes:pkg/controller/volume/persistentvolume/config/v1alpha1/defaults.go
 /// `PVClaimBinderSyncPeriod`.
 pub const SYNC_PERIOD: Span = Span::secs(15);
@@ -272,7 +272,7 @@ fn look_at_unbound(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>) -> Plan<
     let name = &claim.spec.volume_name;
     if !name.is_empty() {
         let volume = view.caches.get::<PersistentVolume>(&ObjectKey::new("", name.clone()));
-        let Some(volume) = volume else { return wait(claim, voice) };
+        let Some(volume) = volume else { return wait(view, claim, voice) };
         if volume.spec.claim_ref.is_some() && !volume.is_kept_for(claim) {
             let message = format!("volume \"{name}\" already bound to a different claim.");
             voice.warn("FailedBinding", message);
@@ -284,7 +284,7 @@ fn look_at_unbound(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>) -> Plan<
         } else {
             return join(claim.clone(), volume.clone());
         }
-        return wait(claim, voice);
+        return wait(view, claim, voice);
     }
     let class = view.caches.get::<StorageClass>(&ObjectKey::new("", claim.class()));
     let waits = class.is_some_and(|own| own.waits());
@@ -304,18 +304,18 @@ fn look_at_unbound(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>) -> Plan<
         let (reason, message) = first_consumer(view, claim);
         voice.say(reason, message);
     } else if !claim.class().is_empty() {
-        return provision(claim, class, voice);
+        return provision(view, claim, class, voice);
     } else {
         let why = "no persistent volumes available for this claim and no storage class is set";
         voice.say("FailedBinding", why);
     }
-    wait(claim, voice)
+    wait(view, claim, voice)
 }
 
 /// There is no volume for the claim now: it says so, and is looked at again later.
-fn wait(claim: &Arc<PersistentVolumeClaim>, mut voice: Voice) -> Plan<Doing> {
+fn wait(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>, mut voice: Voice) -> Plan<Doing> {
     if claim.status.phase == PENDING || claim.status.phase.is_empty() {
-        return Plan::done_until(SYNC_PERIOD).saying(voice.take());
+        return Plan::done_until(view.config.pvclaimbinder_sync_period).saying(voice.take());
     }
     let status = PersistentVolumeClaimStatus { phase: PENDING, ..Default::default() };
     let claim = PersistentVolumeClaim { status, ..PersistentVolumeClaim::clone(claim) };
@@ -344,6 +344,7 @@ fn first_consumer(view: &View<'_>, claim: &PersistentVolumeClaim) -> (&'static s
 ///
 /// Source: `provisionClaim`, `findProvisionablePlugin`, `provisionClaimOperationExternal`.
 fn provision(
+    view: &View<'_>,
     claim: &Arc<PersistentVolumeClaim>,
     class: Option<&Arc<StorageClass>>,
     mut voice: Voice,
@@ -351,16 +352,16 @@ fn provision(
     let Some(class) = class else {
         let why = format!("storageclass.storage.k8s.io \"{}\" not found", claim.class());
         voice.warn("ProvisioningFailed", why);
-        return Plan::done_until(SYNC_PERIOD).saying(voice.take());
+        return Plan::done_until(view.config.pvclaimbinder_sync_period).saying(voice.take());
     };
     let provisioner = class.driver();
     if !class.provisions() || class.is_gone() {
         let why = format!("no volume plugin matched name: {provisioner}");
         voice.warn("ProvisioningFailed", why);
-        return Plan::done_until(SYNC_PERIOD).saying(voice.take());
+        return Plan::done_until(view.config.pvclaimbinder_sync_period).saying(voice.take());
     }
     if claim.metadata.annotations.get(&PROVISIONER) == Some(&provisioner) {
-        return Plan::done_until(SYNC_PERIOD);
+        return Plan::done_until(view.config.pvclaimbinder_sync_period);
     }
     voice.say(
         "ExternalProvisioning",

@@ -135,7 +135,20 @@ pub const SETTINGS: &[Setting<EtcdConfig>] = &[
     ),
     setting!(EtcdConfig, pre_vote, "pre-vote", "etcd:server/embed/config.go"),
     setting!(EtcdConfig, check_quorum, "check-quorum", "etcd:server/etcdserver/bootstrap.go"),
+    setting!(
+        EtcdConfig,
+        initial_election_tick_advance,
+        "initial-election-tick-advance",
+        "etcd:server/embed/config.go"
+    ),
     setting!(EtcdConfig, snapshot_count, "snapshot-count", "etcd:server/embed/config.go", "1"),
+    setting!(
+        EtcdConfig,
+        snapshot_catch_up_entries,
+        "snapshot-catchup-entries",
+        "etcd:server/embed/config.go",
+        "1"
+    ),
     setting!(
         EtcdConfig,
         store.quota_bytes,

@@ -8,6 +8,8 @@ use crate::kernel::{Slot, Span};
 use crate::setting;
 use crate::wire::setting::Setting;
 
+use super::kube_reserved;
+
 /// The configuration of all kubelets.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
@@ -29,9 +31,9 @@ pub struct Config {
     pub serialize_image_pulls: bool,
     /// Pods on one node at most. Default: 110.
     pub max_pods: u32,
-    /// CPU kept for the system \[thousandths\]. Default: 0.
+    /// CPU kept for the system and for Kubernetes \[thousandths\]. Default: 0.
     pub reserved_cpu_milli: u64,
-    /// Memory kept for the system \[bytes\]. Default: 0.
+    /// Memory kept for the system and for Kubernetes \[bytes\]. Default: 0.
     pub reserved_memory: u64,
     /// Memory that must stay available, else pods are evicted \[bytes\]. Default: 100Mi.
     pub eviction_hard_memory: u64,
@@ -339,6 +341,8 @@ pub const SETTINGS: &[Setting<Config>] = &[
         "kubernetes.io/docs/tasks/administer-cluster/reserve-compute-resources",
         "0"
     ),
+    kube_reserved::CPU,
+    kube_reserved::MEMORY,
     setting!(
         Config,
         eviction_hard_memory,

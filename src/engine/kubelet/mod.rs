@@ -9,7 +9,7 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `config` | defaults; what distinguishes a node |
+//! | `config` `kube_reserved` | defaults; what distinguishes a node |
 //! | `hub` | what all workers share: the API, the runtime, events |
 //! | `worker` | what is remembered of one pod |
 //! | `pods` | pods come, change and go |
@@ -51,6 +51,7 @@ mod foreign;
 mod hooks;
 mod hub;
 mod image_name;
+mod kube_reserved;
 mod network;
 mod node;
 mod node_status;

@@ -2,8 +2,8 @@
 
 use crate::kernel::Span;
 use crate::setting;
-use crate::wire::proxy::Balancing;
-use crate::wire::setting::{Setting, SettingValue};
+use crate::wire::proxy::{Balancing, ProxyMode};
+use crate::wire::setting::{Setting, SettingValue, read_from};
 
 /// The configuration of all proxies.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -80,6 +80,17 @@ impl Default for Config {
     }
 }
 
+impl Config {
+    /// Sets the minimum sync period if the proxy runs in `mode`: each mode has a field of its own upstream.
+    fn set_min_sync_period(&mut self, mode: ProxyMode, text: &str) -> Result<(), &'static str> {
+        let period = read_from(text, "at least 0s", &[])?;
+        if self.balancing.mode == mode {
+            self.min_sync_period = period;
+        }
+        Ok(())
+    }
+}
+
 /// What a scenario can change by name.
 pub const SETTINGS: &[Setting<Config>] = &[
     setting!(
@@ -89,6 +100,18 @@ pub const SETTINGS: &[Setting<Config>] = &[
         "kubernetes/kubernetes:pkg/proxy/apis/config/v1alpha1/defaults.go",
         "0s"
     ),
+    Setting {
+        name: "ipvs.minSyncPeriod",
+        source: "kubernetes/kubernetes:pkg/proxy/apis/config/v1alpha1/defaults.go",
+        set: |config, text| config.set_min_sync_period(ProxyMode::Ipvs, text),
+        get: |config| config.min_sync_period.write(),
+    },
+    Setting {
+        name: "nftables.minSyncPeriod",
+        source: "kubernetes/kubernetes:pkg/proxy/apis/config/v1alpha1/defaults.go",
+        set: |config, text| config.set_min_sync_period(ProxyMode::Nftables, text),
+        get: |config| config.min_sync_period.write(),
+    },
     setting!(
         Config,
         sync_burst,

@@ -189,7 +189,9 @@ impl Scheduler {
         self.client.inform(cx, &self.drivers);
         self.client.inform(cx, &self.budgets);
         self.client.inform(cx, &self.pods);
-        self.elector.start(cx, &mut self.client);
+        if self.config.elects_leader() {
+            self.elector.start(cx, &mut self.client);
+        }
     }
 
     /// Forgets everything: a scheduler keeps nothing on disk.
@@ -250,10 +252,10 @@ impl Scheduler {
         self.flush.set_if(cx, due, |ticket| SchedulerIn::Flush(ticket).into());
     }
 
-    /// Whether this scheduler leads.
+    /// Whether this scheduler leads; without leader election every one does.
     #[must_use]
     pub const fn is_leader(&self) -> bool {
-        self.elector.is_leader()
+        !self.config.elects_leader() || self.elector.is_leader()
     }
 
     /// The pods that wait.
@@ -370,7 +372,7 @@ impl Scheduler {
     /// Decides on the next pod, unless a decision is under way.
     fn begin_cycle(&mut self, cx: &mut Cx<'_>) {
         let busy = self.cycle.armed() || self.writes_failure;
-        if busy || !self.elector.is_leader() || !self.has_synced() {
+        if busy || !self.is_leader() || !self.has_synced() {
             return;
         }
         while let Some(pod) = self.queue.pop() {

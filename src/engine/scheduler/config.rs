@@ -4,7 +4,7 @@ use crate::api::{ObjectKey, Str, reasons};
 use crate::client::{ClientConfig, LeaderConfig};
 use crate::kernel::Span;
 use crate::setting;
-use crate::wire::setting::{Setting, SettingValue};
+use crate::wire::setting::{Setting, SettingValue, read};
 
 use super::cycle::Work;
 use super::framework::{Profile, Weights};
@@ -41,7 +41,7 @@ pub struct Config {
     pub kube_api_qps: u32,
     /// Calls at once. Default: 100.
     pub kube_api_burst: u32,
-    /// Others wait so long for a silent leader. Default: 15 s.
+    /// Others wait so long for a silent leader; zero turns leader election off. Default: 15 s.
     pub leader_elect_lease_duration: Span,
     /// A leader that cannot renew gives up after this. Default: 10 s.
     pub leader_elect_renew_deadline: Span,
@@ -132,6 +132,11 @@ impl Config {
     #[must_use]
     pub fn client(&self) -> ClientConfig {
         ClientConfig::new(USER).limited_to(self.kube_api_qps, self.kube_api_burst)
+    }
+
+    /// Whether only the scheduler that holds the Lease works (`--leader-elect`).
+    pub(super) const fn elects_leader(&self) -> bool {
+        self.leader_elect_lease_duration.as_nanos() != 0
     }
 
     /// The leader election's part, for the candidate called `identity`.
@@ -260,6 +265,19 @@ pub const SETTINGS: &[Setting<Config>] = &[
         "kubernetes/kubernetes:cmd/kube-scheduler/app/options/deprecated.go",
         "1"
     ),
+    Setting {
+        name: "leader-elect",
+        source: "kubernetes/component-base:config/options/leaderelectionconfig.go",
+        set: |config, text| {
+            if !read::<bool>(text)? {
+                config.leader_elect_lease_duration = Span::ZERO;
+            } else if !config.elects_leader() {
+                config.leader_elect_lease_duration = Config::default().leader_elect_lease_duration;
+            }
+            Ok(())
+        },
+        get: |config| config.elects_leader().write(),
+    },
     setting!(
         Config,
         leader_elect_lease_duration,
