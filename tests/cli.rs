@@ -12,6 +12,7 @@ use serde_json::Value;
 
 mod control_plane;
 mod explained;
+mod flags;
 mod input;
 mod judged;
 mod manual;

@@ -85,6 +85,10 @@ pub(super) fn read(words: &[String], lang: Lang) -> Result<Words, Exit> {
             let wishes = CheckWishes { files: files(own), json: own.get_flag("json") };
             (Command::Check(wishes), own)
         }
+        Some(("settings", own)) => {
+            let wishes = SettingsWishes { filter: text(own, "filter"), json: own.get_flag("json") };
+            (Command::Settings(wishes), own)
+        }
         Some(("book", own)) => (Command::Book(book_wishes(own)), own),
         Some((_, own)) => {
             let shell = own.get_one::<Shell>("shell").copied().unwrap_or(Shell::Bash);

@@ -31,7 +31,7 @@
 //! | `effects` `session` `signals` | the files that it writes; its sessions; the signals that end it |
 //! | `frame` `new` | one screen of it as a picture; a scenario to begin with |
 //! | `quiz` | the questions of a chapter |
-//! | `run` `replay` `sweep` `compare` `explain` `check` `book` | the commands |
+//! | `run` `replay` `sweep` `compare` `explain` `check` `settings` `book` | the commands |
 //!
 //! Floor: 7
 //! Imports: kernel, book, api, wire, scenario, observe, lab, tell, course, texts, dashboard
@@ -78,6 +78,7 @@ mod rights;
 mod run;
 mod screen;
 mod session;
+mod settings;
 mod signals;
 mod sources;
 mod stage;
@@ -132,6 +133,7 @@ fn begin(words: &[String], lang: Lang) -> Exit {
         Command::Learn(wishes) => learn::learn(&wishes, &mut screen),
         Command::Quiz(wishes) => quiz::quiz(&wishes, &mut screen),
         Command::Check(wishes) => check::check(&wishes, &mut screen),
+        Command::Settings(wishes) => settings::settings(&wishes, &mut screen),
         Command::Book(wishes) => book::book(&wishes, &mut screen),
         Command::Completions(shell) => args::completions(shell, lang, &mut screen),
     };

@@ -3,10 +3,10 @@
 use clap::{Arg, ArgAction, value_parser};
 use clap_complete::Shell;
 
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::book::BookTalk;
 use crate::texts::cli::Help;
+use crate::texts::settings::Listing;
+use crate::texts::{Key, Lang};
 
 use super::{bugs, sources};
 
@@ -39,6 +39,7 @@ pub(super) fn tree(lang: Lang) -> clap::Command {
         .subcommand(learn_command(lang))
         .subcommand(quiz_command(lang))
         .subcommand(check_command(lang))
+        .subcommand(settings_command(lang))
         .subcommand(book_command(lang))
         .subcommand(completions_command(lang))
 }
@@ -53,6 +54,7 @@ const PLACES: &[(&str, &str)] = &[
     ("BÖLÜM", "CHAPTER"),
     ("ALIŞTIRMA", "EXERCISE"),
     ("KABUK", "SHELL"),
+    ("SÜZGEÇ", "FILTER"),
     ("acik|kapali", "on|off"),
 ];
 
@@ -78,7 +80,7 @@ fn template(lang: Lang) -> String {
 fn sub(
     lang: Lang,
     (name, turkish): (&'static str, &'static str),
-    about: Help,
+    about: impl Key,
     words: &str,
 ) -> clap::Command {
     let alias = Help::Alias.fill(lang, &[("alias", turkish)]);
@@ -127,7 +129,7 @@ fn many(lang: Lang, names: (&'static str, &'static str), value: &'static str, he
     option(lang, names, value, help).action(ArgAction::Append)
 }
 
-fn positional(lang: Lang, name: &'static str, value: &'static str, help: Help) -> Arg {
+fn positional(lang: Lang, name: &'static str, value: &'static str, help: impl Key) -> Arg {
     let arg = Arg::new(name).value_name(place(lang, value));
     arg.help(help.text(lang)).help_heading(Help::Arguments.text(lang))
 }
@@ -170,7 +172,7 @@ fn override_args(lang: Lang) -> [Arg; 6] {
         number(lang, ("seed", "tohum"), Help::Seed),
         number(lang, ("nodes", "dugum"), Help::Nodes),
         option(lang, ("until", "bitis"), "10m", Help::Until),
-        many(lang, ("set", "ayar"), "AD=DEĞER", Help::Set),
+        many(lang, ("set", "ayar"), "AD=DEĞER", Help::Set).allow_hyphen_values(true),
         bug.help(help).value_parser(bugs::names()).hide_possible_values(true),
     ]
 }
@@ -328,6 +330,12 @@ fn check_command(lang: Lang) -> clap::Command {
                 .required_unless_present("kustomize"),
         )
         .arg(kustomize_arg(lang))
+        .arg(flag(lang, "json", None, Help::Json))
+}
+
+fn settings_command(lang: Lang) -> clap::Command {
+    sub(lang, ("settings", "ayarlar"), Listing::About, "[SÜZGEÇ]")
+        .arg(positional(lang, "filter", "SÜZGEÇ", Listing::Filter))
         .arg(flag(lang, "json", None, Help::Json))
 }
 

@@ -43,6 +43,8 @@ pub(super) enum Command {
     Quiz(QuizWishes),
     /// `check`.
     Check(CheckWishes),
+    /// `settings`.
+    Settings(SettingsWishes),
     /// `book`.
     Book(BookWishes),
     /// `completions`.
@@ -184,6 +186,15 @@ pub(super) struct ExplainWishes {
     pub(super) at: Option<String>,
     /// What is said in place of the file.
     pub(super) overrides: Overrides,
+    /// JSON.
+    pub(super) json: bool,
+}
+
+/// Options of `settings`.
+#[derive(Clone, Debug)]
+pub(super) struct SettingsWishes {
+    /// Part of a name.
+    pub(super) filter: Option<String>,
     /// JSON.
     pub(super) json: bool,
 }

@@ -5,12 +5,14 @@ use crate::dashboard::views::futures_page;
 use crate::kernel::SimTime;
 use crate::lab::{Change, MarkKind};
 use crate::scenario::cut::without_step;
+use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::settings;
 use crate::scenario::splice::{with_field, with_setting};
 use crate::scenario::steps::name_of;
 use crate::tell::form;
-use crate::texts::Key as _;
 use crate::texts::dashboard::screen::Say;
+use crate::texts::diagnostics::Frame;
+use crate::texts::{Key as _, Lang};
 
 use super::App;
 use super::answer::Doing;
@@ -18,6 +20,16 @@ use super::ask::{Ask, Item};
 use super::goto::mark_name;
 use super::journey::Chase;
 use super::stage::{Branch, Other, Stage};
+
+/// A diagnostic as one line: its message, then what may have been meant or else its help.
+fn one_line(found: &Diagnostic, lang: Lang) -> String {
+    let more = if found.suggestions.is_empty() {
+        found.code.help.map(|help| help.fill(lang, &found.words(lang)))
+    } else {
+        Some(format!("{}: {}", Frame::Suggestion.text(lang), found.suggestions.join(", ")))
+    };
+    [found.message(lang)].into_iter().chain(more).collect::<Vec<_>>().join("; ")
+}
 
 /// The scenario's text with the change in it; none where the text cannot say it.
 fn told(text: Option<&str>, change: &Change) -> Option<String> {
@@ -105,24 +117,17 @@ impl App {
         self.explain(Say::SettingHow);
     }
 
-    /// Errors: the flag cannot hold this value, or nobody knows the flag.
+    /// Errors: the flag cannot hold this value, or it is not simulated, or nobody knows it.
     pub(super) fn fork_setting(&mut self, name: &str, value: &str) -> Result<(), String> {
-        let lang = self.look.lang;
-        let unknown = |_| Say::NoSetting.fill(lang, &[("name", name)]);
-        let setting = settings::find(name).map_err(unknown)?;
-        let full = setting.full_name();
-        setting.accepts(value).map_err(|expected| {
-            let expected = settings::expected_words(expected, lang);
-            let args = [
-                ("name", full.as_str()),
-                ("value", value),
-                ("default", setting.default.as_str()),
-                ("expected", expected.as_str()),
-            ];
-            Say::BadValue.fill(lang, &args)
-        })?;
-        let branch = format!("{}={value}", setting.flag);
-        self.fork(branch, Change::Setting(full, value.to_owned()))
+        let Some(stage) = &self.stage else { return Ok(()) };
+        let set = &stage.timeline().run().plan().cluster.settings;
+        if let Some(refusal) = settings::refusal(set, name, value) {
+            return Err(one_line(&refusal, self.look.lang));
+        }
+        let known = settings::find(name).ok();
+        let branch = format!("{}={value}", known.as_ref().map_or(name, |known| known.flag));
+        let name = known.map_or_else(|| name.to_owned(), |known| known.full_name());
+        self.fork(branch, Change::Setting(name, value.to_owned()))
     }
 
     /// Adds a branch and stands on it, at the same moment.

@@ -7,7 +7,7 @@ use crate::api::{ConditionStatus, Job, Kind, Object, ObjectMeta, PodPhase};
 use crate::kernel::OrderedSet;
 use crate::kernel::Span as TimeSpan;
 use crate::runtime::shell;
-use crate::scenario::check::{Check, World, setting};
+use crate::scenario::check::{Check, World, set_options};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::doubt::commands::is_always_there;
 use crate::scenario::doubt::objects::Objects;
@@ -19,7 +19,6 @@ use crate::scenario::expect::{Demand as _, Expectation};
 use crate::scenario::file::{Apply, Cluster, NodeGroup, Scalar, Scenario, Step};
 use crate::scenario::load::Overrides;
 use crate::scenario::manifest::{Manifest, further_applies};
-use crate::scenario::settings;
 use crate::scenario::source::{FileId, Files, Place, Span};
 use crate::scenario::steps::Action;
 use crate::scenario::steps::apply::ApplyManifest;
@@ -402,23 +401,14 @@ pub(crate) fn apply_overrides(
         }
     }
     let file = FileId(files.iter().count());
+    let mut options = Vec::new();
     for text in &overrides.settings {
         line.push_str("--set ");
-        let start = line.len();
+        options.push((line.len(), text.as_str()));
         line.push_str(text);
         line.push('\n');
-        let (name, value) = text.split_once('=').unwrap_or((text, ""));
-        let name_span = Span::new(start, start + name.len());
-        let value_span = Span::new((start + name.len() + 1).min(line.len()), start + text.len());
-        let world = World::default();
-        let mut check = Check { world: &world, found: &mut *found, file, here: name_span };
-        setting((name, name_span), (value, value_span), &mut check);
-        let good = settings::find(name).is_ok_and(|known| known.accepts(value).is_ok());
-        if !good {
-            continue;
-        }
-        let key = Spanned { value: name.to_owned(), span: Span::default() };
-        scenario.cluster.settings.insert(key, Spanned::bare(Scalar(value.to_owned())));
     }
+    let mut check = Check { world: &World::default(), found, file, here: Span::default() };
+    set_options(&options, &mut scenario.cluster.settings, &mut check);
     (!line.is_empty()).then(|| files.add("prova run", line))
 }

@@ -24,7 +24,7 @@
 //! | `written` | the text of a scenario that plays what the command line named |
 //! | `source` `diagnostic` `suggest` `render` | places, findings, did-you-mean, how they are shown |
 //!
-//! Imports: api, cluster, controllers, etcd, hosts, kernel, runtime, texts, wire
+//! Imports: api, cluster, controllers, hosts, kernel, runtime, texts, wire
 //! Floor: 5
 
 pub mod bare;

@@ -308,12 +308,7 @@ impl ClusterPlan {
                 groups.push(GroupPlan { name: group.name.value, sizes, there: names, spares });
             }
         }
-        let named = |(name, value): (Spanned<String>, Spanned<crate::scenario::file::Scalar>)| {
-            let known = settings::find(&name.value).ok()?;
-            Some((known.full_name(), known.as_read(&value.value.0)))
-        };
-        let mut changed: OrderedMap<String, String> =
-            cluster.settings.into_iter().filter_map(named).collect();
+        let mut changed = settings::values(&cluster.settings);
         // The checks have refused versions that are not known.
         let kubernetes: Version = cluster.kubernetes.value.parse().unwrap_or_default();
         for (name, value) in kubernetes.older_defaults() {

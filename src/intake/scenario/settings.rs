@@ -1,19 +1,43 @@
-//! The constants that a scenario may change, by the names of the real flags.
+//! The settings that a scenario may change, by the names of the real flags.
 //!
 //! The components list their own settings (see [`crate::cluster::settings`]); here a name from a
 //! scenario or a command line finds its setting. `kube-scheduler.kube-api-qps` names a component and
 //! its flag; the flag alone does where only one component has it. Hyphens and capitals do not matter,
 //! because the kubelet's flag `--max-pods` is `maxPods` in its configuration file.
+//!
+//! | file | what lives there |
+//! |---|---|
+//! | `upstream` | every name that the real components accept |
+//! | `spelling` | values as the real components spell them, and their upper limits |
+//! | `resolve` | a written name and value become assignments, or a diagnostic |
+//! | `lists` | flags that hold several settings: `feature-gates`, `eviction-hard` |
+//! | `conflicts` | combinations with which a real component does not start |
+//! | `catalog` | what `prova settings` lists |
+
+#[doc(hidden)]
+pub mod catalog;
+mod conflicts;
+mod lists;
+mod resolve;
+mod spelling;
+mod upstream;
+
+use std::sync::LazyLock;
 
 use crate::cluster::{Configs, SettingError as Refused, settings};
 use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::source::Files;
 use crate::scenario::suggest::nearest;
 use crate::scenario::yaml;
-use crate::texts::Key as _;
-use crate::texts::Lang;
-use crate::texts::diagnostics::settings::Kind as Expected;
+use crate::texts::diagnostics::settings::{Form, Kind as Expected};
+use crate::texts::{Key as _, Lang, Pair};
 use crate::wire::setting::AT_LEAST;
+
+pub(crate) use conflicts::{Conflict, conflicts};
+pub(crate) use resolve::{Entry, Written, effective, is_known, overlay, resolve, split, values};
+#[doc(hidden)]
+pub use resolve::{assign, refusal};
+use spelling::AT_MOST;
 
 /// One constant that may be changed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,6 +59,33 @@ const FILES: [&str; 1] = ["audit-policy-file"];
 const RENAMED: &[(&str, &[&str])] =
     &[("balancerNodeAside", &["balancerHealthCheckInterval", "balancerHealthCheckThreshold"])];
 
+/// Other real names of a setting, where the flag and the configuration field differ by more than hyphens:
+/// component, other name, setting.
+const ALIASES: &[(&str, &str, &str)] = &[
+    ("kube-scheduler", "clientConnection.qps", "kube-api-qps"),
+    ("kube-scheduler", "clientConnection.burst", "kube-api-burst"),
+    ("kube-scheduler", "leaderElection.leaderElect", "leader-elect"),
+    ("kube-scheduler", "leaderElection.leaseDuration", "leader-elect-lease-duration"),
+    ("kube-scheduler", "leaderElection.renewDeadline", "leader-elect-renew-deadline"),
+    ("kube-scheduler", "leaderElection.retryPeriod", "leader-elect-retry-period"),
+    ("kubelet", "event-qps", "eventRecordQPS"),
+    ("kube-proxy", "iptables-min-sync-period", "iptables.minSyncPeriod"),
+    ("kube-proxy", "ipvs-min-sync-period", "ipvs.minSyncPeriod"),
+    ("kube-proxy", "kube-api-qps", "clientConnection.qps"),
+    ("kube-proxy", "kube-api-burst", "clientConnection.burst"),
+    ("kube-proxy", "mode", "proxy-mode"),
+    ("kube-proxy", "ipvs.scheduler", "ipvs-scheduler"),
+    ("etcd", "experimental-snapshot-catchup-entries", "snapshot-catchup-entries"),
+];
+
+/// Every setting with the default of the newest Kubernetes.
+static ALL: LazyLock<Vec<Setting>> = LazyLock::new(|| {
+    let known = settings(&Configs::default()).into_iter();
+    known
+        .map(|(component, flag, source, default)| Setting { component, flag, source, default })
+        .collect()
+});
+
 /// Why a word names no setting.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SettingError {
@@ -50,10 +101,15 @@ impl Setting {
         format!("{}.{}", self.component, self.flag)
     }
 
-    /// A value as the component reads it: the engine knows JSON, people write files in YAML.
+    /// A value as the engine reads it: `1000` for etcd's `election-timeout` is `1000ms`, and a file that is
+    /// written in YAML is JSON.
     pub fn as_read(&self, text: &str) -> String {
-        let is_yaml = !text.trim().is_empty() && !text.trim_start().starts_with('{');
-        if !FILES.contains(&self.flag) || !is_yaml {
+        if !FILES.contains(&self.flag) {
+            // Invariant: a text that the engine reads as it stands keeps its meaning.
+            let translated = self.read(text).err().and_then(|_| spelling::translate(self, text));
+            return translated.unwrap_or_else(|| text.to_owned());
+        }
+        if text.trim().is_empty() || text.trim_start().starts_with('{') {
             return text.to_owned();
         }
         let mut files = Files::new();
@@ -71,10 +127,25 @@ impl Setting {
     ///
     /// Errors: what was expected instead.
     pub fn accepts(&self, text: &str) -> Result<(), &'static str> {
-        match Configs::default().set(&self.full_name(), &self.as_read(text)) {
+        let value = self.as_read(text);
+        self.read(&value).map_err(|expected| spelling::expected(self, expected))?;
+        spelling::check_limit(self, &value)
+    }
+
+    /// Whether the engine reads this very text.
+    fn read(&self, text: &str) -> Result<(), &'static str> {
+        match Configs::default().set(&self.full_name(), text) {
             Err(Refused::Value(_, _, expected)) => Err(expected),
             Ok(()) | Err(Refused::Unknown(_) | Refused::Ambiguous(..)) => Ok(()),
         }
+    }
+
+    fn is_switch(&self) -> bool {
+        matches!(self.default.as_str(), "true" | "false")
+    }
+
+    fn is_feature_gate(&self) -> bool {
+        self.is_switch() && self.source.ends_with("kube_features.go")
     }
 }
 
@@ -96,47 +167,99 @@ pub fn expected_words(expected: &'static str, lang: Lang) -> String {
     if let Some(least) = expected.strip_prefix(AT_LEAST) {
         return Expected::AtLeast.fill(lang, &[("least", least)]);
     }
-    expected_kind(expected).map_or(expected, |kind| kind.text(lang)).to_owned()
+    if let Some(most) = expected.strip_prefix(AT_MOST) {
+        return Form::AtMost.fill(lang, &[("most", most)]);
+    }
+    expected_pair(expected).map_or(expected, |words| words.template(lang)).to_owned()
+}
+
+/// What a setting expects, in both languages.
+fn expected_pair(expected: &str) -> Option<Pair> {
+    let form = || Form::ALL.iter().find(|form| form.text(Lang::En) == expected);
+    expected_kind(expected).map(|kind| kind.pair()).or_else(|| form().map(|form| form.pair()))
 }
 
 /// Every setting of every component.
 pub fn all() -> Vec<Setting> {
-    let known = settings(&Configs::default()).into_iter();
-    known
-        .map(|(component, flag, source, default)| Setting { component, flag, source, default })
-        .collect()
+    ALL.clone()
 }
 
 /// The setting of this name, with or without its component.
 ///
 /// Errors: no or more than one component has it.
 pub fn find(name: &str) -> Result<Setting, SettingError> {
-    let wanted = plain(name.trim_start_matches("--"));
-    let all = all();
-    let fits = |one: &&Setting| plain(one.flag) == wanted || plain(&one.full_name()) == wanted;
-    let hits: Vec<&Setting> = all.iter().filter(fits).collect();
-    match hits.as_slice() {
+    match named(name).as_slice() {
         [one] => Ok((*one).clone()),
-        [] => {
-            let flag = wanted.rsplit('.').next().unwrap_or(&wanted);
-            if let Some((_, heirs)) = RENAMED.iter().find(|(old, _)| plain(old) == flag) {
-                let heirs = heirs.iter().map(|heir| (*heir).to_owned()).collect();
-                return Err(SettingError::Unknown(heirs));
-            }
-            let full: Vec<String> = all.iter().map(Setting::full_name).collect();
-            let flags = all.iter().map(|one| one.flag);
-            let known = flags.chain(full.iter().map(String::as_str));
-            Err(SettingError::Unknown(nearest(name, known)))
-        }
+        [] => Err(SettingError::Unknown(near(name))),
         several => {
-            Err(SettingError::Ambiguous(several.iter().map(|one| one.full_name()).collect()))
+            let exact: Vec<_> =
+                several.iter().filter(|one| one.flag == name.trim_start_matches("--")).collect();
+            match exact.as_slice() {
+                [one] => Ok((**one).clone()),
+                // Stored scenarios mean the controller manager's flag by this name.
+                _ if same(name, "leader-elect") => find("kube-controller-manager.leader-elect"),
+                _ => {
+                    Err(SettingError::Ambiguous(several.iter().map(|it| it.full_name()).collect()))
+                }
+            }
         }
     }
 }
 
-/// A name without hyphens and capitals.
-fn plain(name: &str) -> String {
-    name.chars().filter(|letter| *letter != '-').map(|letter| letter.to_ascii_lowercase()).collect()
+/// The settings that have this name, or else this alias.
+fn named(name: &str) -> Vec<&'static Setting> {
+    let (component, flag) = split_component(name);
+    let of_component =
+        || ALL.iter().filter(move |one| component.is_none_or(|it| it == one.component));
+    let hits: Vec<&Setting> = of_component().filter(|one| same(one.flag, flag)).collect();
+    if !hits.is_empty() {
+        return hits;
+    }
+    of_component().filter(|one| aliases(one).any(|alias| same(alias, flag))).collect()
+}
+
+fn aliases(setting: &Setting) -> impl Iterator<Item = &'static str> {
+    let own = ALIASES.iter().filter(|it| (it.0, it.2) == (setting.component, setting.flag));
+    own.map(|(_, alias, _)| *alias)
+}
+
+/// What an unknown name may have been meant to be.
+fn near(name: &str) -> Vec<String> {
+    let last = name.rsplit('.').next().unwrap_or(name);
+    if let Some((_, heirs)) = RENAMED.iter().find(|(old, _)| same(old, last)) {
+        return heirs.iter().map(|heir| (*heir).to_owned()).collect();
+    }
+    let (component, flag) = split_component(name);
+    let of_others = named(flag);
+    if component.is_some() && !of_others.is_empty() {
+        return of_others.iter().map(|one| one.full_name()).collect();
+    }
+    let mut known = Vec::new();
+    for one in ALL.iter() {
+        for flag in catalog::names(one) {
+            known.extend([flag.to_owned(), format!("{}.{flag}", one.component)]);
+        }
+    }
+    nearest(name.trim_start_matches("--"), known.iter().map(String::as_str))
+}
+
+/// The component with which a name begins, if any, and the rest of the name.
+fn split_component(name: &str) -> (Option<&'static str>, &str) {
+    let name = name.trim_start_matches("--");
+    let split = name.split_once('.').and_then(|(head, rest)| {
+        let known = ALL.iter().find(|one| same(one.component, head))?;
+        Some((Some(known.component), rest.trim_start_matches("--")))
+    });
+    split.unwrap_or((None, name))
+}
+
+/// Whether two names differ only in hyphens, underscores and capitals.
+fn same(one: &str, other: &str) -> bool {
+    plain(one).eq(plain(other))
+}
+
+fn plain(name: &str) -> impl Iterator<Item = char> {
+    name.chars().filter(|letter| !matches!(letter, '-' | '_')).map(|it| it.to_ascii_lowercase())
 }
 
 #[cfg(test)]
@@ -150,7 +273,7 @@ mod tests {
             assert_eq!(one.accepts(&one.default), Ok(()), "{}", one.full_name());
             // What it would rather have is said in the reader's language.
             if let Err(expected) = one.accepts("\u{0}") {
-                assert!(expected_kind(expected).is_some(), "{}: {expected}", one.full_name());
+                assert!(expected_pair(expected).is_some(), "{}: {expected}", one.full_name());
             }
         }
     }

@@ -86,7 +86,13 @@ pub fn with_field(text: &str, path: &[&str], value: &str) -> Option<String> {
 #[must_use]
 pub fn with_setting(text: &str, name: &str, value: &str) -> Option<String> {
     let text = bare(text);
-    let full = settings::find(name).ok()?.full_name();
+    let Ok(full) = settings::find(name).map(|known| known.full_name()) else {
+        // A flag that holds several settings is written as each of them.
+        let all = settings::resolve(name, value).ok()?;
+        return all.iter().try_fold(text.to_owned(), |text, one| {
+            with_setting(&text, &one.setting.full_name(), &one.value)
+        });
+    };
     let root = tree(text)?;
     let set = field(&root, "cluster").and_then(|cluster| field(cluster, "settings"));
     let set = set.map(Node::entries).unwrap_or_default();

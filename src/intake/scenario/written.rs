@@ -150,7 +150,7 @@ fn overridden(text: String, overrides: &Overrides) -> Option<String> {
         None => text,
     };
     overrides.settings.iter().try_fold(text, |text, setting| {
-        let (name, value) = setting.split_once('=')?;
+        let (name, value) = settings::split(setting);
         with_setting(&text, name, value)
     })
 }

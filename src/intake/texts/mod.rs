@@ -26,6 +26,8 @@ pub mod output;
 #[doc(hidden)]
 pub mod panics;
 pub mod program;
+#[doc(hidden)]
+pub mod settings;
 pub mod verdict;
 pub mod way;
 

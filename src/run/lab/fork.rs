@@ -64,7 +64,7 @@ impl Timeline {
             Change::Nothing => Ok(self.clone()),
             Change::Setting(name, value) => {
                 let mut changed = Plan::clone(plan);
-                changed.cluster.settings.insert(name, value);
+                crate::scenario::settings::assign(&mut changed.cluster.settings, &name, &value);
                 self.again(Arc::new(changed), actions, seed)
             }
             Change::Seed(seed) => self.again(plan.clone(), actions, seed),

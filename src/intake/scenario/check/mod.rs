@@ -6,6 +6,7 @@
 mod amounts;
 mod by_hand;
 mod etcd;
+mod flags;
 mod live;
 mod names;
 mod predicates;
@@ -19,11 +20,12 @@ mod world;
 #[doc(hidden)]
 pub use super::steps::{Act, Effect};
 pub(crate) use amounts::amounts;
+pub(crate) use flags::set_options;
 pub use live::Now;
 pub(crate) use names::split_service;
 use timeline::contradictions;
 pub(crate) use webhooks::webhooks;
-pub(crate) use whole::{cluster, scenario, setting};
+pub(crate) use whole::{cluster, scenario};
 use world::first_count;
 pub(crate) use world::{World, machine_names, spare_names};
 

@@ -5,9 +5,8 @@ use super::first_count;
 use super::world::{NODES_REFUSED, machine_names, spare_names};
 use super::{Check, contradictions};
 use crate::cluster::Version;
-use crate::etcd::EtcdConfig;
-use crate::kernel::{self, OrderedMap, SimTime};
-use crate::scenario::diagnostic::{Arg, Diagnostic};
+use crate::kernel::{OrderedMap, SimTime};
+use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::expect::Demand;
 use crate::scenario::file::{
     Addon, Bookmark, Cluster, LANGUAGE_VERSION, NodeGroup, Scenario, Traffic,
@@ -15,15 +14,13 @@ use crate::scenario::file::{
 use crate::scenario::manifest::Manifest;
 use crate::scenario::manifest::rules::{is_dns_subdomain, is_label_key, is_label_value};
 use crate::scenario::plan::APPLY_AT;
-use crate::scenario::settings::{self, SettingError};
 use crate::scenario::source::Span;
 use crate::scenario::suggest::nearest;
 use crate::scenario::target::Target;
 use crate::scenario::tree::spanned::Spanned;
 use crate::scenario::values::Duration;
-use crate::texts::diagnostics::{Label, kubernetes, names, physics, settings as setting_texts};
+use crate::texts::diagnostics::{Label, kubernetes, names, physics};
 use crate::wire::ingress::Url;
-use crate::wire::setting::{AT_LEAST, SettingValue as _};
 
 const NODES_MAX: usize = crate::scenario::limits::NODES_WARNING;
 
@@ -114,29 +111,7 @@ pub(crate) fn cluster(cluster: &Cluster, check: &mut Check<'_>) {
             }
         }
     }
-    for (name, value) in &cluster.settings {
-        setting((&name.value, name.span), (&value.value.0, value.span), check);
-    }
-    election_timeout(cluster, check);
-}
-
-/// An election timeout with which a real etcd does not start.
-///
-/// Source: etcd-io/etcd:server/embed/config.go `Validate`.
-fn election_timeout(cluster: &Cluster, check: &mut Check<'_>) {
-    let given = |flag: &str| {
-        let (_, value) = cluster.settings.iter().find(|(name, _)| name.value.ends_with(flag))?;
-        Some((kernel::Span::read(&value.value.0)?, value.span))
-    };
-    let (timeout, interval) = (given("election-timeout"), given("heartbeat-interval"));
-    let Some((_, place)) = timeout.or(interval) else { return };
-    let usual = EtcdConfig::default();
-    let timeout = timeout.map_or(usual.election_timeout, |own| own.0);
-    let interval = interval.map_or(usual.heartbeat_interval, |own| own.0);
-    if timeout < interval.saturating_mul(5) {
-        let found = Diagnostic::warning(&names::ETCD_IMPATIENT, check.place(place));
-        check.push(found.arg("timeout", timeout.write()).arg("interval", interval.write()));
-    }
+    super::flags::settings(&cluster.settings, check);
 }
 
 fn members(cluster: &Cluster, check: &mut Check<'_>) {
@@ -231,48 +206,6 @@ fn autoscaled(cluster: &Cluster, check: &mut Check<'_>) {
     {
         check.push(Diagnostic::error(&names::NO_GROUP, check.place(addon.span)));
     }
-}
-
-/// One setting: its name must be known, its value of the right kind.
-pub(crate) fn setting(
-    (name, name_span): (&str, Span),
-    (value, value_span): (&str, Span),
-    check: &mut Check<'_>,
-) {
-    match settings::find(name) {
-        Ok(known) => {
-            let Err(expected) = known.accepts(value) else { return };
-            if let Some(least) = expected.strip_prefix(AT_LEAST) {
-                let small =
-                    Diagnostic::error(&setting_texts::SMALL_SETTING, check.place(value_span))
-                        .arg("name", name)
-                        .arg("found", value)
-                        .arg("least", least)
-                        .arg("default", known.default);
-                return check.push(small);
-            }
-            let found = Diagnostic::error(&setting_texts::BAD_SETTING, check.place(value_span))
-                .arg("name", name)
-                .arg("found", value)
-                .arg("kind", expected_arg(expected))
-                .arg("default", known.default);
-            check.push(found);
-        }
-        Err(SettingError::Unknown(near)) => {
-            let found = Diagnostic::error(&setting_texts::UNKNOWN_SETTING, check.place(name_span));
-            check.push(found.arg("name", name).suggest(near));
-        }
-        Err(SettingError::Ambiguous(full)) => {
-            let found =
-                Diagnostic::error(&setting_texts::AMBIGUOUS_SETTING, check.place(name_span));
-            check.push(found.arg("name", name).suggest(full));
-        }
-    }
-}
-
-/// What a setting expects, in the words of the table where it has them.
-fn expected_arg(expected: &'static str) -> Arg {
-    settings::expected_kind(expected).map_or_else(|| Arg::from(expected), Arg::from)
 }
 
 fn traffic(traffic: &Traffic, check: &mut Check<'_>) {

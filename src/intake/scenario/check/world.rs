@@ -60,9 +60,8 @@ fn is_authorization_mode(name: &str) -> bool {
 
 /// Whether a cluster has the pods of `kube-system`; one that was there before has its own.
 fn has_system_pods(cluster: &Cluster) -> bool {
-    let is_it = |name: &str| settings::find(name).is_ok_and(|known| known.flag == "system-pods");
-    let said = cluster.settings.iter().find(|(name, _)| is_it(&name.value));
-    let said = said.and_then(|(_, said)| said.value.0.parse().ok());
+    let said = settings::values(&cluster.settings).remove("kubeadm.system-pods");
+    let said = said.and_then(|said| said.parse().ok());
     cluster.from.is_none() && said.unwrap_or(SYSTEM_PODS)
 }
 
@@ -167,7 +166,8 @@ impl World {
             modes.split(',').map(str::trim).any(|mode| !["Node", "RBAC"].contains(&mode))
         });
         world.other_authorizers = others;
-        let is_policy = |name: &str| name.rsplit('.').next() == Some("audit-policy-file");
+        let is_policy =
+            |name: &str| settings::find(name).is_ok_and(|it| it.flag == "audit-policy-file");
         world.is_audited = cluster.settings.keys().any(|name| is_policy(&name.value));
         world
     }

@@ -145,6 +145,9 @@ mod tests {
         assert_complete::<shape::TypeWord>();
         assert_complete::<ron::Token>();
         assert_complete::<settings::Kind>();
+        assert_complete::<settings::Origin>();
+        assert_complete::<settings::Form>();
+        assert_complete::<settings::Rule>();
         assert_complete::<physics::Whom>();
         assert_complete::<physics::Resource>();
         assert_complete::<input::Character>();

@@ -1,0 +1,185 @@
+//! Combinations of settings with which a real component does not start, or in which one has no effect.
+
+use crate::kernel::OrderedMap;
+use crate::scenario::diagnostic::Diagnostic;
+use crate::scenario::source::Place;
+use crate::texts::diagnostics::names::ETCD_IMPATIENT;
+use crate::texts::diagnostics::settings::{self as texts, Rule};
+
+use super::resolve::error;
+use super::spelling::amount;
+
+/// Settings that do not go together.
+#[derive(Clone, Debug)]
+pub(crate) struct Conflict {
+    /// Their full names.
+    pub(crate) names: Vec<String>,
+    /// Without a place.
+    pub(crate) diagnostic: Diagnostic,
+}
+
+/// The settings of one component, and the conflicts found among them.
+struct Component<'a> {
+    name: &'static str,
+    given: &'a OrderedMap<String, String>,
+    found: &'a mut Vec<Conflict>,
+}
+
+/// The conflicts among settings that are given by their full names, in the engine's spelling.
+pub(crate) fn conflicts(given: &OrderedMap<String, String>) -> Vec<Conflict> {
+    type Check = fn(&mut Component<'_>);
+    let rules: [(&str, Check); 8] = [
+        ("kube-apiserver", admission),
+        ("kube-apiserver", access),
+        ("kube-controller-manager", leader_election),
+        ("kube-scheduler", leader_election),
+        ("kube-scheduler", backoff),
+        ("kubelet", kubelet),
+        ("kube-proxy", proxy),
+        ("etcd", etcd),
+    ];
+    let mut found = Vec::new();
+    for (name, rule) in rules {
+        rule(&mut Component { name, given, found: &mut found });
+    }
+    found
+}
+
+impl Component<'_> {
+    fn full(&self, flag: &str) -> String {
+        format!("{}.{flag}", self.name)
+    }
+
+    fn is_given(&self, flag: &str) -> bool {
+        self.given.contains_key(&self.full(flag))
+    }
+
+    fn value(&self, flag: &str) -> String {
+        let full = self.full(flag);
+        let default = || super::find(&full).map(|setting| setting.default).unwrap_or_default();
+        self.given.get(&full).cloned().unwrap_or_else(default)
+    }
+
+    fn amount(&self, flag: &str) -> u128 {
+        amount(&self.value(flag)).map_or(0, u128::from)
+    }
+
+    fn items(&self, flag: &str) -> Vec<String> {
+        let list = self.value(flag);
+        let items = list.split(',').map(str::trim).filter(|it| !matches!(*it, "" | "\"\""));
+        items.map(str::to_owned).collect()
+    }
+
+    fn report(&mut self, flags: &[&str], diagnostic: Diagnostic) {
+        let names = flags.iter().map(|flag| self.full(flag)).collect();
+        self.found.push(Conflict { names, diagnostic });
+    }
+
+    fn require(&mut self, holds: bool, flags: &[&str], rule: Rule) {
+        if holds {
+            return;
+        }
+        let shown = |flag: &&str| match self.value(flag) {
+            _ if flag.ends_with("-file") => format!("`{flag}`"),
+            value => format!("`{flag}={value}`"),
+        };
+        let given = flags.iter().filter(|flag| self.is_given(flag) || self.amount(flag) > 0);
+        let found = given.map(shown).collect::<Vec<_>>().join(", ");
+        let refusal = error(&texts::DOES_NOT_START).arg("component", self.name).arg("found", found);
+        self.report(flags, refusal.arg("rule", rule));
+    }
+}
+
+/// Source: kubernetes/apiserver:pkg/server/options/admission.go `Validate`; `kube-apiserver --help`.
+fn admission(server: &mut Component<'_>) {
+    let lists @ [enable, disable] = ["enable-admission-plugins", "disable-admission-plugins"];
+    let overlap = server.items(enable).iter().any(|it| server.items(disable).contains(it));
+    server.require(!(server.is_given(enable) && overlap), &lists, Rule::PluginsOverlap);
+    let limits = ["max-requests-inflight", "max-mutating-requests-inflight"];
+    let has_seats = limits.iter().any(|limit| server.amount(limit) > 0);
+    let is_fair = server.value("enable-priority-and-fairness") == "true";
+    let flags = [limits[0], limits[1], "enable-priority-and-fairness"];
+    server.require(has_seats || !is_fair, &flags, Rule::Seats);
+}
+
+/// Source: kubernetes/kubernetes:pkg/kubeapiserver/options/authorization.go and authentication.go, `Validate`.
+///
+/// Simplified: the mode Webhook needs no file, since the file holds what the service allows.
+fn access(server: &mut Component<'_>) {
+    let (mode, policy, webhook) =
+        ("authorization-mode", "authorization-policy-file", "authorization-webhook-config-file");
+    let modes = server.items(mode);
+    let count = |name: &str| modes.iter().filter(|mode| *mode == name).count();
+    server.require(modes.iter().all(|it| count(it) == 1), &[mode], Rule::ModeTwice);
+    server.require(count("ABAC") == 0 || server.is_given(policy), &[mode, policy], Rule::Abac);
+    server.require(
+        count("ABAC") > 0 || server.items(policy).is_empty(),
+        &[policy, mode],
+        Rule::Abac,
+    );
+    let is_used = count("Webhook") > 0 || server.items(webhook).is_empty();
+    server.require(is_used, &[webhook, mode], Rule::Webhook);
+    let oidc @ [issuer, client] = ["oidc-issuer-url", "oidc-client-id"];
+    let url = server.value(issuer);
+    server.require(url.is_empty() == server.value(client).is_empty(), &oidc, Rule::Oidc);
+    server.require(url.is_empty() || url.starts_with("https://"), &[issuer], Rule::Https);
+}
+
+/// Source: kubernetes/client-go:tools/leaderelection/leaderelection.go `NewLeaderElector`, `JitterFactor`.
+fn leader_election(component: &mut Component<'_>) {
+    if component.value("leader-elect") != "true" {
+        return;
+    }
+    let flags =
+        ["leader-elect-lease-duration", "leader-elect-renew-deadline", "leader-elect-retry-period"];
+    let [lease, renew, retry] = flags.map(|flag| component.amount(flag));
+    component.require(lease > renew, &flags[..2], Rule::LeaseDuration);
+    component.require(renew * 5 > retry * 6, &flags[1..], Rule::RenewDeadline);
+}
+
+/// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/validation/validation.go.
+fn backoff(scheduler: &mut Component<'_>) {
+    let flags = ["podInitialBackoffSeconds", "podMaxBackoffSeconds"];
+    let [initial, max] = flags.map(|flag| scheduler.amount(flag));
+    scheduler.require(initial <= max, &flags, Rule::Backoff);
+}
+
+/// Source: kubernetes/kubernetes:pkg/kubelet/apis/config/validation/validation.go,
+/// pkg/kubelet/eviction/helpers.go `ParseThresholdConfig`.
+fn kubelet(kubelet: &mut Component<'_>) {
+    let flags = ["shutdownGracePeriodCriticalPods", "shutdownGracePeriod"];
+    let [critical, all] = flags.map(|flag| kubelet.amount(flag));
+    kubelet.require(critical <= all, &flags, Rule::Shutdown);
+    for flag in flags {
+        let is_too_short = (1..1_000_000_000).contains(&kubelet.amount(flag));
+        kubelet.require(!is_too_short, &[flag], Rule::ZeroOrSecond);
+    }
+    let flags @ [soft, grace] =
+        ["evictionSoft.memory.available", "evictionSoftGracePeriod.memory.available"];
+    kubelet.require(kubelet.amount(soft) == 0 || kubelet.is_given(grace), &flags, Rule::SoftGrace);
+}
+
+/// The period of another mode is not read.
+fn proxy(proxy: &mut Component<'_>) {
+    let mode = proxy.value("proxy-mode");
+    for flag in ["ipvs.minSyncPeriod", "nftables.minSyncPeriod"] {
+        if proxy.is_given(flag) && !flag.starts_with(&mode) {
+            let ignored = Diagnostic::warning(&texts::IGNORED_SETTING, Place::default());
+            let ignored = ignored.arg("name", flag).arg("other", format!("proxy-mode={mode}"));
+            proxy.report(&[flag, "proxy-mode"], ignored);
+        }
+    }
+}
+
+/// Only a warning: lessons provoke elections with timeouts that are too short.
+///
+/// Source: etcd-io/etcd:server/embed/config.go `Validate`.
+fn etcd(etcd: &mut Component<'_>) {
+    let flags @ [timeout, interval] = ["election-timeout", "heartbeat-interval"];
+    if etcd.amount(timeout) < 5 * etcd.amount(interval) {
+        let warning = Diagnostic::warning(&ETCD_IMPATIENT, Place::default());
+        let warning =
+            warning.arg("timeout", etcd.value(timeout)).arg("interval", etcd.value(interval));
+        etcd.report(&flags, warning);
+    }
+}

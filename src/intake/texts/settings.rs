@@ -1,0 +1,38 @@
+//! The texts of `prova settings`.
+
+crate::texts! {
+    /// The help and the headings of `prova settings`.
+    #[non_exhaustive]
+    pub enum Listing {
+        About {
+            tr: "benzetilen ayarları öntanımlı değerleri ve kaynaklarıyla listeler",
+            en: "lists the simulated settings with their defaults and sources",
+        },
+        Filter {
+            tr: "bileşen ya da ayar adının bir parçası: etcd, eviction",
+            en: "part of the name of a component or setting: etcd, eviction",
+        },
+        Name { tr: "AD", en: "NAME" },
+        Default { tr: "ÖNTANIMLI", en: "DEFAULT" },
+        Kind { tr: "TÜR", en: "KIND" },
+        Source { tr: "KAYNAK", en: "SOURCE" },
+        Also { tr: "öteki adı: {names}", en: "also: {names}" },
+        NotSimulated { tr: "Gerçekte olan, ama benzetilmeyenler:", en: "Real, but not simulated:" },
+        Summary {
+            tr: "Benzetilen ayar: {count} (Prova'ya özgü: {own}). Öntanımlı değerler Kubernetes {version} içindir.",
+            en: "Simulated settings: {count} (Prova's own: {own}). Defaults are those of Kubernetes {version}.",
+        },
+        Nothing { tr: "Adında `{filter}` geçen bir ayar yok.", en: "No setting has `{filter}` in its name." },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::texts::assert_complete;
+
+    #[test]
+    fn both_languages_are_complete() {
+        assert_complete::<Listing>();
+    }
+}

@@ -1,0 +1,50 @@
+//! Settings change what the components do.
+
+use crate::{MANIFEST, code, out, prova, with};
+
+/// The exit code of a scenario, without and with some `--set` options.
+fn codes(name: &str, scenario: &str, options: &[&str]) -> [i32; 2] {
+    let place = with(name, "s.ron", scenario);
+    [&[][..], options].map(|options| {
+        let options = options.iter().flat_map(|option| ["--set", option]);
+        let words: Vec<&str> =
+            ["run", "s.ron", "--lang", "en"].into_iter().chain(options).collect();
+        let output = prova(&words, &place);
+        assert!(!out(&output).contains("no scheduler works"), "{}", out(&output));
+        code(&output)
+    })
+}
+
+#[test]
+fn a_scheduler_without_leader_election_waits_for_no_lease() {
+    let scenario = format!(
+        r##"(title: "t", until: "40s", cluster: (control_planes: 3, nodes: [(name: "n")]),
+            apply: [inline(r#"{MANIFEST}"#)],
+            steps: [(at: "20s", do: crash(scheduler(1))), (at: "20s", do: crash(scheduler(2))),
+                    (at: "20s", do: crash(scheduler(3), for: "1s")),
+                    (at: "22s", do: scale("deployment/web", 3))],
+            expect: [eventually(that: ready("deployment/web", 3), from: "22s", within: "9s")])"##
+    );
+    assert_eq!(codes("no-election", &scenario, &["kube-scheduler.leader-elect=false"]), [1, 0]);
+}
+
+#[test]
+fn a_limit_of_zero_requests_is_no_limit() {
+    let scenario = format!(
+        r##"(title: "t", until: "20s", cluster: (nodes: [(name: "n")]), apply: [inline(r#"{MANIFEST}"#)],
+            expect: [eventually(that: ready("deployment/web", 2))])"##
+    );
+    let options = ["enable-priority-and-fairness=false", "max-mutating-requests-inflight=0"];
+    assert_eq!(codes("no-limit", &scenario, &options), [0, 0]);
+}
+
+#[test]
+fn a_pending_claim_is_checked_once_in_each_sync_period() {
+    let claim = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: \
+        {storageClassName: \"\", accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}";
+    let scenario = format!(
+        r##"(title: "t", until: "40s", cluster: (nodes: [(name: "n")]), apply: [inline(r#"{claim}"#)],
+            expect: [count(of: event(reason: "FailedBinding"), at_least: 2, from: "10s")])"##
+    );
+    assert_eq!(codes("claim-period", &scenario, &["pvclaimbinder-sync-period=5m"]), [0, 1]);
+}

@@ -1,0 +1,85 @@
+//! Settings: `prova settings`, real names that are not simulated, and the real spellings of values.
+
+use prova::cluster::Configs;
+use prova::kernel::Span;
+use prova::lab::stage;
+use prova::scenario::diagnostic::Severity;
+use prova::scenario::source::Texts;
+use prova::scenario::splice::with_setting;
+use prova::scenario::{self, Overrides, Plan};
+use prova::texts::Lang;
+
+mod effects;
+mod listing;
+mod refusals;
+mod spellings;
+
+/// A plan with these settings in its file and on its command line, and its diagnostics in one line each.
+fn load(in_file: &str, options: &[&str]) -> (Option<Plan>, Vec<String>) {
+    let text = format!("(title: \"t\", cluster: (settings: {{{in_file}}}))");
+    let settings = options.iter().map(|option| (*option).to_owned()).collect();
+    let overrides = Overrides { settings, ..Overrides::default() };
+    let loaded = scenario::load(&["t.ron"], &overrides, &Texts::new().with("t.ron", &text));
+    let found = loaded.diagnostics.iter().filter(|found| found.severity != Severity::Note);
+    let found =
+        found.map(|it| format!("{} {} {:?}", it.code.code, it.message(Lang::En), it.suggestions));
+    let found = found.collect();
+    (loaded.value, found)
+}
+
+/// `name=value` options as the entries of a scenario.
+fn entries(options: &[&str]) -> String {
+    let pairs = options.iter().map(|option| option.split_once('=').unwrap());
+    pairs.map(|(name, value)| format!("{name:?}: {value:?},")).collect()
+}
+
+fn configs(in_file: &str, options: &[&str]) -> Configs {
+    let (plan, found) = load(in_file, options);
+    assert_eq!(found, [""; 0], "{in_file} {options:?}");
+    Configs::of(&stage(&plan.unwrap())).unwrap()
+}
+
+/// What these options change in the components, which must be the same when a scenario says it.
+fn changes(options: &[&str]) -> String {
+    let [set, written] = [configs("", options), configs(&entries(options), &[])]
+        .map(|configs| prova::cluster::settings(&configs));
+    assert_eq!(set, written, "{options:?}");
+    let defaults = prova::cluster::settings(&Configs::default());
+    let changed = set.iter().filter(|setting| !defaults.contains(setting));
+    let changed = changed.map(|(component, flag, _, value)| format!("{component}.{flag}={value}"));
+    changed.collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn the_command_line_wins_over_the_file_under_any_name() {
+    let pods = configs(r#""maxPods": 7"#, &["kubelet.max-pods=9"]).kubelet.max_pods;
+    assert_eq!(pods, 9);
+    let list = r#""eviction-hard": "memory.available<1Gi,nodefs.available<20%""#;
+    let kubelet = configs(list, &["evictionHard.nodefs.available=30%"]).kubelet;
+    assert_eq!((kubelet.eviction_hard_memory, kubelet.eviction_hard_nodefs), (1 << 30, 30));
+    let mended = configs(r#""podInitialBackoffSeconds": 20"#, &["podMaxBackoffSeconds=30"]);
+    assert_eq!(mended.scheduler.pod_max_backoff_seconds, 30);
+}
+
+#[test]
+fn a_switch_without_a_value_is_on() {
+    assert!(configs(r#""pre-vote": false"#, &["--pre-vote"]).etcd.pre_vote);
+}
+
+#[test]
+fn a_list_is_written_into_a_scenario_as_its_settings() {
+    let text = with_setting("(title: \"t\")", "system-reserved", "cpu=1,memory=1Gi").unwrap();
+    let loaded =
+        scenario::load(&["t.ron"], &Overrides::default(), &Texts::new().with("t.ron", &text));
+    let kubelet = Configs::of(&stage(&loaded.value.unwrap())).unwrap().kubelet;
+    assert_eq!((kubelet.reserved_cpu_milli, kubelet.reserved_memory), (1000, 1 << 30));
+}
+
+#[test]
+fn leader_elect_alone_still_means_the_controller_manager() {
+    assert_eq!(changes(&["leader-elect=false"]), "kube-controller-manager.leader-elect=false");
+    let mut configs = Configs::default();
+    assert_eq!(configs.set("leader-elect", "false"), Ok(()));
+    assert!(!configs.controllers.leader_elect);
+    assert_eq!(configs.scheduler.leader_elect_lease_duration, Span::secs(15));
+}

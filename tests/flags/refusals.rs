@@ -1,0 +1,162 @@
+//! What cannot be set is refused with its real cause.
+
+use super::{entries, load};
+use crate::{code, err, folder, out, prova};
+
+/// The one diagnostic for these options, which must be the same when a scenario says it.
+fn diagnostic(options: &[&str], is_refused: bool) -> String {
+    let (plan, found) = load("", options);
+    assert_eq!(found, load(&entries(options), &[]).1);
+    assert_eq!((plan.is_none(), found.len()), (is_refused, 1), "{options:?}: {found:?}");
+    found.concat()
+}
+
+fn assert_refused(cases: &[(&str, &str)]) {
+    for (options, said) in cases {
+        let found = diagnostic(&options.split(' ').collect::<Vec<_>>(), true);
+        assert!(found.contains(said), "{options}: {found}");
+    }
+}
+
+#[test]
+fn a_real_name_that_is_not_simulated_is_called_that() {
+    assert_refused(&[
+        ("audit-log-path=-", "P0457 `audit-log-path` is a real flag of kube-apiserver, but"),
+        ("--auto-compaction-mode=periodic", "real flag of etcd,"),
+        ("etcd.max-learners=2", "real flag of etcd,"),
+        ("etcd.feature-gates=LeaseCheckpoint=true", "real flag of etcd,"),
+        ("cluster-cidr=10.0.0.0/8", "real flag of kube-controller-manager, kube-proxy,"),
+        ("imageGCHighThresholdPercent=80", "real configuration field of kubelet,"),
+        ("cpuManagerPolicyOptions.full-pcpus-only=true", "real configuration field of kubelet,"),
+        ("conntrack.maxPerCore=0", "real configuration field of kube-proxy,"),
+        (
+            "kubelet.anonymous-auth=false",
+            "of kubelet, but Prova does not simulate it [\"kube-apiserver.",
+        ),
+        ("eviction-hard=imagefs.inodesFree<5%", "P0457 `evictionHard.imagefs.inodesFree`"),
+        ("kube-reserved=pid=1000", "P0457 `kubeReserved.pid`"),
+        ("SidecarContainers=false", "real feature gate of Kubernetes,"),
+        (
+            "feature-gates=HPAScaleToZero=true,NodeSwap=true",
+            "P0457 `NodeSwap` is a real feature gate",
+        ),
+        ("kubelet.feature-gates=HPAScaleToZero=true", "[\"kube-apiserver.HPAScaleToZero\"]"),
+        ("enable-admission-plugins=NodeRestriction,AlwaysPullImages", "P0457 `AlwaysPullImages`"),
+        (
+            "disable-admission-plugins=DefaultIngressClass",
+            "real admission plugin of kube-apiserver",
+        ),
+    ]);
+}
+
+#[test]
+fn a_typo_gets_a_suggestion() {
+    assert_refused(&[
+        (
+            "max-requests-inflght=1",
+            "P0451 there is no setting called `max-requests-inflght` [\"max-requests-inflight\"",
+        ),
+        ("eviction-hrad=x", "[\"eviction-hard\""),
+        ("evictionHard.memory.avialable=1Gi", "[\"evictionHard.memory.available\""),
+        ("audit-log-pth=-", "P0451 there is no setting called `audit-log-pth` [\"audit-log-path\""),
+        ("kubelet.election-timeout=1s", "[\"etcd.election-timeout\"]"),
+        (
+            "feature-gates=HPAScaleToZreo=true",
+            "P0462 Prova knows no feature gate called `HPAScaleToZreo` [\"HPAScaleToZero\"",
+        ),
+        ("enable-admission-plugins=LimitRange", "[\"LimitRanger\""),
+        ("eviction-hard=memory.available=1Gi", "P0461"),
+        ("feature-gates=HPAScaleToZero", "P0461"),
+        ("election-timeout=soon", "P0452 `election-timeout` expects milliseconds"),
+        ("cloud-provider=aws", "P0452 `cloud-provider` expects `external`"),
+    ]);
+}
+
+#[test]
+fn a_real_value_that_is_not_simulated_is_called_that() {
+    assert_refused(&[
+        ("eviction-hard=memory.available<5%", "P0458"),
+        ("eviction-hard=pid.available<50", "P0458"),
+        ("evictionHard.pid.available=1000", "P0458"),
+        ("evictionHard.nodefs.available=1Gi", "P0458"),
+        ("evictionHard.nodefs.available=7.5%", "P0458"),
+        ("kube-scheduler.kube-api-qps=2.5", "P0458"),
+        ("ipvs-scheduler=wlc", "P0458"),
+        ("service-cluster-ip-range=10.96.0.0/12,fd00::/108", "P0458"),
+    ]);
+}
+
+#[test]
+fn values_with_which_the_real_component_does_not_start_are_refused() {
+    assert_refused(&[
+        ("election-timeout=60s", "P0460 `election-timeout` can be no more than 50s"),
+        ("election-timeout=50001", "P0460"),
+        ("crashLoopBackOff.maxContainerRestartPeriod=301s", "P0460"),
+        ("percentageOfNodesToScore=101", "P0460"),
+        ("max-endpoints-per-slice=1001", "P0460"),
+        ("evictionHard.nodefs.available=120%", "P0460"),
+        ("max-pods=3000000000", "P0460"),
+        ("system-reserved=memory=-1Gi", "P0452"),
+        (
+            "kube-scheduler.leader-elect-lease-duration=10s",
+            "P0459 a real kube-scheduler does not start",
+        ),
+        (
+            "kube-controller-manager.leader-elect-retry-period=9s",
+            "P0459 a real kube-controller-manager",
+        ),
+        ("podInitialBackoffSeconds=11", "P0459"),
+        ("shutdownGracePeriod=10s shutdownGracePeriodCriticalPods=11s", "P0459"),
+        ("shutdownGracePeriod=500ms", "P0459"),
+        ("eviction-soft=memory.available<1Gi", "P0459"),
+        ("enable-admission-plugins=Priority disable-admission-plugins=Priority", "P0459"),
+        ("max-requests-inflight=0 max-mutating-requests-inflight=0", "P0459"),
+        ("authorization-mode=RBAC,RBAC", "P0459"),
+        ("authorization-mode=ABAC", "P0459"),
+        ("oidc-issuer-url=https://a.example", "P0459"),
+        ("oidc-issuer-url=http://a.example oidc-client-id=a", "P0459"),
+    ]);
+}
+
+#[test]
+fn a_value_that_has_no_effect_or_another_meaning_gets_a_warning() {
+    for (option, said) in [
+        (
+            "ipvs-min-sync-period=5s",
+            "P0463 `ipvs.minSyncPeriod` has no effect with `proxy-mode=iptables`",
+        ),
+        ("systemReserved.cpu=2", "P0464"),
+        ("heartbeat-interval=500", "P0477"),
+    ] {
+        assert!(diagnostic(&[option], false).starts_with(said), "{option}");
+    }
+    let (_, found) = load(r#""max-pods": 5, "maxPods": 6"#, &[]);
+    assert_eq!(found, ["P0463 `max-pods` has no effect with `maxPods=6` []"]);
+}
+
+#[test]
+fn the_command_line_shows_the_option_that_is_refused() {
+    let words = ["run", "node-failure", "--lang", "en", "--set", "--podInitialBackoffSeconds=11"];
+    let refused = prova(&words, &folder("flags"));
+    assert_eq!(code(&refused), 3);
+    let said = err(&refused);
+    assert!(
+        said.contains("P0459") && said.contains("--set --podInitialBackoffSeconds=11"),
+        "{said}"
+    );
+}
+
+#[test]
+fn the_dashboard_says_the_same() {
+    for (setting, said) in [
+        ("audit-log-path=x", "is a real flag of kube-apiserver"),
+        ("max-pod=5", "did you mean: max"),
+        ("podInitialBackoffSeconds=11", "a real kube-scheduler does not start"),
+        ("eviction-hard=memory.available<1Gi enter f", "evictionHard.memory.available"),
+    ] {
+        let keys = format!(": set space {setting} enter");
+        let words = ["frame", "--lang", "en", "--size", "200x40", "--until", "5s", "--keys", &keys];
+        let shown = out(&prova(&words, &folder("flags")));
+        assert!(shown.contains(said), "{setting}:\n{shown}");
+    }
+}
