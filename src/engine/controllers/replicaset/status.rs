@@ -27,8 +27,9 @@ pub fn available_in(pod: &Pod, min_ready_seconds: i32, now: Time) -> Option<Span
     if least.is_zero() {
         return Some(Span::ZERO);
     }
-    let ready = pod.status.conditions.get(&READY)?;
-    Some(least.saturating_sub(now.0.since(ready.last_transition_time?.0)))
+    let since = pod.status.conditions.get(&READY)?.last_transition_time?;
+    // A pod of a dump became ready before the run, at a time that the clock cannot express.
+    Some(if since.is_past() { Span::ZERO } else { least.saturating_sub(now.0.since(since.0)) })
 }
 
 /// What is counted of the active pods of a ReplicaSet.
