@@ -114,12 +114,17 @@ impl Runtime {
     ) {
         let Some(pod) = self.sandboxes.get(&id).map(|sandbox| sandbox.pod.clone()) else { return };
         let Some(spec) = index.of(&pod.spec) else { return };
-        let (model, played) = self.model_of(&pod, index, &spec.image);
+        let is_proven = self.proven.has(&pod, index);
+        let (model, played) = if is_proven && super::proven::is_guessed_to_fail(&pod, index) {
+            (self.plain_model(&pod, index), None)
+        } else {
+            self.model_of(&pod, index, &spec.image)
+        };
         let container = ContainerId(self.next_id());
         let place = (pod.metadata.uid, id, index);
         let bounded = spec.bounded_by(&pod.spec);
         let mut process = Process::new(place, attempt, model, (&bounded, self.machine.cpu_milli));
-        if self.proven.has(&pod, index) {
+        if is_proven {
             process.prove();
         }
         let left = self.sandboxes.get(&id).map_or(0, |sandbox| sandbox.left_in_memory(index));

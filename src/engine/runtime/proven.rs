@@ -7,6 +7,8 @@ use crate::api::{Container, Kind, Pod, Str, Uid};
 use crate::kernel::OrderedMap;
 use crate::wire::cri::ContainerIndex;
 
+use super::shell;
+
 /// The ready containers of a dump, by the UID of their controller, or of their pod, and by name.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Proven(Arc<OrderedMap<(Uid, Str), Example>>);
@@ -21,6 +23,12 @@ fn owner(pod: &Pod) -> Uid {
 
 fn containers(pod: &Pod) -> impl Iterator<Item = &Container> {
     pod.spec.init_containers.iter().chain(&*pod.spec.containers)
+}
+
+/// Whether the image or the command suggests that a container fails, even with every Service there.
+pub(super) fn is_guessed_to_fail(pod: &Pod, index: ContainerIndex) -> bool {
+    let course = shell::course((&pod.spec, index), &pod.metadata, &|_| Some(true));
+    course.is_some_and(|course| matches!(course.end, shell::End::Exits(_, code) if code != 0))
 }
 
 impl Proven {
@@ -38,13 +46,14 @@ impl Proven {
         Proven(Arc::new(all))
     }
 
-    /// Whether a container is the same as one that was ready, in all that its probes and its memory depend on.
+    /// Whether a container is the same as one that was ready, in all that its start, probes and memory depend on.
     pub(super) fn has(&self, pod: &Pod, index: ContainerIndex) -> bool {
         let Some(new) = index.of(&pod.spec).filter(|_| !self.0.is_empty()) else { return false };
         let known = self.0.get(&(owner(pod), new.name.clone()));
         known.and_then(|(pod, place)| containers(pod).nth(*place)).is_some_and(|old| {
             (&old.image, &old.command, &old.args) == (&new.image, &new.command, &new.args)
                 && (&old.ports, &old.resources.limits) == (&new.ports, &new.resources.limits)
+                && (&old.env, &old.env_from) == (&new.env, &new.env_from)
                 && old.startup_probe == new.startup_probe
                 && old.readiness_probe == new.readiness_probe
                 && old.liveness_probe == new.liveness_probe

@@ -13,7 +13,7 @@ use crate::runtime::{Routes, Runtime, Stock, is_kube_proxy};
 use super::super::deliver::NodeActors;
 use super::super::directory::Role;
 use super::super::kubeadm;
-use super::super::spec::NodeSpec;
+use super::super::spec::{NodeSpec, PODS_MAX};
 use super::Actors;
 
 impl Actors<'_> {
@@ -81,7 +81,10 @@ impl Actors<'_> {
         let mut add = |name: Str, units: i64, format: Format| {
             facts.capacity.insert(name, Quantity::from_units(units, format));
         };
-        add(reasons::PODS, node.pods, Format::DecimalSI);
+        // The kubelet's `maxPods` holds where neither the node group nor a dump gives another number.
+        let is_default = node.known.is_none() && node.pods == PODS_MAX;
+        let pods = if is_default { i64::from(self.configs.kubelet.max_pods) } else { node.pods };
+        add(reasons::PODS, pods, Format::DecimalSI);
         add(reasons::EPHEMERAL_STORAGE, node.ephemeral_storage, Format::BinarySI);
         for (name, units) in &node.extended {
             add(name.clone(), *units, Format::DecimalSI);

@@ -87,6 +87,8 @@ fn stand_in(kind: Kind, key: &ObjectKey, (keys, priority): (&OrderedSet<Str>, i3
                 "resources": {"requests": {"storage": "1Gi"}}, "volumeName": format!("pv-{}", key.name)},
             "status": {"phase": "Bound", "accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"}},
         })
+    } else if kind == Kind::RuntimeClass {
+        json!({"handler": "runc"})
     } else if kind == Kind::Namespace {
         json!({"spec": {"finalizers": ["kubernetes"]}, "status": {"phase": "Active"}})
     } else {
@@ -143,13 +145,16 @@ fn sources(spec: &PodSpec, namespace: &Str, wanted: &mut Wanted) {
     }
 }
 
-/// Accounts, claims and priorities.
+/// Accounts, claims, runtime classes and priorities.
 fn others(spec: &PodSpec, namespace: &Str, wanted: &mut Wanted) {
     let claims = spec.volumes.iter().filter_map(|own| own.persistent_volume_claim.as_ref());
     let claims = claims.map(|own| (Kind::PersistentVolumeClaim, &own.claim_name));
     let account = (Kind::ServiceAccount, &spec.service_account_name);
     for (kind, name) in claims.chain([account]).filter(|(_, name)| !name.is_empty()) {
         wanted.entry((kind, ObjectKey::new(namespace.clone(), name.clone()))).or_default();
+    }
+    if let Some(class) = spec.rest.get("runtimeClassName").and_then(Json::as_str) {
+        wanted.entry((Kind::RuntimeClass, ObjectKey::new("", class))).or_default();
     }
     if !spec.priority_class_name.is_empty() {
         let key = ObjectKey::new("", spec.priority_class_name.clone());
