@@ -89,13 +89,10 @@ fn a_failure_outweighs_an_inconclusive_side_of_a_comparison() {
 
 #[test]
 fn a_verdict_says_that_it_assumes_the_images() {
-    let manifest = pod("", "").replace("nginx", "registry.example.com/shop/wbe");
+    let manifest = pod("", "").replace("nginx", "ghcr.io/shop/wbe");
     let (exit, text) = run("verdict-images", "m.yaml", &manifest, &["--until", "40s"]);
     assert_eq!(exit, UP);
-    assert!(
-        text.contains("images exist and can be pulled: registry.example.com/shop/wbe"),
-        "{text}"
-    );
+    assert!(text.contains("images exist and can be pulled: ghcr.io/shop/wbe"), "{text}");
 }
 
 #[test]
@@ -175,4 +172,32 @@ fn objects_that_were_never_created_get_one_line_and_no_caveat() {
     let (exit, text) = run("verdict-uncreated", "m.yaml", &manifest, &["--until", "40s"]);
     assert_eq!((exit, text.matches("the command failed").count()), (DOWN, 1), "{text}");
     assert!(text.contains("2 more like it") && !text.contains("needs storage"), "{text}");
+}
+
+#[test]
+fn a_pod_beyond_max_pods_stays_pending() {
+    // The pods of kube-system take two places on each node.
+    let run =
+        |most| run("verdict-max-pods", "m.yaml", &pod("", ""), &["--until", "40s", "--set", most]);
+    assert_eq!((run("max-pods=2").0, run("max-pods=3").0), (DOWN, UP));
+}
+
+#[test]
+fn a_bound_on_availability_does_not_hold_without_a_request() {
+    let text = scenario("", "requests(availability_at_least: 0.99)");
+    assert_eq!(run("verdict-no-requests", "s.ron", &text, &[]).0, DOWN);
+}
+
+#[test]
+fn a_scenario_says_that_it_assumes_its_nfs_server() {
+    let text = scenario("", r#"eventually(that: ready("pod/p"))"#);
+    let with_nfs = text.replace(&pod("", ""), &mounts("nfs: {server: 10.0.0.9, path: /}"));
+    for (text, is_assumed) in [(text, false), (with_nfs, true)] {
+        let (exit, said) = run("verdict-nfs", "s.ron", &text, &[]);
+        assert_eq!(
+            (exit, said.contains("storage outside the cluster")),
+            (UP, is_assumed),
+            "{said}"
+        );
+    }
 }

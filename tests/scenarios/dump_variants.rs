@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use prova::api::{Kind, Pod, Resource as _};
-use prova::lab::{Options, Run};
+use prova::lab::{Cause, Options, Run, Status, Verdict};
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, Plan, load};
 use serde_json::{Value, json};
@@ -276,4 +276,49 @@ fn objects_that_cannot_be_read_leave_every_answer_open() {
         r#"(title: "t", cluster: (from: "dump.json"), expect: [never(that: cordoned("one"))])"#;
     let plan = plan_of(Some(scenario));
     assert!(plan.is_open(&plan.expect[0].value, false));
+}
+
+/// The verdict of a dump after these steps, in a scenario without expectations.
+fn verdict_after(dump: &[Value], steps: &str) -> Arc<Verdict> {
+    let scenario =
+        format!(r#"(title: "t", until: "3m", cluster: (from: "dump.json"), steps: [{steps}])"#);
+    let plan = Arc::new(plan(&text(dump), Some(&scenario)));
+    Run::new(plan, Options::default()).expect("a checked plan is built").finish().verdict
+}
+
+#[test]
+fn what_was_unhealthy_in_a_dump_must_not_get_worse() {
+    let mut degraded = cluster();
+    // The fifth replica fits on no node.
+    for workload in &mut degraded[2..4] {
+        workload["spec"]["replicas"] = 5.into();
+        workload["spec"]["template"]["spec"]["nodeSelector"] = json!({"disk": "none"});
+    }
+    let alone = verdict_after(&degraded, "");
+    assert_eq!(alone.status, Status::Passed, "{alone:?}");
+    assert!(matches!(alone.remarks[..], [Cause::DownInDump(_)]), "{alone:?}");
+    let delete = r#"(at: "30s", do: delete("pod/web-7c9-p0"))"#;
+    assert_eq!(verdict_after(&degraded, delete).status, Status::Failed);
+
+    let mut without_owners = cluster();
+    without_owners.drain(1..4);
+    assert_eq!(verdict_after(&without_owners, "").status, Status::Passed);
+    let cordoned = format!(r#"(at: "20s", do: cordon("one")), {delete}"#);
+    let tolerating = |object: &mut Value| {
+        drop(object["spec"].as_object_mut().map(|spec| spec.remove("tolerations")))
+    };
+    without_owners.iter_mut().for_each(tolerating);
+    assert_eq!(verdict_after(&without_owners, &cordoned).status, Status::Failed);
+}
+
+#[test]
+fn a_pod_that_ran_in_the_dump_runs_again_when_it_is_replaced() {
+    // This image is known to need a password, and the dump does not list the RuntimeClass.
+    let dump = serde_json::to_string(&cluster()).expect("JSON");
+    let dump = dump
+        .replace("agent:1", "mysql:8")
+        .replace(r#""initContainers":"#, r#""runtimeClassName":"fast","initContainers":"#);
+    let dump: Vec<Value> = serde_json::from_str(&dump).expect("JSON");
+    let verdict = verdict_after(&dump, r#"(at: "30s", do: delete("pod/web-7c9-p0"))"#);
+    assert_eq!(verdict.status, Status::Passed, "{verdict:?}");
 }

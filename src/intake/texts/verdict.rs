@@ -40,7 +40,7 @@ crate::texts! {
             en: "{client}: {lost} of the last {all} request(s) got no answer",
         },
         Untold {
-            tr: "Sonuç: belirsiz; benzetilmeyen {count} şey yanıtı değiştirebilir",
+            tr: "Sonuç: belirsiz; benzetilmeyen {count} etken sonucu değiştirebilir",
             en: "Verdict: inconclusive; {count} thing(s) that are not simulated could change the result",
         },
         Waits { tr: "{object}: {field} konteynerlerin başlamasını engelleyebilir", en: "{object}: {field} could keep containers from starting" },
@@ -172,12 +172,21 @@ crate::texts! {
             tr: "İmajların var olduğu ve çekilebildiği varsayıldı: {names}",
             en: "It is assumed that the images exist and can be pulled: {names}",
         },
+        StorageAssumed {
+            tr: "Kümenin dışındaki depolamanın (NFS, iSCSI, Fibre Channel) var olduğu ve bağlanabildiği varsayıldı.",
+            en: "It is assumed that storage outside the cluster (NFS, iSCSI, Fibre Channel) exists and can be mounted.",
+        },
+        DownInDump {
+            tr: "Dökümde de sağlıklı olmadığı için sonuca katılmadı: {names}",
+            en: "Not counted, as it was already unhealthy in the dump: {names}",
+        },
         AndMore { tr: "{names} ve {count} tane daha", en: "{names} and {count} more" },
         Likewise { tr: "{error} (aynı türden {count} hata daha)", en: "{error} (and {count} more like it)" },
         DefinitionsFirst {
             tr: "{error}. Önce tanımları (CRD) ayrı bir dosyadan uygulayın: prova run crds.yaml app.yaml",
             en: "{error}. Apply the definitions first, from a file of their own: prova run crds.yaml app.yaml",
         },
+        SameConditions { tr: "Makineler, müşteriler, arızalar ve tohum aynı.", en: "Machines, customers, faults and seed are the same." },
         MoreLines { tr: "… ve {count} tane daha (tümü için -v)", en: "… and {count} more (-v shows all)" },
         InconclusiveSeeds { tr: "{count} tohumda sonuç belirsiz: {seeds}", en: "inconclusive with {count} of the seeds: {seeds}" },
     }
@@ -445,7 +454,7 @@ crate::texts! {
         Minutes { tr: "{min} dk {s} sn", en: "{min} min {s} s" },
         Seconds { tr: "{s} sn", en: "{s} s" },
         Same {
-            tr: "Makineler, programlar, müşteriler, arızalar ve tohum aynı: fark yalnızca kimin baktığında.",
+            tr: "Makineler, programlar, müşteriler, arızalar ve tohum aynı: tek fark, sistemi kimin işlettiği.",
             en: "Machines, programs, customers, faults and seed are the same: the only difference is who looks after them.",
         },
         Differs {

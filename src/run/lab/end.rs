@@ -3,6 +3,7 @@
 //! Whatever is there must be up and stay up. So a program that ends again and again is down in the
 //! second in which it runs, too; and what lasts too long to be over by the end is no fault.
 
+mod baseline;
 mod claims;
 mod commands;
 mod index;
@@ -18,11 +19,10 @@ use crate::api::{
 };
 use crate::controllers::hpa::decide::{ABLE_TO_SCALE, AMBIGUOUS_SELECTOR, SCALING_ACTIVE};
 use crate::controllers::prometheus_operator::{operator_in, set_of, stateful_set};
-use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
+use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::observe::Model;
 use crate::runtime::shell;
-use crate::scenario::Plan;
-use crate::scenario::bare::{is_well, wants_pods};
+use crate::scenario::bare::wants_pods;
 use crate::scenario::steps::Action;
 use crate::wire::cri::ContainerIndex;
 
@@ -30,6 +30,9 @@ use super::Run;
 pub use commands::{Failure, failed};
 use index::Index;
 pub use unnoticed::{Halt, halt};
+
+/// The kind and the key of an object.
+type Place = (Kind, ObjectKey);
 
 /// So long after it should have been gone an object is stuck.
 const DELETED_WITHIN: Span = Span::secs(30);
@@ -146,7 +149,12 @@ impl Why {
 /// In a plan with steps a program may have been ended once from outside: only the second end counts.
 #[must_use]
 pub fn down(run: &Run) -> OrderedMap<(Kind, ObjectKey), Why> {
-    let Some(seen) = run.seen() else { return OrderedMap::new() };
+    down_and_exempt(run).0
+}
+
+/// What is [`down`], and what is left out of that because it was no better in the dump.
+pub(super) fn down_and_exempt(run: &Run) -> (OrderedMap<Place, Why>, Vec<Place>) {
+    let Some(seen) = run.seen() else { return Default::default() };
     let (plan, model, now) = (run.plan(), &seen.model, run.now());
     let is_harmless = |step: &Action| matches!(step, Action::CreateJob(_) | Action::Apply(_));
     let by_hand = run.actions().iter().map(|(_, done)| &done.action);
@@ -171,22 +179,12 @@ pub fn down(run: &Run) -> OrderedMap<(Kind, ObjectKey), Why> {
             found.entry(place).or_insert(why);
         }
     }
-    for pod in unnoticed::pods(run, model) {
+    let silent = unnoticed::pods(run, model);
+    for pod in &silent {
         found.entry(root(pod, model)).or_insert(Why::Unnoticed(pod.metadata.key()));
     }
-    let before = was_down(plan);
-    found.retain(|place, _| !before.contains(place));
-    found
-}
-
-/// What was not well when the run began on a cluster that was there, and nobody applies anew.
-fn was_down(plan: &Plan) -> OrderedSet<(Kind, ObjectKey)> {
-    let place = |object: &Object| (object.kind(), object.key());
-    let later = plan.steps.iter().flat_map(|step| &step.objects);
-    let applied: OrderedSet<_> = plan.objects.iter().chain(later).map(place).collect();
-    let standing = plan.cluster.snapshot.iter().flat_map(|snapshot| &snapshot.objects);
-    let down = standing.filter(|object| !is_well(object)).map(place);
-    down.filter(|place| !applied.contains(place)).collect()
+    let exempt = baseline::compare(&mut found, plan, (model, &silent));
+    (found, exempt)
 }
 
 /// Whom a pod belongs to, up to the object that nobody controls.

@@ -15,7 +15,7 @@ use crate::scenario::doubt::Doubt;
 use crate::scenario::expect::Expectation;
 
 use super::drains::{self, Drain};
-use super::end::{Failure, Halt, Why, down, failed, halt};
+use super::end::{Failure, Halt, Why, down_and_exempt, failed, halt};
 use super::fallen::{Fallen, fallen, unanswered};
 use super::judge::Outcome;
 use super::run::Run;
@@ -61,6 +61,8 @@ pub enum Cause {
     Drain(Drain),
     /// An object is not up at the end.
     Object(Kind, ObjectKey, Why),
+    /// These objects are not up at the end, and were no better in the dump that the run began with.
+    DownInDump(Vec<(Kind, ObjectKey)>),
     /// Containers that were started by hand do not run, or a client gets no answers.
     Host(Fallen),
     /// The control plane does not work at the end, so a status may be out of date.
@@ -172,7 +174,11 @@ impl Verdict {
         let broken = all.filter(|(_, outcome)| outcome.is_broken());
         let reported: OrderedSet<(Kind, ObjectKey)> =
             broken.filter_map(|(expected, _)| subject::of(&expected.value)).collect();
-        for (about, why) in down(run).into_iter().filter(|(about, _)| !reported.contains(about)) {
+        let (down, exempt) = down_and_exempt(run);
+        if !exempt.is_empty() {
+            self.remarks.push(Cause::DownInDump(exempt));
+        }
+        for (about, why) in down.into_iter().filter(|(about, _)| !reported.contains(about)) {
             let is_up: Expectation = subject::is_up(&about);
             let (is_fault, cause) = (why.is_fault(), Cause::Object(about.0, about.1, why));
             if is_fault {

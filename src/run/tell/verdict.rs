@@ -9,7 +9,7 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::{Results, Verdict as W};
 
-use super::{cause, demands, sights};
+use super::{cause, demands, sights, state};
 
 /// The first line of a verdict.
 #[must_use]
@@ -63,6 +63,7 @@ pub fn findings(run: &Run, report: &Report, lang: Lang, in_full: bool) -> Vec<(S
             | Cause::Command(_)
             | Cause::Drain(_)
             | Cause::Object(..)
+            | Cause::DownInDump(_)
             | Cause::Host(_)
             | Cause::ControlPlane(_)
             | Cause::Caveat(_)
@@ -110,6 +111,12 @@ pub fn sentence(cause: &Cause, run: &Run, report: &Report, lang: Lang) -> String
                 run.seen().map(|seen| object::sentence((*kind, key), why, &seen.model, lang));
             text.unwrap_or_default()
         }
+        Cause::DownInDump(objects) => {
+            let names: Vec<String> =
+                objects.iter().map(|(kind, key)| state::name(*kind, key)).collect();
+            let names = fold::listed(names.iter().map(String::as_str), names.len(), lang);
+            Results::DownInDump.fill(lang, &[("names", names)])
+        }
         Cause::Host(fallen) => object::by_hand(fallen, lang),
         Cause::ControlPlane(halt) => match halt {
             Halt::Writes => W::Stale,
@@ -139,6 +146,7 @@ pub fn failure(failure: &Failure, run: &Run, lang: Lang) -> String {
 #[must_use]
 pub fn assumption(assumption: &Assumption, lang: Lang) -> String {
     match assumption {
+        Assumption::ExternalStorageExists => Results::StorageAssumed.text(lang).to_owned(),
         Assumption::DnsResolves => W::DnsAssumed.text(lang).to_owned(),
         Assumption::ImagesCanBePulled { named, count } => {
             let names = fold::listed(named.iter().map(|name| name.as_str()), *count, lang);

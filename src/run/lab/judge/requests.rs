@@ -55,16 +55,17 @@ pub(super) fn violation(
     let (near, p99) = (after.near - before.near, after.p99_since(before));
     let pods = seen.metrics.pods_since(client(it), start);
     let share_of = |part: u64, all: u64| (part * 1_000_000).checked_div(all);
-    let share = share_of(served, served + lost).unwrap_or(1_000_000);
+    // Without a request there is no availability, and without an answer no latency: no bound on them holds.
+    let share = share_of(served, served + lost);
     let held = it.lost_at_most.is_none_or(|most| lost <= most)
         && it.lost_at_least.is_none_or(|least| lost >= least)
-        && it.availability_at_least.is_none_or(|least| share >= u64::from(least.0))
+        && it.availability_at_least.is_none_or(|least| share >= Some(u64::from(least.0)))
         && it.pods_at_most.is_none_or(|most| pods <= most)
         && it.pods_at_least.is_none_or(|least| pods >= least)
         && it.near_at_least.is_none_or(|least| {
             share_of(near, served).is_some_and(|share| share >= u64::from(least.0))
         })
-        && it.p99_at_most.is_none_or(|most| p99.is_none_or(|p99| p99 <= most.0));
+        && it.p99_at_most.is_none_or(|most| p99.is_some_and(|p99| p99 <= most.0));
     if held {
         return None;
     }

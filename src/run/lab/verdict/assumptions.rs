@@ -1,7 +1,9 @@
 //! What a verdict takes for granted.
 
+use serde_json::Value;
+
 use crate::api::pod_status::ContainerStatus;
-use crate::api::{Object, Pod, PodSpec, Str};
+use crate::api::{Kind, Object, Pod, PodSpec, Str};
 use crate::kernel::OrderedSet;
 use crate::lab::run::Run;
 use crate::observe::is_of_system;
@@ -27,11 +29,24 @@ pub enum Assumption {
     },
     /// Names resolved while the control plane, where CoreDNS may run, was unreachable.
     DnsResolves,
+    /// The servers and disks that volumes name exist, and can be mounted.
+    ExternalStorageExists,
 }
 
 pub(super) fn of(run: &Run) -> Vec<Assumption> {
     let dns = run.sim().world().assumes_dns().then_some(Assumption::DnsResolves);
-    dns.into_iter().chain(images(run)).collect()
+    let storage = has_external_storage(run).then_some(Assumption::ExternalStorageExists);
+    dns.into_iter().chain(storage).chain(images(run)).collect()
+}
+
+/// Whether a volume lies outside the cluster, in a run where no caveat says so.
+fn has_external_storage(run: &Run) -> bool {
+    const SOURCES: [&str; 3] = ["nfs", "iscsi", "fc"];
+    let is_external = |volume: &Value| SOURCES.iter().any(|source| volume.get(source).is_some());
+    let Some(seen) = run.seen().filter(|_| !run.plan().is_bare) else { return false };
+    let inline = seen.model.of::<Pod>().filter_map(|pod| pod.spec.rest.get("volumes")?.as_array());
+    inline.flatten().any(is_external)
+        || seen.model.all(Kind::PersistentVolume).any(|own| is_external(&own.to_json()["spec"]))
 }
 
 /// The images of the manifests and of the pods, but for those whose pull is seen to fail.
