@@ -43,7 +43,8 @@ pub(super) fn compare(wishes: &CompareWishes, screen: &mut Screen) -> Exit {
         screen.line(&to_json(&sides, &differing, screen.lang).to_string());
     } else {
         table((one, two), screen);
-        told(&differing, screen);
+        let by_hand = [one, two].map(|side| side.staged.plan.by_hand.is_some());
+        told(&differing, by_hand[0] != by_hand[1], screen);
         reasons(&sides, screen);
     }
     let sides = [&one.verdict, &two.verdict].into_iter();
@@ -129,11 +130,17 @@ fn reasons(sides: &[Side], screen: &mut Screen) {
     }
 }
 
-fn told(differing: &[Compares], screen: &mut Screen) {
+/// Says whether the conditions are the same; `is_managed_differently` if only one side has Kubernetes.
+fn told(differing: &[Compares], is_managed_differently: bool, screen: &mut Screen) {
     let lang = screen.lang;
     screen.line("");
     if differing.is_empty() {
-        screen.wrapped("", Compares::Same.text(lang), Paint::Dim, 0);
+        let same = if is_managed_differently {
+            Compares::Same.pair()
+        } else {
+            Results::SameConditions.pair()
+        };
+        screen.wrapped("", same.template(lang), Paint::Dim, 0);
         return;
     }
     let what: Vec<&str> = differing.iter().map(|key| key.text(lang)).collect();

@@ -17,7 +17,9 @@ impl App {
     /// a second page.
     pub(super) fn fill(&self, panels: &mut [Panel]) {
         let Some(stage) = self.stage.as_deref() else { return };
-        let is_plain = self.look.projector.is_some() || stage.other.is_some();
+        // A verdict stands alone.
+        let is_verdict = VIEWS[stage.view].id == "verdict";
+        let is_plain = self.look.projector.is_some() || stage.other.is_some() || is_verdict;
         let has_picture = panels.iter().any(|panel| panel.page.picture().is_some());
         if tier(self.look.size) < Tier::Normal || is_plain || has_picture || stage.is_large() {
             return;

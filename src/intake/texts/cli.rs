@@ -22,7 +22,7 @@ crate::texts! {
                  prova run leader-election --seed 7         hazır bir senaryoyu başka bir tohumla oynatır\n\n\
                  Hazır senaryolar: {scenarios}\n\
                  Çıkış kodları: 0 tamam · 1 beklenti tutmadı · 2 kullanım hatası · 3 geçersiz senaryo ·\n  \
-                 4 tekrar farklı çıktı · 5 Prova'nın kendi hatası · 6 dosya hatası · 7 söylenemez · 130 kesildi",
+                 4 tekrar farklı çıktı · 5 Prova'nın kendi hatası · 6 dosya hatası · 7 belirsiz · 130 kesildi",
             en: "Examples:\n  \
                  prova                                      opens the dashboard on a terminal; in a pipe tells the default scenario\n  \
                  prova run shop.yaml --nodes 4              rehearses a manifest on 4 nodes\n  \

@@ -66,7 +66,9 @@ fn clauses(text: &str, room: usize) -> String {
     if width(text) <= room {
         return text.to_owned();
     }
-    let ends = text.char_indices().filter(|(_, letter)| ".:;".contains(*letter));
+    // The dots of a field path end no clause.
+    let ends = text.match_indices(['.', ':', ';']);
+    let ends = ends.filter(|(place, _)| text[place + 1..].starts_with(' '));
     let mut fits = ends.map(|(place, _)| &text[..place]).filter(|text| width(text) < room);
     fits.next_back().map_or_else(|| cut(text, room), |text| format!("{text}."))
 }

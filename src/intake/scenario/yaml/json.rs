@@ -127,7 +127,7 @@ impl<'t> Reader<'t, '_> {
         let raw: &'t str = &self.text[start..self.at];
         self.at += 1;
         let text = if has_escapes {
-            let escapes = r#"`\"` `\\` `\/` `\b` `\f` `\n` `\r` `\t` `\uXXXX`"#;
+            let escapes = r#"`\"` `\\` `\/` `\b` `\f` `\n` `\r` `\t` `\u0041`"#;
             Cow::Owned(unescaped(raw).map_err(|at| Halt::Syntax(start + at, escapes))?)
         } else {
             Cow::Borrowed(raw)
