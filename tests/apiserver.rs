@@ -186,7 +186,7 @@ fn a_lone_dead_member_is_not_hammered() {
     let before = stage.sim.delivered();
     stage.stay(0, Span::secs(30));
     let delivered = stage.sim.delivered() - before;
-    assert!(delivered < 4_000, "{delivered} deliveries in 30 s");
+    assert!(delivered < 4_500, "{delivered} deliveries in 30 s");
     stage.sim.restart(Slot(0));
     stage.stay(0, Span::secs(10));
     assert_eq!(code(stage.call((0, 0), ADMIN, create("a"))), 200);

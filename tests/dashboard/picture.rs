@@ -403,7 +403,7 @@ fn a_silent_node_is_not_the_cause_of_the_next() {
 
 #[test]
 fn an_election_leads_back_to_the_leader_that_fell_silent() {
-    let mut app = at("leader-election", "61332ms", (80, 24));
+    let mut app = at("leader-election", "61337ms", (80, 24));
     keys(&mut app, "w");
     let text = screen_text(&mut app);
     let places = ["lideri seçildi", "aday oldu", "arıza: etcd lideri"].map(|it| text.find(it));

@@ -63,7 +63,9 @@ fn every_name_that_is_listed_as_not_simulated_is_refused_as_such() {
     let names: Vec<String> = others.map(|one| full_name(one).replace("Kubernetes.", "")).collect();
     assert!(names.len() > 900, "{}", names.len());
     let options: Vec<String> = names.iter().map(|name| format!("{name}=1")).collect();
-    let (_, found) = load("", &options.iter().map(String::as_str).collect::<Vec<_>>());
+    let options: Vec<&str> = options.iter().map(String::as_str).collect();
+    // One load reports only so many findings of one code.
+    let found: Vec<String> = options.chunks(500).flat_map(|some| load("", some).1).collect();
     assert_eq!(found.len(), names.len());
     assert_eq!(found.iter().find(|line| !line.starts_with("P0457")), None);
 }
