@@ -1,4 +1,4 @@
-//! Who may come in, as the server's flags say it.
+//! The API server's authentication and authorization flags.
 //!
 //! Where a flag names a file, the setting has what stands in the file: a cluster here has no such disk.
 

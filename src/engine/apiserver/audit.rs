@@ -1,4 +1,4 @@
-//! The audit trail: which calls are written down, and how much of each, says a policy.
+//! Audit logging: the audit policy decides which requests are recorded, and at which level.
 //!
 //! The first rule that means a call decides; what no rule means is not written down. Without a policy
 //! there is no trail.

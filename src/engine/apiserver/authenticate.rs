@@ -1,4 +1,4 @@
-//! Step 1: who calls? Whatever the caller shows becomes a user with groups.
+//! Step 1, authentication: maps the caller's credentials to a user with groups.
 //!
 //! The cluster's own components and its administrator state the subject of the certificate that was
 //! made for them, and it is believed until its time is over; whoever shows something else is looked at

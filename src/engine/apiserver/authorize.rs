@@ -1,4 +1,4 @@
-//! Step 2: may this user do this? A chain of authorizers; the first with an opinion decides.
+//! Step 2, authorization: a chain of authorizers, of which the first with an opinion decides.
 //!
 //! As kubeadm sets it up: `--authorization-mode=Node,RBAC`. What no authorizer allows is forbidden.
 //! Before all of them stands the group `system:masters`, which may do everything, and which nobody can

@@ -1,4 +1,4 @@
-//! The balancer before the API servers: layer 4, health checks, round robin.
+//! The load balancer in front of the API servers: layer 4, health checks, round robin.
 //!
 //! It chooses a server for each new connection and is out of the way from then on. That it notices
 //! a dead server only after some checks is part of what clients go through.

@@ -1,5 +1,5 @@
-//! What every cluster has: four namespaces, two priority classes, the Service `kubernetes`, a StorageClass
-//! for claims that name none, and the roles of everybody who is there from the start.
+//! Bootstraps the objects of every cluster: four namespaces, two PriorityClasses, the Service
+//! `kubernetes`, the default StorageClass, and the default RBAC roles.
 //!
 //! Every API server makes them when they are missing; one wins, the others are told that they
 //! exist already.

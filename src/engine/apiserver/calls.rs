@@ -1,4 +1,4 @@
-//! The calls that are being worked on: how many may be, who waits, what each has gone through.
+//! In-flight requests: the concurrency limit, the waiting requests, and the steps each has passed.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What a Service claims for itself alone: its address and its node ports.
+//! Allocates the cluster IP and node ports of a Service.
 //!
 //! Both are drawn at random, as upstream does; the claim is a key of its own, written in the same
 //! transaction as the Service, so that two API servers cannot give one address twice.

@@ -1,4 +1,5 @@
-//! Every five minutes one API server asks etcd to forget the history before the last time.
+//! Periodic etcd compaction: every five minutes one API server compacts the history up to the
+//! revision of the previous round.
 //!
 //! All servers try; the transaction on `compact_rev_key` lets one win. What is compacted is the
 //! revision seen at the round before, so five to ten minutes of history stay.

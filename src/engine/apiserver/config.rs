@@ -1,4 +1,4 @@
-//! The server's defaults, each once, with the real flag's name.
+//! The API server's configuration: each default once, named after the real flag.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The clients' connections: who has one, and what passed over it.
+//! Client connections and the traffic over each.
 //!
 //! A connection is a fact of this server's memory, as a socket is. Whatever a client without one
 //! says is answered with `Refused`, TCP's reset.

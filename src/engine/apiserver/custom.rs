@@ -1,4 +1,4 @@
-//! Custom resources: their definition says what they look like, and what of them is refused.
+//! Defaults and validates custom resources according to their CustomResourceDefinition.
 //!
 //! A field that the definition does not know leaves. A person is refused for it: `kubectl apply` asks the
 //! server to be strict, and `kubectl label` does not.

@@ -1,4 +1,4 @@
-//! The first two guards, one after the other: who is it, and may they?
+//! The request filter that runs authentication, then authorization.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! Encryption at rest: which objects are encrypted before they go to etcd, and with what.
+//! Encryption at rest: selects the objects that are encrypted before they are stored in etcd, and
+//! the provider.
 //!
 //! What is written is encrypted with the first provider; what is read may be encrypted with any of
 //! them. So old values stay as they are until somebody writes them again, be it unchanged.

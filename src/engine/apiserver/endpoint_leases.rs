@@ -1,4 +1,5 @@
-//! The endpoints of the Service `kubernetes`: the API servers that have shown lately that they live.
+//! The lease endpoint reconciler: the endpoints of the Service `kubernetes` are the API servers
+//! that renewed their lease recently.
 //!
 //! No controller can find them, since the Service has no selector. Each server keeps a key in etcd on a
 //! lease that ends soon, reads the keys of all, and writes what it finds into the EndpointSlice.

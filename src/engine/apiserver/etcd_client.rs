@@ -1,4 +1,4 @@
-//! The way to etcd: one member at a time, the next one when it fails.
+//! The API server's etcd client: uses one member at a time and fails over to the next.
 //!
 //! The server prefers the first member of its list (a control plane's own). When that member
 //! refuses, cannot serve, or is silent until a request's time is over, the server *turns* to the

@@ -1,5 +1,5 @@
-//! Events die after an hour: each is attached to a lease of etcd, and those of one minute share
-//! one, so that etcd does not have to keep a clock for each.
+//! The one-hour TTL of Events: each is attached to an etcd lease, and those of one minute share a
+//! lease so that etcd need not track one for each.
 //!
 //! Source: kubernetes/apiserver:pkg/storage/etcd3/lease_manager.go.
 

@@ -1,4 +1,4 @@
-//! May this pod be evicted? Its disruption budget says, and counts it as gone.
+//! The Eviction API: checks a pod's PodDisruptionBudget and records the disruption in it.
 //!
 //! The budget is written first, over the version that was read, so that two evictions cannot both
 //! take the last place; then the pod is deleted.

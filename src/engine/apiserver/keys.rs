@@ -1,4 +1,4 @@
-//! Where objects lie in etcd: below the prefix of their kind. `/registry` is `--etcd-prefix`.
+//! The etcd keys of objects, under the prefix of their kind. `/registry` is `--etcd-prefix`.
 
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::wire::etcd::{Key, Value};

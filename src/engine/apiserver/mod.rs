@@ -1,4 +1,4 @@
-//! The API server: the only door to the cluster's state.
+//! The API server: the only access path to the cluster's state.
 //!
 //! Every call goes the same way, one named step after the other:
 //! authenticate → authorize → admission (mutating) → defaults → validation → store (what is filled in
@@ -8,29 +8,29 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `server` | the actor: what it knows, which message goes where |
-//! | `connections` | the clients' connections |
-//! | `calls` | calls in flight, queues, what the observers are told |
-//! | `work` `reading` `writing` `written` | the way of a call through the server |
-//! | `access` `authenticate` `authorize` `policy` | who calls, and may they |
-//! | `fairness` | whose turn it is when many call at once |
-//! | `door` | these guards, one after the other |
-//! | `permission` `reviews` | calls that wait for a webhook: for authorization, for admission |
-//! | `audit` | who did what, written down |
-//! | `admission` | plugins that complete or refuse a write |
-//! | `eviction` | what disruption budgets allow |
-//! | `registry` | what each verb does to an object |
-//! | `custom` | what definitions say of custom resources |
-//! | `specs` | equal specs of pods, kept once |
-//! | `claims` | addresses and ports that belong to one Service |
-//! | `txn` `keys` | transactions, and where objects lie in etcd |
-//! | `encryption` | what is encrypted before it goes to etcd |
-//! | `etcd_client` `sync` | the way to etcd, and keeping in step with it |
-//! | `watchcache` `watching` | present state, history, watchers |
-//! | `event_leases` `compaction` `boot` | Events die, history is forgotten, what every cluster has |
-//! | `endpoint_leases` | which servers stand behind the Service `kubernetes` |
-//! | `status` | refusals, as Kubernetes words them |
-//! | `balancer` | the layer-4 balancer before the servers, an actor of its own |
+//! | `server` | the actor: state and message dispatch |
+//! | `connections` | client connections |
+//! | `calls` | in-flight requests, queues, notes for observers |
+//! | `work` `reading` `writing` `written` | request handling |
+//! | `access` `authenticate` `authorize` `policy` | authentication, authorization, RBAC |
+//! | `fairness` | API Priority and Fairness |
+//! | `door` | authentication, then authorization |
+//! | `permission` `reviews` | requests that wait for an authorization or admission webhook |
+//! | `audit` | audit logging |
+//! | `admission` | mutating and validating admission plugins |
+//! | `eviction` | the Eviction API and PodDisruptionBudgets |
+//! | `registry` | the effect of each verb on an object |
+//! | `custom` | defaulting and validation of custom resources |
+//! | `specs` | interning of equal pod specs |
+//! | `claims` | allocation of cluster IPs and node ports |
+//! | `txn` `keys` | etcd transactions and keys |
+//! | `encryption` | encryption at rest |
+//! | `etcd_client` `sync` | the etcd client; keeping the caches in sync |
+//! | `watchcache` `watching` | current state, history, watchers |
+//! | `event_leases` `compaction` `boot` | TTL of Events, etcd compaction, bootstrap objects |
+//! | `endpoint_leases` | the endpoints of the Service `kubernetes` |
+//! | `status` | `Status` errors with Kubernetes' messages |
+//! | `balancer` | the layer-4 load balancer in front of the servers, a separate actor |
 //!
 //! Imports: kernel, api, wire
 //! Floor: 3

@@ -1,5 +1,5 @@
-//! Calls and watches that wait at the door until the webhook for authorization has answered. Then they come
-//! to the door again, and the server knows more.
+//! Requests and watches that wait for the authorization webhook. Once it has answered, they pass
+//! through authentication and authorization again.
 //!
 //! Simplified: a question that fails is not asked again; upstream does so after a broken connection.
 //! Source: kubernetes/apiserver:plugin/pkg/authorizer/webhook/webhook.go.

@@ -1,5 +1,5 @@
-//! What roles and bindings allow, as this server's caches have them, and the guard against giving away
-//! more than one has.
+//! The RBAC policy built from this server's cached roles and bindings, and privilege escalation
+//! prevention.
 
 use std::sync::Arc;
 

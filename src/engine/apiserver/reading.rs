@@ -1,4 +1,4 @@
-//! Reads: from etcd, or from the cache when that is fresh enough.
+//! Serves get and list requests from etcd, or from the watch cache when it is fresh enough.
 
 use crate::api::Kind;
 use crate::wire::Cx;

@@ -1,4 +1,4 @@
-//! Calls of admission webhooks on their way: the write waits until each has answered or had its time.
+//! In-flight admission webhook calls: the write waits until each has answered or timed out.
 //!
 //! Source: kubernetes/apiserver:pkg/util/webhook/client.go; the reasons are those of Go's `net/http`.
 

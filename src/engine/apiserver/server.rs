@@ -1,4 +1,4 @@
-//! The actor: what it knows, and which message goes where.
+//! The API server actor: its state and message dispatch.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Pods of one template on one node have the same spec, and it is kept once.
+//! Interns pod specs: pods of one template on one node share one copy.
 //!
 //! Admission completes the spec of every new pod, and a binding writes the node into it: each time a
 //! copy is made. Here the copies that are equal become one again, which nobody can see.

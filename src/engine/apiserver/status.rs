@@ -1,4 +1,4 @@
-//! Refusals, worded as Kubernetes words them.
+//! Builds `Status` errors with Kubernetes' own messages.
 //!
 //! Source: kubernetes/apimachinery:pkg/api/errors/errors.go.
 

@@ -1,4 +1,5 @@
-//! Keeping in step with etcd: first lists, new lists after a loss, turning to another member.
+//! Keeps the watch caches in sync with etcd: initial lists, relists after a loss, and failover to
+//! another member.
 
 use crate::api::Kind;
 use crate::kernel::{Slot, Span};

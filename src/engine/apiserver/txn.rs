@@ -1,5 +1,5 @@
-//! The transactions of a write: guarded by the revision of what was read, so that nobody's
-//! change is overwritten unseen.
+//! The etcd transactions of a write, guarded by the revision that was read (optimistic
+//! concurrency).
 //!
 //! Source: kubernetes/apiserver:pkg/storage/etcd3/store.go.
 

@@ -1,4 +1,4 @@
-//! What some flags of the server hold: ranges of addresses and ports, names of plugins.
+//! Value types of API server flags: CIDRs, port ranges and plugin names.
 
 use crate::api::Str;
 use crate::wire::setting::SettingValue;

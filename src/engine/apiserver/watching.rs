@@ -1,4 +1,4 @@
-//! Watches: those of the clients at this server, and those of this server at etcd.
+//! Watch handling: the clients' watches on this server, and this server's watches on etcd.
 
 use crate::api::Kind;
 use crate::kernel::{OrderedMap, SimTime, Slot, Span};

@@ -1,4 +1,4 @@
-//! The way of a call through the server: authenticate → authorize → admit → validate → store.
+//! The request handler: authenticate → authorize → admit → validate → store.
 //!
 //! Each step is a function of its own room file; here is only their order, and the waiting in
 //! between: for the processing time, and for etcd.

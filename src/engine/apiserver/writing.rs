@@ -1,4 +1,4 @@
-//! Writes: what is prepared before the transaction. `written` has what follows from its answer.
+//! Prepares write requests for their etcd transaction. `written` handles the result.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What follows from etcd's answer to a write: the API server's own answer, another try, or a refusal.
+//! Handles etcd's response to a write: a response to the client, a retry, or an error.
 
 use crate::api::validation;
 use crate::wire::Cx;

@@ -1,4 +1,4 @@
-//! `MutatingAdmissionWebhook` and `ValidatingAdmissionWebhook`: programs beside the server are asked.
+//! The `MutatingAdmissionWebhook` and `ValidatingAdmissionWebhook` plugins: call external webhooks.
 //!
 //! Those that may change an object are asked one after the other, the others all at one time.
 //!

@@ -1,4 +1,4 @@
-//! `DefaultStorageClass`: a claim that names no class gets the cluster's default one.
+//! `DefaultStorageClass`: gives a PersistentVolumeClaim without a class the default StorageClass.
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/storage/storageclass/setdefault/admission.go.
 

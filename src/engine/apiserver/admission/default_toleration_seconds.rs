@@ -1,4 +1,5 @@
-//! `DefaultTolerationSeconds`: every pod puts up with a lost node for five minutes.
+//! `DefaultTolerationSeconds`: lets every pod tolerate a not-ready or unreachable node for five
+//! minutes.
 //!
 //! That is why pods of a dead node are replaced 300 s after its taint, not at once.
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/defaulttolerationseconds/admission.go.

@@ -1,5 +1,5 @@
-//! `LimitRanger`: containers get the requests and limits that their namespace has for them, and
-//! what asks for too much or too little is refused.
+//! `LimitRanger`: applies the namespace's default requests and limits to containers, and rejects
+//! values outside its LimitRanges.
 //!
 //! Simplified: the objects' own cache answers at once, where upstream looks into etcd, too, when a
 //! namespace seems to have no LimitRange.

@@ -1,4 +1,4 @@
-//! How policies and webhooks change an object: by fields that it shall have, or by single operations.
+//! Applies the mutations of policies and webhooks: apply configurations and JSON patches.
 //!
 //! Source: kubernetes-sigs/structured-merge-diff:merge; RFC 6902 (JSON patch).
 

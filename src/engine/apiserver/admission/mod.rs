@@ -1,4 +1,4 @@
-//! Step 3: admission. Plugins look at every write; some complete it, some refuse it.
+//! Step 3, admission control: plugins mutate or reject every write.
 //!
 //! A plugin is one file and one line in [`PLUGINS`], which has Kubernetes' own order. It hears of a
 //! write twice: first to complete it ([`Plugin::admit`]), and again when every plugin has had its say

@@ -1,4 +1,4 @@
-//! `MutatingAdmissionPolicy`: what an object shall have, in CEL.
+//! `MutatingAdmissionPolicy`: mutates objects with CEL expressions.
 //!
 //! Source: kubernetes/apiserver:pkg/admission/plugin/policy/mutating/{dispatcher,patch/smd,patch/json_patch}.go.
 

@@ -1,5 +1,5 @@
-//! `NamespaceLifecycle`: nothing is created in a namespace that is missing or being emptied, and
-//! the system's own namespaces stay.
+//! `NamespaceLifecycle`: rejects creation in a missing or terminating namespace, and deletion of
+//! the system namespaces.
 //!
 //! Source: kubernetes/apiserver:pkg/admission/plugin/namespace/lifecycle/admission.go.
 

@@ -1,5 +1,5 @@
-//! `NodeRestriction`: a kubelet touches only its own node and the pods bound to it, and cannot make its
-//! node look like one that other pods want.
+//! `NodeRestriction`: limits a kubelet to its own Node and the pods bound to it, and keeps it from
+//! changing its Node to attract other pods.
 //!
 //! The authorizer judges by names; this plugin judges by the objects.
 //!

@@ -1,4 +1,4 @@
-//! `PersistentVolumeClaimResize`: a claim grows only if its class allows it.
+//! `PersistentVolumeClaimResize`: allows a claim to expand only if its StorageClass does.
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/storage/persistentvolume/resize/admission.go.
 

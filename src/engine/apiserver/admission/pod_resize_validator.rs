@@ -1,4 +1,5 @@
-//! `PodResizeValidator`: a pod is not made larger than its node, since no waiting would help.
+//! `PodResizeValidator`: rejects a resize beyond the size of the pod's node, which could never
+//! succeed.
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/podresize/admission.go.
 

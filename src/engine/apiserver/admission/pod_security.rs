@@ -1,5 +1,5 @@
-//! `PodSecurity`: a namespace can demand that its pods keep to the standards `baseline` or
-//! `restricted`, as they are today or as they were in a version.
+//! `PodSecurity`: enforces a namespace's Pod Security Standard, `baseline` or `restricted`, at the
+//! latest or a pinned version.
 //!
 //! `enforce` refuses a pod; `warn` tells whoever writes it or its template; `audit` tells the audit trail.
 //!

@@ -1,4 +1,4 @@
-//! `Priority`: the name of a priority class becomes a number.
+//! `Priority`: resolves a pod's PriorityClass name to its priority value.
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/priority/admission.go.
 

@@ -1,5 +1,5 @@
-//! Who is asked a second time: a webhook or a policy with `reinvocationPolicy: IfNeeded` that was asked in
-//! the first round, if somebody has changed the object since it answered.
+//! Reinvocation: a webhook or policy with `reinvocationPolicy: IfNeeded` that ran in the first
+//! round runs again if the object has changed since.
 //!
 //! Source: kubernetes/apiserver:pkg/admission/plugin/webhook/mutating/{dispatcher,reinvocationcontext}.go,
 //! pkg/admission/plugin/policy/mutating/reinvocationcontext.go.

@@ -1,4 +1,4 @@
-//! `ResourceQuota`: nothing is let in that takes a namespace beyond its quota.
+//! `ResourceQuota`: rejects writes that would exceed a namespace's quota.
 //!
 //! What an object will use is written into the quota first, over the version that was read, so that
 //! two writes cannot both take the last place. When the object is refused after that, the quota

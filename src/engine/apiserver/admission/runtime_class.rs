@@ -1,5 +1,5 @@
-//! `RuntimeClass`: a pod names a way of running containers that the cluster must know. The class says what
-//! its sandbox needs beside the containers, and which nodes can run it.
+//! `RuntimeClass`: requires a pod's RuntimeClass to exist, and applies its overhead and scheduling
+//! constraints.
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/runtimeclass/admission.go.
 

@@ -1,4 +1,4 @@
-//! `ServiceAccount`: every pod has an account, and the account must be there.
+//! `ServiceAccount`: gives every pod a ServiceAccount and requires it to exist.
 //!
 //! Simplified: no token is mounted; a pod that comes before the account `default` of a new namespace
 //! is let in, where upstream waits up to a second or two for it.

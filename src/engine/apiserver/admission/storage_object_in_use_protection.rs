@@ -1,5 +1,5 @@
-//! `StorageObjectInUseProtection`: a claim does not go while a pod uses it, nor a volume while a claim
-//! has it.
+//! `StorageObjectInUseProtection`: adds the finalizers that keep a claim while a pod uses it, and a
+//! volume while it is bound.
 //!
 //! The protection controllers take the finalizers off again.
 //!

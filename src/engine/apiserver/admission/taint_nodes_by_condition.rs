@@ -1,4 +1,4 @@
-//! `TaintNodesByCondition`: a new node takes no pods until it is known to be ready.
+//! `TaintNodesByCondition`: taints a new node so that it gets no pods until it is ready.
 //!
 //! The node lifecycle controller removes the taint when the Ready condition turns True.
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/nodetaint/admission.go.

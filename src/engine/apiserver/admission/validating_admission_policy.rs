@@ -1,4 +1,4 @@
-//! `ValidatingAdmissionPolicy`: what must be true of an object, in CEL.
+//! `ValidatingAdmissionPolicy`: validates objects with CEL expressions.
 //!
 //! Simplified: a policy's own `auditAnnotations` are not worked out.
 //! Source: kubernetes/apiserver:pkg/admission/plugin/policy/validating/dispatcher.go.

@@ -1,4 +1,4 @@
-//! What the server makes of a credential: one function for each sort, asked one after the other.
+//! The authenticators: one function for each type of credential, tried in order.
 //!
 //! The caller only hears `Unauthorized`; why, the server writes into its log.
 //! Source: kubernetes/kubernetes:pkg/kubeapiserver/authenticator/config.go `New`.

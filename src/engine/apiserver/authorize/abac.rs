@@ -1,5 +1,5 @@
-//! ABAC: rules in a file, one a line. Whoever wants another rule changes the file on every server and
-//! starts it again, which is why hardly anybody uses it any more.
+//! The ABAC authorizer: a policy file with one rule per line. Changing a rule means editing the
+//! file on every server and restarting it, which is why ABAC is rarely used today.
 //!
 //! Source: kubernetes/kubernetes:pkg/auth/authorizer/abac/abac.go.
 

@@ -1,4 +1,4 @@
-//! What was searched before somebody was told no, and what would have been enough.
+//! Explains a denial: the authorizers and rules that were checked, and a role that would suffice.
 
 use crate::api::Str;
 use crate::wire::note::Denial;

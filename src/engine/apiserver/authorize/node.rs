@@ -1,4 +1,5 @@
-//! Node: a kubelet may do what a kubelet has to do, and read only what the pods of its node need.
+//! The Node authorizer: allows a kubelet its own operations, and reads of only the objects that the
+//! pods on its node need.
 //!
 //! So whoever steals a machine's certificate gets the Secrets of that machine, and not those of the
 //! cluster. What a write may hold is for the admission plugin `NodeRestriction` to say. This authorizer

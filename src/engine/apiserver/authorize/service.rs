@@ -1,5 +1,5 @@
-//! The service behind `authorization-mode: Webhook`, an actor of its own outside the cluster. It takes its
-//! time, and it can be down.
+//! The external service behind `authorization-mode: Webhook`, a separate actor outside the cluster.
+//! It has latency and can be down.
 //!
 //! Simplified: what it allows is written as lines of ABAC; it never denies, so that the next authorizer is
 //! always asked.

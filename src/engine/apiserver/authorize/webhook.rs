@@ -1,4 +1,5 @@
-//! Webhook: a service outside the cluster is asked, and what it says is remembered for a while.
+//! The Webhook authorizer: queries a service outside the cluster and caches its decisions for a
+//! time.
 //!
 //! Simplified: an expression of an admission policy that asks the authorizer does not wait: it gets what
 //! the service would say.

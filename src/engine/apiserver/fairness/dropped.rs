@@ -1,4 +1,4 @@
-//! After how long somebody who was sent away may come again: the longer, the more are sent away.
+//! Tracks rejected requests to compute `Retry-After`, which grows with their number.
 //!
 //! Source: kubernetes/apiserver:pkg/util/flowcontrol/dropped_requests_tracker.go.
 

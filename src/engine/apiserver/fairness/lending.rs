@@ -1,4 +1,4 @@
-//! Levels lend each other seats that they do not need.
+//! Seat borrowing: priority levels lend each other unused seats.
 //!
 //! Every ten seconds the seats are dealt again, by what each level needed: nobody gets less than the
 //! part that it does not lend, and what is left is shared by need.

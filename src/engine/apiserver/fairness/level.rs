@@ -1,4 +1,4 @@
-//! One priority level: its seats, and the queues of those who wait for one.
+//! One priority level: its seats and its request queues.
 
 use std::collections::VecDeque;
 

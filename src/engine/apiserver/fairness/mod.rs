@@ -1,5 +1,5 @@
-//! Whose turn is it? API priority and fairness: every call belongs to a priority level, which has seats
-//! of its own, so that a program that asks without end takes nobody else's.
+//! API Priority and Fairness: every request belongs to a priority level with its own seats, so that
+//! a client that floods the server cannot starve the others.
 //!
 //! A FlowSchema says to which level a call belongs and to which flow in it; a
 //! PriorityLevelConfiguration says how many of the server's seats a level has. A call that finds no
@@ -9,11 +9,11 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `usual` | the levels and schemas that every cluster has |
-//! | `schemas` | which level and which flow a call belongs to |
+//! | `usual` | the default priority levels and FlowSchemas |
+//! | `schemas` | classification into priority level and flow |
 //! | `level` | the seats and queues of a level |
-//! | `lending` | levels lend each other seats that they do not need |
-//! | `dropped` | after how long somebody who was sent away may come again |
+//! | `lending` | seat borrowing between levels |
+//! | `dropped` | `Retry-After` for rejected requests |
 //!
 //! Simplified: calls that are not allowed are refused before they need a seat; a watch needs none; a
 //! write gives its seat back when it is answered, however many watchers must hear of it.

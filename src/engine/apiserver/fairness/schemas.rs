@@ -1,4 +1,4 @@
-//! Which level and which flow a call belongs to: the first FlowSchema that means it decides.
+//! Classifies a request into a priority level and a flow by the first matching FlowSchema.
 //!
 //! Source: kubernetes/apiserver:pkg/util/flowcontrol/rule.go;
 //! kubernetes/kubernetes:pkg/apis/flowcontrol/v1/defaults.go.

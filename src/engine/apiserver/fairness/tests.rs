@@ -1,4 +1,4 @@
-//! Who gets a seat, who waits, who is sent away.
+//! Tests of seating, queuing and rejecting requests.
 
 use super::super::authenticate::authenticate;
 use super::*;

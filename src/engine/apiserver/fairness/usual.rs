@@ -1,4 +1,4 @@
-//! The levels and schemas that every cluster has: who keeps the cluster alive has seats of his own.
+//! The default priority levels and FlowSchemas, which reserve seats for system components.
 //!
 //! Two of each are mandatory (`exempt`, `catch-all`) and count also when somebody deletes them.
 //!

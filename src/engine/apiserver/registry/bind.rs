@@ -1,4 +1,4 @@
-//! Giving a pod its node: `pods/binding`.
+//! The `pods/binding` subresource: assigns a pod to a node.
 //!
 //! Source: kubernetes/kubernetes:pkg/registry/core/pod/storage/storage.go, `BindingREST`.
 

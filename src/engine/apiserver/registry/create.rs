@@ -1,4 +1,4 @@
-//! The birth of an object: it gets a name, an identity, a time, and the status of a beginner.
+//! Object creation: sets the name, UID, creation timestamp and initial status.
 //!
 //! Source: kubernetes/apiserver:pkg/registry/rest/create.go, pkg/storage/names/generate.go.
 

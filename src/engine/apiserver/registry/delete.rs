@@ -1,4 +1,4 @@
-//! The end of an object: at once, with grace, or when its finalizers are done.
+//! Object deletion: immediate, graceful, or after its finalizers are removed.
 //!
 //! Source: kubernetes/apiserver:pkg/registry/rest/delete.go, pkg/registry/generic/registry/store.go;
 //! kubernetes/kubernetes:pkg/registry/core/{pod/strategy.go,namespace/storage/storage.go}.

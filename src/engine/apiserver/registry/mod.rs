@@ -1,4 +1,4 @@
-//! What each verb does to an object: pure functions from what is stored to what shall be stored.
+//! The effect of each verb on an object: pure functions from the stored object to the one to store.
 //!
 //! None of them sends anything. The server reads the present object (from the watch cache or from
 //! etcd), asks one of these functions what to do, and writes the outcome guarded by the revision
@@ -7,13 +7,13 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `create` | identity, name, time of a new object |
-//! | `update` | replacing an object or a part of it; generation; the end of an object without finalizers |
+//! | `create` | UID, name and timestamp of a new object |
+//! | `update` | updates, also of subresources; generation; deletion after the last finalizer |
 //! | `patch` | typed changes and JSON merge patches |
-//! | `resize` | other resources for a pod that runs |
-//! | `delete` | grace, finalizers, propagation, preconditions |
-//! | `bind` | giving a pod its node |
-//! | `strategy` | what differs between kinds: spec, status, generation |
+//! | `resize` | in-place pod resize |
+//! | `delete` | grace periods, finalizers, propagation, preconditions |
+//! | `bind` | binding a pod to a node |
+//! | `strategy` | per-kind strategies: spec, status, generation |
 //!
 //! Source: kubernetes/apiserver:pkg/registry/{rest,generic/registry}.
 

@@ -1,4 +1,4 @@
-//! Changes of a part of an object, whatever its version.
+//! Patches: partial updates of an object, regardless of its resource version.
 //!
 //! Simplified: the components' strategic merge patches and server-side applies are typed changes
 //! here (see `wire::api::Patch`); people's patches are JSON merge patches.

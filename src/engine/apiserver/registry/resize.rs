@@ -1,4 +1,4 @@
-//! The `resize` subresource of a pod: other resources for one of its containers, or for all together.
+//! The `resize` subresource of a pod: changes container-level or pod-level resources.
 //!
 //! Source: kubernetes/kubernetes:pkg/registry/core/pod/strategy.go `podResizeStrategy`.
 

@@ -1,4 +1,4 @@
-//! What differs between kinds in the way they are written.
+//! Per-kind write strategies.
 //!
 //! Source: kubernetes/kubernetes:pkg/registry/*/*/strategy.go.
 

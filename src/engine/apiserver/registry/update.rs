@@ -1,4 +1,4 @@
-//! Replacing an object, or a part of it.
+//! Updates an object or one of its subresources.
 //!
 //! Source: kubernetes/apiserver:pkg/registry/rest/update.go, pkg/registry/generic/registry/store.go.
 

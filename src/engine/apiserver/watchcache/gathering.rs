@@ -1,4 +1,4 @@
-//! Changes that wait for watchers who do not want to hear of each at once.
+//! Batches changes for watchers that asked not to receive each one immediately.
 //!
 //! All who asked for the same pace hear at the same moments, and of the same changes, so these are
 //! put together once and lent to everybody: what a change costs does not depend on their number.

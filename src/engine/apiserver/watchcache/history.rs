@@ -1,4 +1,4 @@
-//! The recent changes of one kind, oldest first, within bounds of number and age.
+//! The recent changes of one kind, oldest first, bounded by count and age.
 
 use crate::api::Object;
 use crate::kernel::{Chunks, SimTime, Span};

@@ -1,4 +1,4 @@
-//! The watch cache: the present state of one kind, its recent changes, and who watches it.
+//! The watch cache: the current state of one kind, its recent changes, and its watchers.
 //!
 //! One watch at etcd feeds it; thousands of clients are served from it. Lists come from the
 //! present state, a watch from an old version is first served from history, then live.

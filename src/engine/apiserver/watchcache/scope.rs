@@ -1,4 +1,4 @@
-//! Whether an object is in the scope of a list or a watch.
+//! Matches objects against the namespace and selectors of a list or watch.
 
 use crate::api::Object;
 use crate::wire::api::{FieldSelector, Scope};

@@ -1,4 +1,5 @@
-//! Who watches a kind, indexed so that a change costs as much as it interests people.
+//! The watchers of one kind, indexed so that a change costs in proportion to the watchers it
+//! concerns.
 //!
 //! Five thousand kubelets each watch the pods of their own node: a pod's change must reach one
 //! of them, not ask all of them. So every watcher stands in exactly one list: that of a node, of

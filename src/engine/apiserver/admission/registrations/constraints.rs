@@ -1,4 +1,4 @@
-//! Which writes a webhook or a policy is asked about.
+//! Match constraints: select the writes that a webhook or policy applies to.
 //!
 //! Source: kubernetes/apiserver:pkg/admission/plugin/webhook/predicates/{rules,namespace,object},
 //! pkg/admission/plugin/policy/matching/matching.go.

@@ -1,4 +1,4 @@
-//! What the expressions of policies and webhooks can name.
+//! The variables available to the CEL expressions of policies and webhooks.
 
 use std::cell::{Cell, OnceCell};
 

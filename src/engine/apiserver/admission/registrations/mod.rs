@@ -1,14 +1,14 @@
-//! Who else is asked about writes: webhooks and policies, as they are registered at the moment.
+//! The currently registered admission webhooks and policies.
 //!
 //! They are read anew when one of them changes, and never again until then.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `constraints` | which writes one of them is asked about |
-//! | `input` | what its expressions can name |
+//! | `constraints` | match constraints |
+//! | `input` | the variables of CEL expressions |
 //! | `policy` | policies with their bindings and parameters |
-//! | `rights` | what expressions ask the authorizer |
-//! | `webhook` | webhooks, and what a scenario says of them |
+//! | `rights` | the CEL variable `authorizer` |
+//! | `webhook` | webhooks and their configured responses |
 //!
 //! Source: kubernetes/apiserver:pkg/admission/configuration, pkg/admission/plugin/policy/generic.
 

@@ -1,4 +1,4 @@
-//! Policies, with their bindings and parameters.
+//! Admission policies with their bindings and parameters.
 //!
 //! Source: kubernetes/apiserver:pkg/admission/plugin/policy/{generic,validating,mutating}.
 

@@ -1,4 +1,4 @@
-//! `authorizer` in expressions: what the second guard would say to whoever sends the write.
+//! The CEL variable `authorizer`: authorization checks for the user who sends the write.
 //!
 //! Simplified: an authorizer outside the server says what it has said before.
 //! Source: kubernetes/apiserver:pkg/cel/library/authz.go `Authorize`.

@@ -1,4 +1,4 @@
-//! Webhooks, and what a scenario says of them.
+//! Registered admission webhooks and the responses that a scenario configures for them.
 //!
 //! A webhook is a program behind a Service: without a ready endpoint nobody answers. What it answers is
 //! for the scenario to say.
