@@ -1,4 +1,5 @@
-//! A node goes: it is tainted, its pods are evicted and waited for, and its machine is given back.
+//! Scale-down actuation: taints a node, evicts its pods and waits for them, then deletes its
+//! machine.
 //!
 //! Simplified: pods of DaemonSets end with the machine; upstream evicts them, too, but does not wait.
 //!

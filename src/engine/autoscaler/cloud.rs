@@ -1,4 +1,4 @@
-//! The cloud that provisions machines: it takes its time, and may have no more of them.
+//! The cloud provider: provisions machines with a delay, and can run out of capacity.
 //!
 //! It also does what a `cloud-controller-manager` does in a cluster of its own: a node that is not ready
 //! and whose machine is gone is deleted.

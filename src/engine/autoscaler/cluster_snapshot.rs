@@ -1,4 +1,4 @@
-//! What the autoscaler knows of the cluster: the scheduler's own picture of it, kept by its own informers.
+//! The autoscaler's cluster snapshot: the scheduler's data structure, kept by its own informers.
 //!
 //! Simplified: devices that drivers offer (DRA) are not in it, so that pods with claims to them never make
 //! a group grow.

@@ -1,4 +1,4 @@
-//! Which machines are on their way, which do not come, and whether the cluster is well.
+//! The cluster state registry: upcoming machines, failed scale-ups, and cluster health.
 //!
 //! Source: kubernetes/autoscaler:cluster-autoscaler/clusterstate/clusterstate.go.
 

@@ -1,4 +1,4 @@
-//! How the cluster autoscaler is configured.
+//! The cluster autoscaler's configuration.
 
 use crate::kernel::Span;
 use crate::setting;

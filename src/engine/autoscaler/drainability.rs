@@ -1,4 +1,4 @@
-//! Which pods let their node go, and which hold it.
+//! Drainability rules: decide whether a pod blocks the removal of its node.
 //!
 //! Simplified: a pod whose controller is gone holds its node upstream.
 //!

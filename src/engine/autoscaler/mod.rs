@@ -1,5 +1,4 @@
-//! The cluster autoscaler: orders machines for pods without a place, and gives back those that nobody
-//! needs.
+//! The cluster autoscaler: adds machines for unschedulable pods and removes unneeded ones.
 //!
 //! It is no part of Kubernetes. Without it, pods that do not fit wait for ever, since nothing in a cluster
 //! can make a machine. Every ten seconds it asks the cloud how its node groups are, and looks at the
@@ -7,13 +6,13 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `cloud` | the cloud that provisions machines |
-//! | `cluster_snapshot` | what it knows of the cluster |
-//! | `clusterstate` | which machines are on their way, which do not come, and whether the cluster is well |
-//! | `predicates` `similar_pods` | where pods would fit · what holds for others like them |
-//! | `scale_up` | which group grows, and by how much |
-//! | `scale_down` `drainability` | which nodes are unneeded · which pods hold theirs |
-//! | `actuation` | how a node goes |
+//! | `cloud` | the cloud provider |
+//! | `cluster_snapshot` | its snapshot of the cluster |
+//! | `clusterstate` | upcoming machines, failed scale-ups, cluster health |
+//! | `predicates` `similar_pods` | simulated scheduling · cached results for equivalent pods |
+//! | `scale_up` | choice of the node group and its increase |
+//! | `scale_down` `drainability` | unneeded nodes · pods that block a removal |
+//! | `actuation` | draining and deleting a node |
 //!
 //! Simplified: it is a process of its own that never moves; upstream it is a Deployment in `kube-system`
 //! with a leader. Its Events about itself are about a ConfigMap that is not written.

@@ -1,4 +1,4 @@
-//! Where pods would fit: the scheduler's own filters, on a copy of the cluster.
+//! Simulates scheduling: runs the scheduler's filters on a copy of the cluster.
 //!
 //! Source: kubernetes/autoscaler:cluster-autoscaler/simulator/clustersnapshot/predicate.
 

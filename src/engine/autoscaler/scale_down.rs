@@ -1,4 +1,4 @@
-//! Nodes that nobody needs: little is asked of them, and their pods would fit elsewhere.
+//! Scale-down: finds unneeded nodes, which are underutilized and whose pods fit elsewhere.
 //!
 //! Source: kubernetes/autoscaler:cluster-autoscaler/core/scaledown/{planner,eligibility,unneeded},
 //! simulator/cluster.go `SimulateNodeRemoval`.

@@ -1,4 +1,4 @@
-//! Pods without a place: which group would help them, and by how many machines.
+//! Scale-up: picks the node group that would fit unschedulable pods, and the number of machines.
 //!
 //! Source: kubernetes/autoscaler:cluster-autoscaler/core/scaleup/orchestrator/orchestrator.go,
 //! estimator/binpacking_estimator.go, expander/waste/waste.go.

@@ -1,5 +1,4 @@
-//! Pods that are alike: what was found out about one holds for the others, so that a thousand pods of one
-//! Deployment cost one look.
+//! Caches results for equivalent pods, so that a thousand pods of one Deployment cost one check.
 //!
 //! Source: kubernetes/autoscaler:cluster-autoscaler/simulator/scheduling/similar_pods.go,
 //! core/scaleup/equivalence/groups.go.

@@ -1,4 +1,4 @@
-//! What the autoscaler makes of what it knows, and a cloud on a small stage.
+//! Tests of the autoscaler's decisions, and of the cloud provider in a small simulation.
 
 use serde_json::json;
 
