@@ -1,4 +1,4 @@
-//! One timer for many due times: it rings at the earliest of them.
+//! One timer for many deadlines: it fires at the earliest.
 
 use crate::kernel::{SimTime, Ticket, Timer};
 use crate::wire::Cx;

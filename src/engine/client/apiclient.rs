@@ -1,4 +1,4 @@
-//! The API client of a component: calls with tags, watches for informers, one connection.
+//! The API client of a component: tagged requests, watches for informers, one connection.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

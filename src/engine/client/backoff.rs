@@ -1,4 +1,4 @@
-//! Waiting longer after each failure: client-go's two manners of backing off.
+//! Exponential backoff in client-go's two forms.
 //!
 //! [`BackOff`] is `flowcontrol.Backoff`: a delay per key, doubled by each failure and forgotten
 //! after a quiet time of twice the longest delay. The kubelet's CrashLoopBackOff and

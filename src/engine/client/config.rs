@@ -1,4 +1,4 @@
-//! What a client is configured with, and Kubernetes' defaults for it.
+//! Client configuration and its Kubernetes defaults.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! One connection to one API server: dialling, life signs, and the counts of what passed.
+//! One connection to one API server: dialing, keepalives, and message counts.
 
 use crate::kernel::{Purpose, SimTime, Slot, Span, Ticket};
 use crate::wire::Cx;

@@ -1,4 +1,5 @@
-//! What keeps Events few: combining similar ones, counting equal ones, limiting each object.
+//! The Event correlator: aggregates similar Events, counts identical ones, and rate-limits per
+//! object.
 //!
 //! The three steps are client-go's and stand in its order. Their memory is bounded: each keeps
 //! the entries that were used last.

@@ -1,4 +1,4 @@
-//! Events for people: built, kept few, written one after the other.
+//! The Event recorder: builds Events, correlates them, and writes them one at a time.
 //!
 //! Telling is never in the way: a component tells and goes on. What is told is correlated
 //! (`correlate`), waits in a queue of bounded length, and is written through the component's own

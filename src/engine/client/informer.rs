@@ -1,4 +1,4 @@
-//! Informers: a typed local copy of the API server's objects, and what changed in it.
+//! Informers: a typed local cache of the API server's objects, and its deltas.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Leader election by Lease: of several equal components one works, the others wait.
+//! Leader election by Lease: one replica of a component is active, the others stand by.
 //!
 //! A candidate that finds the Lease free, or not renewed for `lease_duration`, writes its own
 //! name into it; the version in the write makes sure that only one of two succeeds. The leader

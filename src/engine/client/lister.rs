@@ -1,4 +1,4 @@
-//! The local copy of all objects of one kind, with its indexes: what an informer keeps.
+//! The lister: an informer's indexed local cache of all objects of one kind.
 
 use std::sync::Arc;
 

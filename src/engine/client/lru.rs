@@ -1,4 +1,4 @@
-//! A table that keeps the entries used last and forgets the others.
+//! A least-recently-used (LRU) cache.
 
 use crate::kernel::FixedMap;
 

@@ -1,16 +1,16 @@
-//! What client-go is: the way every component talks to the API server.
+//! The equivalent of client-go: the library through which every component talks to the API server.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `apiclient` | [`ApiClient`]: calls with tags, a limit, time-outs; `watching`: informers' part |
-//! | `connection` | one connection: dialling, life signs, counts |
-//! | `under_way` | what has a number and no end yet |
-//! | `reflector` | list, then watch, for ever |
-//! | `informer` `lister` `store` | [`Informer`]: a local copy with indexes, and what changed in it |
+//! | `apiclient` | [`ApiClient`]: tagged requests, rate limit, timeouts; `watching`: list/watch |
+//! | `connection` | one connection: dialing, keepalives, counts |
+//! | `under_way` | in-flight operations by sequence number |
+//! | `reflector` | the list-and-watch loop |
+//! | `informer` `lister` `store` | [`Informer`]: an indexed local cache and its deltas |
 //! | `workqueue` | [`WorkQueue`]: de-duplicating, delayed, rate-limited |
-//! | `backoff` `ratelimit` `alarm` | waiting longer, waiting your turn, one timer for many |
-//! | `leader` | [`LeaderElector`]: one of several works |
-//! | `events` `correlate` `lru` | [`EventRecorder`]: Events for people, kept few |
+//! | `backoff` `ratelimit` `alarm` | exponential backoff, token bucket, deadline timer |
+//! | `leader` | [`LeaderElector`]: leader election |
+//! | `events` `correlate` `lru` | [`EventRecorder`]: recording and correlating Events |
 //! | `config` | defaults |
 //!
 //! A component owns one [`ApiClient`] and an [`Informer`] per kind it wants to know. Whatever

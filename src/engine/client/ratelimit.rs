@@ -1,4 +1,4 @@
-//! A token bucket: so many calls per second, and a burst of so many at once.
+//! A token bucket rate limiter with QPS and burst.
 
 use crate::kernel::{SimTime, Span};
 

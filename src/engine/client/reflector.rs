@@ -1,4 +1,4 @@
-//! List, then watch, for ever: what keeps an informer's store equal to the API server's.
+//! The reflector: lists, then watches, to keep an informer's store in sync with the API server.
 
 use crate::api::Kind;
 use crate::kernel::{Purpose, SimTime, Span};

@@ -1,4 +1,4 @@
-//! What a [`Lister`](super::Lister) keeps, whatever its kind: compiled once, not once for each kind.
+//! The type-erased store behind a [`Lister`](super::Lister): compiled once, not once per kind.
 
 use crate::api::{KeyRef, Object, ObjectKey, Str};
 use crate::kernel::{OrderedSet, Shared, SharedMap, SortedMap};

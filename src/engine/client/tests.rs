@@ -1,4 +1,5 @@
-//! The client against faults: a component that mirrors pods and notes whatever it is told.
+//! Tests of the client under faults, with a component that mirrors pods and records what it
+//! receives.
 
 use crate::api::{Kind, Node, Object, ObjectKey, Pod, Resource};
 use crate::kernel::{OrderedMap, Purpose, Quiet, Sim, SimTime, Slot, Span, Start, Stream};

@@ -1,4 +1,4 @@
-//! What is under way, each with a number; later ones have higher numbers.
+//! A table of in-flight operations, keyed by increasing sequence numbers.
 //!
 //! A kubelet has one or two calls under way. A tree would make and drop a node for each of them, and
 //! a cluster has thousands of kubelets; here they lie in one piece of memory that stays.

@@ -1,4 +1,4 @@
-//! The work queue of a controller: de-duplicating, fair, rate-limited.
+//! The work queue of a controller: deduplicating, fair, rate-limited.
 
 use std::collections::VecDeque;
 

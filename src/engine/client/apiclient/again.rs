@@ -1,4 +1,4 @@
-//! The part of the client that comes again when the server had no time for a call.
+//! Retries requests that the API server rejected as overloaded.
 //!
 //! Source: kubernetes/client-go:rest/with_retry.go, rest/request.go `newUnstructuredResponseError`;
 //! kubernetes/apimachinery:pkg/api/errors/errors.go `NewGenericServerResponse`.

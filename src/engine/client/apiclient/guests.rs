@@ -1,5 +1,5 @@
-//! The part of the client that calls for others: programs that share its connection, each with an account
-//! and a limit of its own.
+//! Requests on behalf of programs that share the client's connection, each with its own account and
+//! rate limit.
 
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, Spelling};

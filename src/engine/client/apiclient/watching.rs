@@ -1,4 +1,4 @@
-//! The part of the client that keeps informers up to date: lists and watches.
+//! The lists and watches that keep informers up to date.
 
 use crate::kernel::Ticket;
 use crate::wire::Cx;

@@ -1,4 +1,4 @@
-//! A component that tells, and what stands at the API server afterwards.
+//! Tests of the Events that a recording component leaves at the API server.
 
 use super::*;
 use crate::api::Object;

@@ -1,4 +1,4 @@
-//! Three candidates for one Lease, with crashes and partitions.
+//! Tests of three candidates for one Lease, with crashes and partitions.
 
 use super::*;
 use crate::client::testing::{BALANCER, Component, Stage, cut_off};

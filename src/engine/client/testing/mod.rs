@@ -1,7 +1,7 @@
-//! A small stage for tests: a balancer, API servers over one shared store, and components.
+//! A test harness: a load balancer, fake API servers over one shared store, and components.
 //!
 //! The servers keep the protocol (connections, watches with places, tallies, 410) and leave out
-//! everything else: no admission, no etcd, no processing time. Tests of other rooms may use it
+//! everything else: no admission, no etcd, no processing time. Tests of other modules may use it
 //! for a component alone: `Stage::new(servers, component, reply)`.
 
 use crate::kernel::{

@@ -1,4 +1,4 @@
-//! A fake API server: connections, watches, nothing else.
+//! A fake API server with only connections and watches.
 
 use crate::api::Kind;
 use crate::kernel::{OrderedMap, Slot};

@@ -1,4 +1,4 @@
-//! What the fake servers share: objects, their history, and how far back it goes.
+//! The store shared by the fake API servers: objects, their history, and its compaction point.
 
 use std::sync::Arc;
 
