@@ -1,4 +1,4 @@
-//! From a specification to a stage: places, slots, actors.
+//! Builds a simulated cluster from its specification: network locations, slots, actors.
 
 mod nodes;
 

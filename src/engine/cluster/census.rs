@@ -1,4 +1,4 @@
-//! Read-only questions about the whole: who leads, what is stored, where a pod runs.
+//! Read-only queries over the whole cluster: leaders, stored objects, pod placement.
 //!
 //! Faults that are aimed late ("the leader", "the machine of that pod") are aimed with these, so
 //! they look at the actors themselves and not at what observers noted: a run must be the same

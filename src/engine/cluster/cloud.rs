@@ -1,4 +1,4 @@
-//! Machines that come from a cloud, and go again: the cloud, and the autoscaler that orders from it.
+//! Wiring for cloud-provisioned machines: the cloud provider, and the autoscaler that scales it.
 
 use std::sync::Arc;
 

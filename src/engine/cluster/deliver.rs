@@ -1,4 +1,4 @@
-//! The exhaustive routing: every message to the actor it is for.
+//! Exhaustive message dispatch: routes every message to its actor.
 
 use crate::apiserver::ApiServer;
 use crate::apiserver::Balancer;

@@ -1,4 +1,4 @@
-//! Who stands in which slot, and on which machine: the stage's seating plan.
+//! The directory of actors: maps each slot to its component and machine.
 //!
 //! The plan is fixed when the cluster is built. Slots come in blocks, so that a slot's component
 //! is found by comparing numbers: kubectl, balancer, metrics server, API servers, etcd members,

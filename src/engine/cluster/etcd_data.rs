@@ -1,5 +1,5 @@
-//! etcd's data from outside: what lies on the disk, how it is encrypted, snapshots, and the cluster
-//! that begins with one.
+//! External access to etcd's data: disk contents, encryption, snapshots, and restore from a
+//! snapshot.
 //!
 //! What the restored world does not know is told by comparing the two: objects that were made since
 //! are gone, deleted ones are back, changed ones are as they were. The machines know nothing of it:

@@ -1,24 +1,24 @@
-//! The one room that knows every component: it builds the stage and carries messages.
+//! The only module that knows every component: it builds the cluster and dispatches messages.
 //!
 //! [`Cluster`] owns all actors and implements [`kernel::World`](crate::kernel::World): a message
-//! is handed to the actor in its slot, and that is all the room does. It takes no decision of
+//! is handed to the actor in its slot, and that is all the module does. It takes no decision of
 //! Kubernetes. When a process is dead but its machine is not, it answers for the machine's
 //! network ("connection refused"); when the machine is dead, nobody answers.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `spec` | what a cluster is built from |
-//! | `settings` | all changeable defaults of all components, by name |
-//! | `versions` | the versions of Kubernetes, and which defaults changed with them |
-//! | `directory` | who stands in which slot, on which machine |
-//! | `build` | from a specification to a stage |
-//! | `deliver` | the exhaustive routing |
-//! | `names` | whether a question for a name has to travel |
-//! | `cloud` | machines that come from a cloud, and go again |
-//! | `kubeadm` | what runs in `kube-system` |
-//! | `snapshot` | a cluster that was there before the run |
-//! | `census` | read-only questions about the whole |
-//! | `etcd_data` | what lies on etcd's disks: encryption, snapshots, a new cluster of one |
+//! | `spec` | the cluster specification |
+//! | `settings` | all configurable defaults of all components, by name |
+//! | `versions` | Kubernetes versions and the defaults that changed with them |
+//! | `directory` | the component and machine of each slot |
+//! | `build` | builds the actors from a specification |
+//! | `deliver` | exhaustive message dispatch |
+//! | `names` | the choice between simulated and direct DNS lookups |
+//! | `cloud` | cloud-provisioned machines |
+//! | `kubeadm` | the workloads in `kube-system` |
+//! | `snapshot` | starting from an existing cluster |
+//! | `census` | read-only queries over the cluster |
+//! | `etcd_data` | etcd's disks: encryption, snapshots, restore |
 //!
 //! Floor: 4
 //! Imports: kernel, api, raft, wire, apiserver, autoscaler, controllers, etcd, hosts, kubelet, metrics, kubectl, proxy, runtime, scheduler, traffic

@@ -1,4 +1,4 @@
-//! Whether a question for a name has to travel.
+//! Decides whether a DNS lookup must be simulated with messages or can be answered directly.
 //!
 //! Nearly every connection begins with one, and nearly always its answer is certain. Who routes the
 //! messages can see that, and spares them; from the moment that one pod of DNS is dead, cut off or slow,

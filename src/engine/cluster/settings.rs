@@ -1,4 +1,4 @@
-//! All changeable defaults of all components, by the names of the real flags.
+//! All configurable defaults of all components, by the names of the real flags.
 //!
 //! A name is `component.flag` (`kube-scheduler.kube-api-qps`); the flag alone does where only one
 //! component has it.

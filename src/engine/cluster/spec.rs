@@ -1,4 +1,4 @@
-//! What a cluster is built from: machines, zones, links, images, settings, clients.
+//! The cluster specification: machines, zones, links, images, settings, clients.
 
 use std::sync::Arc;
 

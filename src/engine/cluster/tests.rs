@@ -1,5 +1,4 @@
-//! What actors share, they do as actors do that share nothing: members of etcd their versions,
-//! proxies what they know.
+//! Tests that shared state does not change behavior: etcd members' versions, and proxies' caches.
 
 mod roles;
 

@@ -1,4 +1,4 @@
-//! Versions of Kubernetes, and what is different in the older ones: one table.
+//! The table of Kubernetes versions and the differences of the older ones.
 //!
 //! Each component's own defaults are those of the newest version. An older cluster has the values
 //! of this table instead; whatever else it is told to have comes on top.

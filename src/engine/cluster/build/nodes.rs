@@ -1,4 +1,4 @@
-//! The actors of each machine: kubelet, runtime, kube-proxy.
+//! Builds the actors of each node: kubelet, container runtime, kube-proxy.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What runs in `kube-system`: a cluster that kubeadm has set up, with its network agent.
+//! The workloads in `kube-system` of a kubeadm cluster, including its network agent.
 //!
 //! When the run begins, all of it has been at work for long: a kube-proxy and a network agent on each
 //! machine, two pods for DNS, the pods of the control plane. A machine that joins later

@@ -1,4 +1,4 @@
-//! The objects of `kube-system`, as `kubeadm init` and a network agent leave them.
+//! The objects in `kube-system`, as `kubeadm init` and a network agent create them.
 //!
 //! Simplified: only CoreDNS mounts its file, which is shorter here; kube-proxy's ConfigMap and folders of
 //! the machine are left out, and what stands in those files is not simulated. CoreDNS and etcd have the versions of the newest

@@ -1,5 +1,5 @@
-//! What every cluster has and no list of its objects names: accounts and certificates of namespaces,
-//! Leases of nodes, addresses behind Services, the histories of sets.
+//! Adds the objects that every cluster has but a dump omits: ServiceAccounts and CA certificates of
+//! namespaces, node Leases, the endpoints of Services, and the revision histories of workloads.
 //!
 //! The controllers would make all of it within seconds; but a set without its history would replace
 //! every pod, since the names of revisions are hashes of what only the real controller has seen.

@@ -1,4 +1,4 @@
-//! A cluster that was there before the run: its objects as they stood, its machines at work.
+//! Starts from a snapshot of an existing cluster, with its objects stored and its nodes running.
 //!
 //! etcd begins restored from a snapshot, every container runs since when its status says so, and
 //! every kubelet has its pods in hand. What no list of objects holds but every cluster has is added

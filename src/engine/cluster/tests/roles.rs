@@ -1,4 +1,4 @@
-//! The roles that every cluster has are objects, and its own components live by them.
+//! Tests that the default RBAC roles are objects and govern the cluster's own components.
 
 use std::sync::Arc;
 
