@@ -1,5 +1,5 @@
-//! Adopting and releasing as steps of a look, what came of making and deleting pods, and whom a change
-//! of a pod concerns: what the controllers of pods have in common.
+//! Shared logic of the workload controllers: adoption and release as sync steps, the results of pod
+//! creations and deletions, and the owners that a pod change concerns.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/controller_ref_manager.go, controller_utils.go
 //! (`RealPodControl`).

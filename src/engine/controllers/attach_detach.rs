@@ -1,4 +1,4 @@
-//! Attach/detach controller: brings disks to the machines of the pods that need them.
+//! Attach/detach controller: attaches volumes to the nodes of the pods that need them.
 //!
 //! A disk is at one machine at a time, unless its access modes say otherwise. It leaves a machine when
 //! the pods there are over and the kubelet has unmounted it. A dead machine cannot say so: its disks

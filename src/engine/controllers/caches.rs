@@ -1,5 +1,5 @@
-//! What the manager knows: one informer per kind, shared by all controllers, with the indexes that
-//! keep a look at one object from becoming a walk over all pods.
+//! The controller manager's shared informers, one per kind, with indexes so that a sync need not
+//! scan all pods.
 //!
 //! Source: kubernetes/client-go:informers/factory.go (`SharedInformerFactory`).
 

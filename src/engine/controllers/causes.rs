@@ -1,4 +1,4 @@
-//! Why a controller's keys wait: the event that brought each of them, for the observers.
+//! Records the event that enqueued each work queue key, for the observers.
 //!
 //! The observers follow a deed to the event in which it was done, but a key is worked on when a
 //! timer rings, and that timer may have been set for another key. So the frame remembers what

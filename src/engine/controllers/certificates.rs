@@ -1,5 +1,5 @@
-//! Who approves and who signs the client certificates of kubelets: two controllers that know nothing of
-//! each other. Without them a kubelet's request waits, and its certificate runs out.
+//! The CSR approver and signer for kubelet client certificates: two independent controllers.
+//! Without them a kubelet's request stays pending and its certificate expires.
 //!
 //! Simplified: `SubjectAccessReview` is not asked, since kubeadm binds the group `system:nodes` to the role
 //! `system:certificates.k8s.io:certificatesigningrequests:selfnodeclient`; requests for other signers are

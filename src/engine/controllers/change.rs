@@ -1,4 +1,4 @@
-//! What changed in the caches, as controllers hear of it.
+//! A change in the informer caches, as delivered to controllers.
 
 use std::sync::Arc;
 

@@ -1,5 +1,5 @@
-//! Which objects belong to a controller object: those it owns and still selects, and orphans that
-//! it adopts. What it owns and no longer selects is released.
+//! The ControllerRef manager: keeps owned objects that still match the selector, adopts matching
+//! orphans, and releases those that no longer match.
 //!
 //! Nobody takes an object away from another owner. And because the cache may be old, the owner
 //! is read afresh from the API server before anything is adopted: one that is being deleted, or

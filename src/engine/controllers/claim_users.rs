@@ -1,4 +1,4 @@
-//! Which pods name which claim: whoever asks for a claim's pods need not walk over all pods.
+//! An index of pods by the PersistentVolumeClaims they use, which avoids scanning all pods.
 
 use crate::api::{ObjectKey, Pod, Str};
 use crate::kernel::{OrderedMap, OrderedSet};

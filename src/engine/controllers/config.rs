@@ -1,4 +1,4 @@
-//! How the controller manager is configured: the real flags with their real defaults.
+//! The controller manager's configuration: the real flags with their real defaults.
 
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::api::time_zone::{Unix, date, days};

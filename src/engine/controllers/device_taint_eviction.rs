@@ -1,5 +1,5 @@
-//! Device taint eviction controller: ends the pods whose claims have a device with a NoExecute taint, when the
-//! tolerations of those claims end.
+//! Device taint eviction controller: evicts pods whose claims hold a device with a NoExecute taint,
+//! when the claims' tolerations expire.
 //!
 //! Soft state: when the pods of each such claim go. A new manager counts anew from its start.
 //!

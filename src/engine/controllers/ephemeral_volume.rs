@@ -1,5 +1,5 @@
-//! Ephemeral volume controller: a pod that brings the template of a claim gets a claim of its own,
-//! which is called `POD-VOLUME` and goes with the pod.
+//! Ephemeral volume controller: creates a PersistentVolumeClaim from a pod's claim template. It is
+//! named `POD-VOLUME` and is deleted with the pod.
 //!
 //! A claim of that name that is somebody else's is left alone, and the pod waits.
 //!

@@ -1,4 +1,5 @@
-//! What a controller has asked for and not seen yet in its cache.
+//! Controller expectations: creations and deletions that were requested but not yet seen in the
+//! cache.
 //!
 //! The cache lags behind the API server. A ReplicaSet that has just made three pods would see
 //! none of them and make three more; so it writes down what it expects and leaves its pods alone

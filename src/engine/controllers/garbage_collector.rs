@@ -1,4 +1,4 @@
-//! Garbage collector: what is owned goes when its last owner is gone.
+//! Garbage collector: deletes dependents when their last owner is gone.
 //!
 //! The graph of owners is not kept apart: the caches' indexes *are* the graph. An edge in them may
 //! be old, so nothing is deleted before the object and its owners were read afresh from the API

@@ -1,6 +1,6 @@
-//! Gateway controller, the half that people see: it says of each GatewayClass, Gateway and HTTPRoute
-//! whether it counts, and if not, why; and under which address a Gateway can be reached. Without pods of
-//! such a controller nobody does, and all of them wait.
+//! The status half of a Gateway controller: reports whether each GatewayClass, Gateway and
+//! HTTPRoute is accepted, why not, and each Gateway's address. Without controller pods they all
+//! stay pending.
 //!
 //! The other half, the way that each request takes, is in the pods themselves (`runtime`).
 //!

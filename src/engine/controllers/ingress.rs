@@ -1,5 +1,5 @@
-//! Ingress controller, the half that people see: it writes into each Ingress the address under which its
-//! pods can be reached. Without such pods nobody does, and the Ingress stays without an address.
+//! The status half of an ingress controller: writes the address of its pods into each Ingress.
+//! Without such pods the Ingress gets no address.
 //!
 //! The other half, the way that each request takes, is in the pods themselves (`runtime`).
 //!

@@ -1,4 +1,4 @@
-//! How the keys of controllers read that are more than the name of an object.
+//! Display formats of work queue keys that are more than an object name.
 
 use std::fmt::{Display, Formatter, Result};
 

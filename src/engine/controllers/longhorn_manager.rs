@@ -1,5 +1,5 @@
-//! Longhorn's managers label their own pods when they have begun to listen; only then do Longhorn's Services
-//! lead to them. No manifest shows these labels on a pod.
+//! Longhorn manager: labels its own pods once they listen, and only then do Longhorn's Services
+//! select them. No manifest shows these labels on a pod.
 //!
 //! Soft state: none.
 //!

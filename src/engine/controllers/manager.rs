@@ -1,4 +1,4 @@
-//! The controller manager's process: its Lease, its caches, and the calls of all its controllers.
+//! The controller manager process: its Lease, its caches, and the API calls of all its controllers.
 
 use std::sync::Arc;
 

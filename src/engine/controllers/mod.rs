@@ -1,4 +1,4 @@
-//! The controller manager: everything that watches what is and changes it into what is wanted.
+//! The controller manager: the control loops that reconcile actual state with desired state.
 //!
 //! One process with many controllers; each is one file (or folder) and knows nothing of the
 //! others. They meet only in objects: the Deployment controller writes a ReplicaSet, the
@@ -8,11 +8,11 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `manager` | the process: its Lease, its caches, as whom each controller calls |
-//! | `reconcile` | what a controller is, and the list of all of them |
-//! | `runner` | the frame around one: queue, workers, limit of calls |
-//! | `caches` `others` `pod_counts` `claim_users` `change` | what all of them know |
-//! | `causes` | why keys wait, for the observers |
+//! | `manager` | the process: its Lease, its caches, the identity of each controller |
+//! | `reconcile` | the controller interface and the list of controllers |
+//! | `runner` | runs one controller: work queue, workers, rate limit |
+//! | `caches` `others` `pod_counts` `claim_users` `change` | shared caches and indexes |
+//! | `causes` | the events that enqueued keys, for the observers |
 //! | `config` | the flags |
 //! | `key_names` | how their keys read |
 //! | `claim` `adoption` `expectations` `revisions` | what several controllers need |

@@ -1,4 +1,4 @@
-//! Namespace controller: empties a namespace that is being deleted, and lets it go when it is empty.
+//! Namespace controller: deletes the contents of a terminating namespace, then finalizes it.
 //!
 //! One look: read the namespace afresh, list every kind in it, delete what is there, list again;
 //! nothing left → take the finalizer `kubernetes` off; something left → look again later (pods

@@ -1,5 +1,5 @@
-//! What the manager knows of the kinds that no controller acts on: who owns their objects, and what
-//! a deletion waits for. Only the garbage collector and the namespace controller ask.
+//! A metadata cache for the kinds that no controller acts on: owner references and finalizers. Only
+//! the garbage collector and the namespace controller use it.
 //!
 //! Custom kinds are followed from the moment when their definition is seen.
 //!

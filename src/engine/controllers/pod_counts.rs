@@ -1,5 +1,5 @@
-//! How many pods every controller object has, by their labels, and how many of them are ready: kept
-//! as pods change, so that nobody has to count thousands of pods at each of their changes.
+//! Total and ready pod counts for each owner, by label set. They are updated incrementally, so that
+//! a pod change does not recount thousands of pods.
 
 use std::sync::Arc;
 

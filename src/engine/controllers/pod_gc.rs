@@ -1,4 +1,4 @@
-//! Pod garbage collector: removes pods that nobody else will ever remove.
+//! Pod garbage collector: deletes pods that no other component will remove.
 //!
 //! Four kinds, looked for every 20 s: ended pods beyond a threshold, oldest first; pods on a node
 //! that is not ready and marked as out of service; pods on a node that no longer exists (first

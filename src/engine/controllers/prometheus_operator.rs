@@ -1,5 +1,5 @@
-//! The Prometheus operator: of each Prometheus and Alertmanager it makes a StatefulSet, and keeps it as the
-//! custom resource says. While no pod of the operator is ready nobody does.
+//! The Prometheus operator: reconciles a StatefulSet for each Prometheus and Alertmanager resource,
+//! but only while an operator pod is ready.
 //!
 //! It is the pattern of every operator: a controller like those of Kubernetes, for a kind of its own.
 //!

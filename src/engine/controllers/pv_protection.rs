@@ -1,4 +1,4 @@
-//! PV protection: a volume that was deleted goes only when no claim has it any more.
+//! PV protection controller: keeps a deleted PersistentVolume until it is no longer bound.
 //!
 //! Admission has put a finalizer on it (`StorageObjectInUseProtection`); here it comes off.
 //!

@@ -1,4 +1,4 @@
-//! PVC protection: a claim that was deleted goes only when no pod uses it any more.
+//! PVC protection controller: keeps a deleted PersistentVolumeClaim until no pod uses it.
 //!
 //! Admission has put a finalizer on it (`StorageObjectInUseProtection`); here it comes off.
 //!

@@ -1,5 +1,5 @@
-//! What a controller is: it hears of changes, puts keys into a queue, and for one key at a time
-//! compares what is wanted with what is.
+//! The controller interface: handle changes, enqueue keys, and reconcile desired with actual state
+//! for one key at a time.
 //!
 //! A controller never waits and never sends. [`Controller::reconcile`] reads the caches and
 //! returns a [`Plan`]: calls to make, Events to record, and what comes next. The frame makes the

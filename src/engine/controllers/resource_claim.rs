@@ -1,5 +1,5 @@
-//! Resource claim controller: a pod that names the template of a device claim gets a claim of its own;
-//! a claim whose pods are done gives its devices back.
+//! ResourceClaim controller: creates a claim for each pod that names a ResourceClaimTemplate, and
+//! deallocates a claim whose pods are done.
 //!
 //! Soft state: none.
 //!

@@ -1,5 +1,4 @@
-//! Quota controller: counts again what each namespace uses, when something has gone or a quota has
-//! changed.
+//! ResourceQuota controller: recalculates a namespace's usage after a deletion or a quota change.
 //!
 //! What comes is counted by the API server as it lets it in.
 //!

@@ -1,4 +1,4 @@
-//! The history of a StatefulSet's or DaemonSet's template, in ControllerRevisions.
+//! The revision history of a StatefulSet's or DaemonSet's template, in ControllerRevisions.
 //!
 //! The revision with the present template is found, brought to the end of the history when the
 //! template came back, or made. Its name is a hash; when two templates have one hash, a count makes

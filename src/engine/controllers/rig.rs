@@ -1,5 +1,5 @@
-//! A test rig: controllers in their real frame, an API server that is a map, a kubelet that is a
-//! wish, and no network. Everything happens at once; time passes only when nothing is left to do.
+//! A test harness: controllers in their real runner, an in-memory API server, a stub kubelet, and
+//! no network. Everything is instantaneous; time advances only when all are idle.
 
 mod store;
 

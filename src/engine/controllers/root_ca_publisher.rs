@@ -1,5 +1,5 @@
-//! Root CA publisher: every namespace has the ConfigMap `kube-root-ca.crt`, with which pods check
-//! whom they talk to.
+//! Root CA publisher: keeps the ConfigMap `kube-root-ca.crt` in every namespace, with which pods
+//! verify the API server.
 //!
 //! Soft state: none.
 //!

@@ -1,4 +1,4 @@
-//! The frame around one controller: its queue, its workers, its limit of calls.
+//! Runs one controller: its work queue, its workers and its rate limit.
 //!
 //! A worker takes a key, thinks for a while (the longer, the more it goes through), makes the calls of the plan and keeps
 //! the key until every answer is in. Meanwhile the same key can be added to the queue, but nobody

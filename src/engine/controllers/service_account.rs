@@ -1,5 +1,5 @@
-//! ServiceAccount controller: every namespace has the account `default`, and `kube-system` those of
-//! the cluster's own programs.
+//! ServiceAccount controller: creates the account `default` in every namespace, and those of the
+//! system components in `kube-system`.
 //!
 //! Soft state: none.
 //!

@@ -1,5 +1,5 @@
-//! Tokens controller: a Secret of type `kubernetes.io/service-account-token` gets the token of the
-//! account that its annotation names; without that account it goes.
+//! Tokens controller: fills a Secret of type `kubernetes.io/service-account-token` with the token
+//! of the account in its annotation, and deletes the Secret if that account does not exist.
 //!
 //! Pods have not needed such Secrets since Kubernetes 1.24: robots outside the cluster do.
 //!

@@ -1,5 +1,5 @@
-//! Service controller: asks the cloud for a balancer outside for every Service of type
-//! `LoadBalancer`, and writes the balancer's address into its status.
+//! Service controller: requests a cloud load balancer for every Service of type `LoadBalancer`, and
+//! writes its address into the Service's status.
 //!
 //! Only clusters in a cloud have it (`cloud-provider`). Without it nobody gives an address, and
 //! kubectl shows `<pending>` for ever.

@@ -1,5 +1,5 @@
-//! Taint eviction controller: ends the pods of a node that has a NoExecute taint, when their
-//! tolerations end.
+//! Taint eviction controller: evicts the pods of a node with a NoExecute taint when their
+//! tolerations expire.
 //!
 //! A pod that does not tolerate a taint of its node goes at once. One that tolerates all of them
 //! stays for the shortest of the `tolerationSeconds` that it uses, or for ever when none is set

@@ -1,5 +1,5 @@
-//! PersistentVolume binder: joins claims and volumes, one to one and for good, and says of each
-//! volume whether somebody has it.
+//! PersistentVolume binder: binds claims and volumes one to one and permanently, and maintains each
+//! volume's phase.
 //!
 //! A claim gets the smallest volume that fits; without one, whoever the class names is told to make
 //! one. A claim that waits for its first pod is left to the scheduler.

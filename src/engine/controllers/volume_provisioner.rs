@@ -1,4 +1,4 @@
-//! External provisioner: makes volumes for claims and takes them away again.
+//! External provisioner: provisions volumes for claims and deletes them again.
 //!
 //! It stands for the program that a StorageClass names. Making and deleting takes time.
 //!

@@ -1,4 +1,4 @@
-//! What controllers ask of what they know: each question is answered by an index.
+//! The controllers' cache queries, each answered from an index.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! One look at a CronJob, step by step.
+//! The state machine of one CronJob sync.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/cronjob/cronjob_controllerv2.go (`syncCronJob`,
 //! `cleanupFinishedJobs`) and utils.go (`getJobFromTemplate2`).

@@ -1,4 +1,4 @@
-//! Which start is due, how many were missed, and how long it is until the next one.
+//! Computes the most recent schedule time, the number of missed starts, and the time to the next.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/cronjob/utils.go (`mostRecentScheduleTime`,
 //! `nextScheduleTimeDuration`).

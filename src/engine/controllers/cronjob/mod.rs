@@ -1,4 +1,4 @@
-//! CronJob controller: a Job whenever its time has come.
+//! CronJob controller: creates Jobs on a schedule.
 //!
 //! A Job's name carries the minute for which it was made, so that none is made twice.
 //!
@@ -6,8 +6,8 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `missed` | which start is due |
-//! | `look` | one look, step by step |
+//! | `missed` | due and missed schedule times |
+//! | `look` | the state machine of one sync |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/cronjob/cronjob_controllerv2.go.
 

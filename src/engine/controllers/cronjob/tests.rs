@@ -1,4 +1,4 @@
-//! One CronJob and the clock.
+//! Tests of one CronJob over time.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What nodes add to the status of a DaemonSet.
+//! Each node's contribution to the status of a DaemonSet.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/daemon/daemon_controller.go `updateDaemonSetStatus`.
 

@@ -1,4 +1,4 @@
-//! Which nodes suit a DaemonSet, and the pod that is made for a node.
+//! Decides which nodes should run a DaemonSet's pod, and builds the pod for a node.
 //!
 //! Resources and ports do not count: the pod is made and waits, so that people see what it lacks.
 //! Neither does a cordon, nor a node that is not ready: such pods keep the node itself working.

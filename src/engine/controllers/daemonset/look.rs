@@ -1,4 +1,4 @@
-//! One look at a DaemonSet, step by step.
+//! The state machine of one DaemonSet sync.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/daemon/daemon_controller.go (`syncDaemonSet`,
 //! `syncNodes`) and update.go (`constructHistory`, `cleanupHistory`).

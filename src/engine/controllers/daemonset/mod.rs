@@ -1,4 +1,4 @@
-//! DaemonSet controller: a pod on every node that suits it.
+//! DaemonSet controller: runs a pod on every eligible node.
 //!
 //! It makes a pod for each such node and leaves the binding to the scheduler; the pod's affinity
 //! names the node. One look: claim, find the revision of the template, make and delete what differs,
@@ -9,10 +9,10 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `eligibility` | which nodes suit; the pod of one node |
-//! | `plan` | what is missing and too many; rolling updates |
-//! | `counts` `tally` | what nodes add to the status; the same, kept from look to look |
-//! | `look` | one look, step by step |
+//! | `eligibility` | eligible nodes; the pod for one node |
+//! | `plan` | pods to create and delete; rolling updates |
+//! | `counts` `tally` | each node's status counts; their cache between syncs |
+//! | `look` | the state machine of one sync |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/daemon.
 

@@ -1,4 +1,4 @@
-//! What is missing and what is too many: the standing order, and a rolling update.
+//! Plans the pods to create and delete, in steady state and in a rolling update.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/daemon/daemon_controller.go (`podsShouldBeOnNode`,
 //! `updateDaemonSetStatus`) and update.go (`rollingUpdate`).

@@ -1,4 +1,4 @@
-//! The counts of a DaemonSet, kept from look to look: only nodes on which something changed are looked at again.
+//! Caches a DaemonSet's status counts between syncs, so that only changed nodes are re-evaluated.
 //!
 //! Upstream goes through all nodes in every sync, and a look here takes that much virtual time. But with
 //! 5,000 nodes a set is looked at thousands of times while its pods start, and the answer is the same.

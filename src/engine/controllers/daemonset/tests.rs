@@ -1,4 +1,4 @@
-//! One DaemonSet on a few nodes.
+//! Tests of one DaemonSet on a few nodes.
 
 use crate::api::daemon_set::RollingUpdateDaemonSet;
 use crate::api::stateful_set::UpdateStrategyType;

@@ -1,4 +1,4 @@
-//! Revisions: which ReplicaSet stands for which rollout, and how many old ones are kept.
+//! Revision history: the revision number of each ReplicaSet, and cleanup of old ones.
 //!
 //! `kubectl rollout undo` is a patch of the template back to an older one. The old ReplicaSet of
 //! that template is found again and gets a *new* revision number; the one it had is remembered.

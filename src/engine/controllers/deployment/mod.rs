@@ -8,14 +8,14 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `sync` | one look, step by step, each write after the answer to the one before |
-//! | `revision` | finding or making the ReplicaSet of the template |
-//! | `template` | the hash of a template, and which ReplicaSet has it |
+//! | `sync` | the state machine of one sync, with sequential writes |
+//! | `revision` | finding or creating the new ReplicaSet |
+//! | `template` | the template hash and the ReplicaSet that matches it |
 //! | `rolling` `recreate` | the two strategies |
-//! | `scale` | a change of the number of replicas in the middle of a rollout |
+//! | `scale` | proportional scaling during a rollout |
 //! | `status` | counts, conditions, the progress deadline |
-//! | `history` | revision numbers, and which old ReplicaSets are kept |
-//! | `util` | bounds, sums, orders |
+//! | `history` | revision numbers and cleanup of old ReplicaSets |
+//! | `util` | bounds, sums, orderings |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/deployment/deployment_controller.go.
 

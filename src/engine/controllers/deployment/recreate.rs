@@ -1,4 +1,4 @@
-//! The strategy `Recreate`: every old pod ends before the first new one starts.
+//! The `Recreate` strategy: all old pods terminate before the first new one starts.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/deployment/recreate.go.
 

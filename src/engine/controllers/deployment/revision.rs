@@ -1,4 +1,4 @@
-//! The ReplicaSet of the present template: found and brought up to date, or made.
+//! Finds and updates, or creates, the ReplicaSet of the current template.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/deployment/sync.go (`getNewReplicaSet`).
 

@@ -1,5 +1,5 @@
-//! A rolling update's next step: the new ReplicaSet grows as far as the surge allows, then the
-//! old ones shrink as far as availability allows, unhealthy pods first.
+//! The next step of a rolling update: scales the new ReplicaSet up within `maxSurge`, then the old
+//! ones down within `maxUnavailable`, unhealthy pods first.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/deployment/rolling.go.
 

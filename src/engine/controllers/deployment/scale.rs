@@ -1,5 +1,5 @@
-//! A change of the number of replicas in the middle of a rollout: every ReplicaSet gets its share,
-//! so that the risk is spread over old and new pods as it was before.
+//! Proportional scaling during a rollout: every ReplicaSet gets its share of the change, which
+//! keeps the ratio of old to new pods.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/deployment/sync.go (`scale`, `isScalingEvent`).
 

@@ -1,5 +1,5 @@
-//! What a Deployment reports: counts over its ReplicaSets, and the conditions Available,
-//! Progressing and ReplicaFailure with Kubernetes' own reasons and sentences.
+//! Deployment status: counts over its ReplicaSets, and the conditions Available, Progressing and
+//! ReplicaFailure with Kubernetes' reasons and messages.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/deployment/{sync,progress}.go and
 //! util/deployment_util.go.

@@ -1,4 +1,4 @@
-//! One look at a Deployment, step by step.
+//! The state machine of one Deployment sync.
 //!
 //! Upstream's `syncDeployment` writes and waits, writes and waits; here each wait is a [`Plan`]
 //! with one call, and the [`Look`] keeps the objects as the API server last returned them, so

@@ -1,5 +1,4 @@
-//! Which ReplicaSet belongs to which template: the hash in its name, and the comparison that
-//! looks past that hash.
+//! Matches ReplicaSets to pod templates: the template hash in the name, and comparison ignoring it.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Rollouts from beginning to end, with the ReplicaSet controller beside.
+//! Tests of complete rollouts, together with the ReplicaSet controller.
 
 use proptest::prelude::*;
 

@@ -1,5 +1,5 @@
-//! What the rollout rules share: bounds of a rolling update, sums over ReplicaSets, their orders,
-//! and what the annotations on a ReplicaSet remember.
+//! Rollout helpers: rolling update bounds, sums and orderings of ReplicaSets, and their
+//! annotations.
 //!
 //! Everything here takes plain values, so that the conformance cases run through it unchanged.
 //!

@@ -1,4 +1,4 @@
-//! How many pods there should be, how many must be healthy, and how many are.
+//! Computes the expected, desired healthy and current healthy pod counts of a PodDisruptionBudget.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/disruption/disruption.go.
 

@@ -1,4 +1,4 @@
-//! Disruption controller: counts for every PodDisruptionBudget how many of its pods may go now.
+//! Disruption controller: computes the disruptions that each PodDisruptionBudget currently allows.
 //!
 //! It forbids nothing itself: the API server reads the number when somebody wants to evict a pod.
 //!

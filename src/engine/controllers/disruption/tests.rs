@@ -1,4 +1,4 @@
-//! Budgets over the pods of real controllers.
+//! Tests of PodDisruptionBudgets over the pods of real controllers.
 
 use crate::api::{LabelSelector, ObjectMeta, ReplicaSet};
 use crate::controllers::deployment::DeploymentController;

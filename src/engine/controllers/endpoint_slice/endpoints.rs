@@ -1,4 +1,4 @@
-//! From pods to endpoints: which pods stand behind a Service, at which ports, and how they are.
+//! Converts pods to endpoints: the pods that a Service selects, their ports and their conditions.
 //!
 //! Source: kubernetes/endpointslice:utils.go, util/controller_utils.go.
 

@@ -1,5 +1,5 @@
-//! What changed behind a Service since the last look at it, so that the next look goes only
-//! through that: a Service of thousands of pods is looked at dozens of times a second.
+//! Tracks the changes behind a Service since its last sync, so that the next sync is incremental: a
+//! Service with thousands of pods is synced dozens of times a second.
 //!
 //! The outcome is the same as that of a look at everything (a test holds it), and it takes the
 //! same virtual time: upstream's controller goes through all pods each time.

@@ -1,12 +1,12 @@
-//! EndpointSlice controller: keeps the addresses behind every Service, in slices of at most 100.
+//! EndpointSlice controller: maintains the endpoints of every Service, in slices of at most 100.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `endpoints` | from pods to endpoints, and which Services select a pod |
+//! | `endpoints` | pods to endpoints; the Services that select a pod |
 //! | `packing` | from endpoints to slices, with as few writes as possible |
-//! | `topology` | which zone should use which endpoints |
-//! | `tracker` | what was written and not seen yet |
-//! | `known` | which pods changed since the last look |
+//! | `topology` | zone hints |
+//! | `tracker` | writes not yet seen in the cache |
+//! | `known` | pods changed since the last sync |
 //!
 //! A Service without endpoints keeps one empty slice. A Service without a selector, and an
 //! ExternalName, is none of this controller's business. When somebody else changes a slice, the

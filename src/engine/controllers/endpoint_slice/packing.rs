@@ -1,4 +1,4 @@
-//! How endpoints are packed into slices: with as few writes as possible.
+//! Packs endpoints into EndpointSlices with as few writes as possible.
 //!
 //! Every write of a slice goes to every node's proxy, so slices are not balanced. Slices that must
 //! change anyway are filled first, the fullest of them first; what is left goes into one slice

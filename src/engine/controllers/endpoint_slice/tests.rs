@@ -1,4 +1,4 @@
-//! Packing as laws, and whole Services in a rig.
+//! Property tests of packing, and tests of whole Services.
 
 use proptest::prelude::*;
 

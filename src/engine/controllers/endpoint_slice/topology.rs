@@ -1,5 +1,5 @@
-//! `topology-mode: Auto`: the endpoints of a Service are shared out among the zones by their CPU, so
-//! that clients find some in their own zone and no endpoint is overrun.
+//! Topology aware routing (`topology-mode: Auto`): allocates a Service's endpoints to zones in
+//! proportion to their CPU, so that clients find some in their own zone and none is overloaded.
 //!
 //! Simplified: the shares are looked at when the Service is, not whenever a node comes or goes.
 //!

@@ -1,5 +1,5 @@
-//! Which versions of a Service's slices this controller has written, so that it never packs from
-//! a cache that does not show its own last writes, and does not start at their echo.
+//! Tracks the slice versions that this controller has written, so that it never reconciles from a
+//! stale cache and does not resync on its own writes.
 //!
 //! Source: kubernetes/endpointslice:util/endpointslice_tracker.go.
 

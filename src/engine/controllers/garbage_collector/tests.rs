@@ -1,4 +1,4 @@
-//! The garbage collector in the rig.
+//! Tests of the garbage collector.
 
 use serde_json::json;
 

@@ -1,4 +1,4 @@
-//! What is said of each object: its conditions, with the specification's own reasons.
+//! The status conditions of Gateway API objects, with the specification's reasons.
 
 use serde_json::{Value, json};
 

@@ -1,4 +1,4 @@
-//! How fast a target may grow and shrink: policies over what was changed lately, and bounds.
+//! Scaling behavior: rate policies over recent scale events, and replica bounds.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go
 //! `convertDesiredReplicasWithBehaviorRate` `calculateScaleUpLimitWithScalingRules`

@@ -1,4 +1,4 @@
-//! How the HorizontalPodAutoscaler controller is configured.
+//! The HorizontalPodAutoscaler controller's configuration.
 
 use crate::kernel::Span;
 

@@ -1,4 +1,4 @@
-//! What a metric proposes that an adapter serves: one of each pod, of another object, or from outside.
+//! Replica proposals from the metrics that an adapter serves: Pods, Object and External.
 //!
 //! Simplified: an adapter knows a metric by its name alone, whatever its selector and its object are; of a
 //! metric of pods it knows the sum, and every ready pod has an equal part.

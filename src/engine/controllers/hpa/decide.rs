@@ -1,5 +1,5 @@
-//! One look at one autoscaler as a pure step: from its spec, its target and its measurements to a
-//! number of replicas, and to what is told about it.
+//! One HorizontalPodAutoscaler sync as a pure function: from spec, target and metrics to a replica
+//! count, status and Events.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go
 //! `reconcileAutoscaler` `computeReplicasForMetrics`.

@@ -1,4 +1,4 @@
-//! What a metric of CPU or memory proposes, or why it says nothing.
+//! The replica proposal from a CPU or memory metric, or the reason why there is none.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go `computeReplicasForMetric`
 //! `computeStatusForResourceMetricGeneric`, metrics/client.go `GetResourceMetric`.

@@ -1,13 +1,13 @@
-//! HorizontalPodAutoscaler controller: as many replicas as the load needs.
+//! HorizontalPodAutoscaler controller: scales a workload's replicas to its load.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `scale` | how many replicas the target has, and which pods |
-//! | `metric` `custom` | what one metric proposes: CPU or memory; one that an adapter serves |
-//! | `replica_calc` `requests` | from measurements to a number; what pods ask for |
-//! | `stabilize` | proposals of the last minutes |
-//! | `behavior` | how fast it may go |
-//! | `decide` | one look as a pure step |
+//! | `scale` | the target's replicas and pods |
+//! | `metric` `custom` | the proposal of one metric: CPU or memory; custom or external |
+//! | `replica_calc` `requests` | the replica calculator; the pods' resource requests |
+//! | `stabilize` | the stabilization window |
+//! | `behavior` | scaling rate policies |
+//! | `decide` | one sync as a pure function |
 //! | `config` | the flags |
 //!
 //! Every 15 s each autoscaler is looked at: the metrics server is asked what the target's pods

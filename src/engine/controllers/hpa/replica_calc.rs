@@ -1,4 +1,4 @@
-//! From measurements to a number of replicas.
+//! The replica calculator: computes a replica count from metric values.
 //!
 //! The rule is `ceil(replicas × usage ÷ target)`; the rest is caution about pods that cannot be
 //! judged. Pods that are going or have failed do not count. Pods that are not ready yet, and pods

@@ -1,4 +1,4 @@
-//! What pods ask for, against which their use is held.
+//! The pods' resource requests, against which utilization is computed.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/replica_calculator.go
 //! `calculateRequests`.

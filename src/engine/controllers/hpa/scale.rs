@@ -1,4 +1,4 @@
-//! The scale of a target: how many replicas it is to have, and which pods are its own.
+//! The scale of a target: its desired replicas and its pods.
 //!
 //! The kind is looked for in the group that the target's version names. Four kinds of Kubernetes can be
 //! scaled; custom ones can if their definition says so.

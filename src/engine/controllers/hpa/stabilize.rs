@@ -1,4 +1,4 @@
-//! Proposals of the last minutes: a change is made only as far as they all asked for it.
+//! The stabilization window: scales only as far as all recent recommendations agree.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go
 //! `stabilizeRecommendation` `stabilizeRecommendationWithBehaviors`.

@@ -1,4 +1,4 @@
-//! Autoscalers in a rig, with a metrics server that answers at once.
+//! Tests of HorizontalPodAutoscalers, with a metrics server that answers immediately.
 
 use super::super::rig::{Rig, key, make_ready, web};
 use super::*;

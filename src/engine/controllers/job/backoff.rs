@@ -1,5 +1,5 @@
-//! How long a Job waits before it makes a pod in the place of a failed one: 10 s, doubled by each
-//! failure since the last success, up to 10 min.
+//! The backoff before a Job replaces a failed pod: 10 s, doubled by each failure since the last
+//! success, up to 10 min.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/job/backoff_utils.go.
 

@@ -1,5 +1,5 @@
-//! How a Job counts its pods: an end is written down by the pod's uid first, then the pod loses its
-//! finalizer, and only then does the end become part of a number.
+//! Job tracking with finalizers: a finished pod's UID is recorded first, then its finalizer is
+//! removed, and only then is it added to a counter.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go
 //! (`trackJobStatusAndRemoveFinalizers`).

@@ -1,6 +1,6 @@
-//! What a Job does next, as a pure function of what is known, in the four steps of a look: what is to
-//! be done ([`Course::begin`]), what came of it ([`Course::worked`]), which pods are counted
-//! ([`Course::count`]), and whether that was all ([`Course::counted`]).
+//! Plans a Job sync as a pure function of the cached state, in four steps: the work to do
+//! ([`Course::begin`]), its results ([`Course::worked`]), the pods to count ([`Course::count`]),
+//! and whether the Job is finished ([`Course::counted`]).
 //!
 //! Every pod carries a finalizer until its end stands in the Job's status, so that no end is lost or
 //! counted twice, whoever deletes the pod.

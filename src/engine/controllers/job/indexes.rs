@@ -1,4 +1,4 @@
-//! The numbers of an indexed Job: sets of them in a few intervals, and those that pods carry.
+//! Completion indexes of an Indexed Job: sets stored as intervals, and the index of a pod.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/job/indexed_job_utils.go.
 

@@ -1,4 +1,4 @@
-//! One look at a Job, step by step: the calls around [`Course`].
+//! The state machine of one Job sync: the API calls around [`Course`].
 
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -1,18 +1,18 @@
-//! Job controller: pods that have an end, until enough of them have ended well.
+//! Job controller: runs pods to completion until enough of them have succeeded.
 //!
 //! Soft state: what was made, deleted or released and is not yet seen in the cache, and how many pods
 //! failed since the last success. A restarted controller waits less after a failure, once.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `course` | what to do next, and which ends count: a pure function of what is known |
-//! | `look` | the calls around it |
-//! | `count` | counting the pods that have ended |
-//! | `pods` | the pods that are made |
-//! | `policy` | rules about failed pods; early success |
-//! | `indexes` `per_index` | indexed Jobs, and failures that count for each index |
-//! | `backoff` | waiting after failures |
-//! | `ttl` | deleting Jobs that are over: a controller of its own |
+//! | `course` | plans a sync as a pure function of the cached state |
+//! | `look` | the API calls of one sync |
+//! | `count` | counting finished pods |
+//! | `pods` | building pods |
+//! | `policy` | pod failure policy; success policy |
+//! | `indexes` `per_index` | Indexed Jobs; per-index failure counts |
+//! | `backoff` | backoff after failures |
+//! | `ttl` | the separate controller that deletes finished Jobs |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/job.
 

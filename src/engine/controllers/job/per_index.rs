@@ -1,5 +1,5 @@
-//! Failures that count for each index (`backoffLimitPerIndex`): a pod carries how often its index has
-//! failed, so a failed one stays until its successor has learnt the number.
+//! Per-index failure counts (`backoffLimitPerIndex`): a pod carries its index's count, so a failed
+//! pod is kept until its replacement has inherited it.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/job/{indexed_job_utils,backoff_utils}.go.
 

@@ -1,4 +1,4 @@
-//! The pods of a Job.
+//! Builds the pods of a Job.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go (`manageJob`) and
 //! indexed_job_utils.go (`addCompletionIndexEnvVariables`).

@@ -1,4 +1,4 @@
-//! What a failed pod means to its Job, and when an indexed Job has done enough.
+//! A Job's pod failure policy, and the success policy of an Indexed Job.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/job/{pod_failure_policy,success_policy}.go.
 

@@ -1,4 +1,4 @@
-//! One Job and its pods.
+//! Tests of one Job and its pods.
 
 use crate::api::job::{COMPLETE, CompletionMode, FAILED};
 use crate::api::job_policy::{

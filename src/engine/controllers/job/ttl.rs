@@ -1,4 +1,4 @@
-//! Deletes Jobs some time after their end (`ttlSecondsAfterFinished`).
+//! TTL-after-finished controller: deletes finished Jobs after `ttlSecondsAfterFinished`.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/ttlafterfinished/ttlafterfinished_controller.go.
 

@@ -1,4 +1,4 @@
-//! How the node lifecycle controller is configured.
+//! The node lifecycle controller's configuration.
 
 use crate::kernel::Span;
 

@@ -1,4 +1,5 @@
-//! What follows from a look at a node: its status, its taints, the marks on its pods.
+//! The updates after a node health check: the node's status, its taints, and marking its pods not
+//! ready.
 
 use std::sync::Arc;
 

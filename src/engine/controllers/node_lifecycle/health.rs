@@ -1,4 +1,4 @@
-//! Whether a node is still heard of, and what its conditions say when it is not.
+//! Node health monitoring: detects missing heartbeats and computes the resulting conditions.
 //!
 //! The controller never compares its clock with the kubelet's: it notes the moment at which *it*
 //! saw the Lease or the Ready condition change, and measures silence from there.

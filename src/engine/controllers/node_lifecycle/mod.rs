@@ -1,10 +1,10 @@
-//! Node lifecycle controller: decides that a node is gone, and says so in conditions and taints.
+//! Node lifecycle controller: detects failed nodes and marks them with conditions and taints.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `health` | how long a node may be silent, and its conditions when it is |
-//! | `zone` | how fast the nodes of a zone may be emptied |
-//! | `taints` | which taints the conditions ask for |
+//! | `health` | the heartbeat grace period, and the conditions after it |
+//! | `zone` | per-zone eviction rates |
+//! | `taints` | taints derived from conditions |
 //! | `config` | the flags |
 //!
 //! The death of a node, step by step: its Lease is no longer renewed; 50 s later a look at all

@@ -1,4 +1,4 @@
-//! Which taints a node's conditions ask for.
+//! Derives a node's taints from its conditions.
 //!
 //! NoSchedule taints follow the conditions at once. NoExecute taints empty a node, so they wait
 //! for their turn; only the change from one to the other, and taking them off, is done at once.

@@ -1,4 +1,4 @@
-//! The death of nodes, step by step, with the taint eviction controller beside.
+//! Tests of node failures, step by step, together with the taint eviction controller.
 
 use super::super::rig::{Rig, key};
 use super::super::runner::Runner;

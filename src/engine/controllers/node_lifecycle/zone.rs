@@ -1,4 +1,4 @@
-//! Zones: how many nodes of one may be emptied, and how fast.
+//! Zone states and the per-zone rate limits of node evictions.
 //!
 //! When many nodes of a zone fall silent at once, probably not the nodes are broken but the
 //! network; then emptying them would only make things worse. So the controller goes slower when a

@@ -1,4 +1,4 @@
-//! The StatefulSet that a Prometheus or an Alertmanager stands for.
+//! Builds the StatefulSet of a Prometheus or an Alertmanager.
 //!
 //! Simplified: the servers get no arguments, and no init container writes their configuration. What else
 //! could change the pods is told by [`unknown_fields`].

@@ -1,4 +1,4 @@
-//! The list of controllers.
+//! Tests of the list of controllers.
 
 use super::*;
 

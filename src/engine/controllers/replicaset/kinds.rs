@@ -1,4 +1,4 @@
-//! What is looked after as a ReplicaSet is: a ReplicationController differs only in its selector.
+//! Treats ReplicaSets and ReplicationControllers alike: they differ only in their selector.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/replication/conversion.go.
 

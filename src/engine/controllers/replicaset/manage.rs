@@ -1,4 +1,4 @@
-//! Making the pods that are missing and deleting those that are too many.
+//! Creates missing pods and deletes surplus ones.
 //!
 //! Pods are made in batches of 1, 2, 4, 8 …: when the first one is refused (a quota, an admission
 //! rule), the others would be too, and the API server is spared the storm.

@@ -1,4 +1,4 @@
-//! ReplicaSet controller: as many pods as are wanted, no more and no fewer.
+//! ReplicaSet controller: maintains exactly the desired number of pods.
 //!
 //! One look at a ReplicaSet: claim pods, make or delete what differs, count, report. What was made
 //! or deleted and is not yet seen in the cache is *expected*; until it is seen nothing more is
@@ -9,10 +9,10 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `manage` | making pods in growing batches, deleting them in the order of `ranking` |
-//! | `ranking` | which pod goes first |
+//! | `manage` | creating pods in slow-start batches, deleting them in the order of `ranking` |
+//! | `ranking` | the deletion order of pods |
 //! | `status` | counts and the condition ReplicaFailure |
-//! | `kinds` | ReplicationControllers, which are looked after in the same way |
+//! | `kinds` | ReplicationControllers, which are reconciled in the same way |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/replicaset/replica_set.go.
 

@@ -1,4 +1,4 @@
-//! Which pod goes first when a ReplicaSet shrinks: the one that is missed least.
+//! Ranks pods for deletion when a ReplicaSet scales down, least valuable first.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/controller_utils.go (`ActivePodsWithRanks`) and
 //! pkg/controller/replicaset/replica_set.go (`getPodsToDelete`).

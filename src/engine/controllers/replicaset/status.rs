@@ -1,4 +1,4 @@
-//! What a ReplicaSet reports: how many pods there are, and the condition ReplicaFailure.
+//! ReplicaSet status: pod counts and the condition ReplicaFailure.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/replicaset/replica_set_utils.go.
 

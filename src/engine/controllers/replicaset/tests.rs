@@ -1,4 +1,4 @@
-//! One ReplicaSet and its pods.
+//! Tests of one ReplicaSet and its pods.
 
 use crate::api::reasons::REPLICA_FAILURE;
 use crate::api::{Kind, PodPhase, ReplicationController};

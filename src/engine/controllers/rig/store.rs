@@ -1,4 +1,4 @@
-//! The API server of the rig: a map, and what its watches have still to show.
+//! The test harness's API server: a map of objects and the pending watch events.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! What a StatefulSet does next: which pods are made, mended and deleted, in which order.
+//! Plans a StatefulSet sync: the pods to create, repair and delete, and their order.
 //!
 //! A pure function of what is known. With `OrderedReady` pods wait for each other: one is made when
 //! all before it are available, one is deleted when all are, and whatever is not ready stops

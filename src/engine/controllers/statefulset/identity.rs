@@ -1,4 +1,4 @@
-//! Who a pod of a StatefulSet is: its name, its number, its claims.
+//! The identity of a StatefulSet pod: its name, ordinal and claims.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/statefulset/stateful_set_utils.go.
 

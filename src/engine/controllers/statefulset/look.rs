@@ -1,4 +1,4 @@
-//! One look at a StatefulSet, step by step.
+//! The state machine of one StatefulSet sync.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/statefulset/stateful_set{,_control}.go and
 //! stateful_pod_control.go (the Events).

@@ -1,4 +1,4 @@
-//! StatefulSet controller: pods with names, an order, and claims of their own.
+//! StatefulSet controller: manages ordered pods with stable names and their own claims.
 //!
 //! One look: claim pods and revisions, find the revision of the template, decide ([`control`]), do
 //! it phase by phase, report, delete old revisions.
@@ -7,11 +7,11 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `control` | what to do next |
-//! | `identity` | names, numbers, claims of the pods |
-//! | `retention` | who takes claims along |
+//! | `control` | plans the next actions |
+//! | `identity` | names, ordinals and claims of the pods |
+//! | `retention` | the PVC retention policy |
 //! | `status` | the counts |
-//! | `look` | one look, step by step |
+//! | `look` | the state machine of one sync |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/statefulset.
 

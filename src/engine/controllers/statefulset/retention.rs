@@ -1,4 +1,5 @@
-//! What becomes of claims whose pod or set goes: they belong to whoever takes them along.
+//! The PVC retention policy: sets owner references so that claims are deleted with their pod or
+//! set.
 //!
 //! A claim that shall go with the set is owned by the set; one that shall go when the set shrinks
 //! is owned by its pod, as soon as that pod is too many. The garbage collector does the rest.

@@ -1,4 +1,4 @@
-//! What a StatefulSet reports.
+//! Computes the status of a StatefulSet.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/statefulset/stateful_set_control.go
 //! (`computeReplicaStatus`) and stateful_set_utils.go (`completeUpdate`).

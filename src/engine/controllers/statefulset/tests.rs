@@ -1,4 +1,4 @@
-//! One StatefulSet and its pods.
+//! Tests of one StatefulSet and its pods.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Claims and volumes find each other.
+//! Tests of binding claims to volumes.
 
 use super::super::rig::{Rig, key};
 use super::*;

@@ -1,4 +1,4 @@
-//! The room of a driver: a new volume takes of it, and a deleted one gives it back.
+//! A CSI driver's storage capacity: provisioning a volume consumes it, and deleting one frees it.
 //!
 //! Simplified: upstream the driver knows its room, and the CSIStorageCapacity follows it; here that object is
 //! all that is known. A volume that grows takes nothing more.

@@ -1,4 +1,4 @@
-//! Volumes are made when somebody needs them.
+//! Tests of dynamic provisioning.
 
 use super::super::rig::{Rig, key};
 use super::super::runner::Runner;
