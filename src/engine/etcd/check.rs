@@ -1,4 +1,4 @@
-//! What is refused before it reaches the log: the shape of a request, not the state of the store.
+//! Stateless validation of requests before they reach the Raft log.
 //!
 //! Source: etcd-io/etcd:server/etcdserver/api/v3rpc/key.go.
 

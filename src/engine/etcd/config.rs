@@ -1,4 +1,4 @@
-//! The settings of an etcd member, each default once, with its source.
+//! The configuration of an etcd member: each default once, with its source.
 
 use crate::etcd::check::RequestLimits;
 use crate::etcd::store::StoreConfig;

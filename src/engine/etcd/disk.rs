@@ -1,4 +1,4 @@
-//! The disk of one member: all that survives a crash.
+//! The disk of one member: the state that survives a crash.
 //!
 //! One fsync is under way at a time, and it covers everything that had gathered when it began
 //! (group commit): while it runs, Raft hands out nothing new, just as etcd's one loop over

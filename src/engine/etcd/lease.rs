@@ -1,4 +1,4 @@
-//! Leases: keys that vanish together when nobody renews what holds them.
+//! Leases: the keys attached to one are deleted together when it is not renewed.
 //!
 //! Which leases exist, and which keys they hold, is replicated. *When* a lease ends is not: only
 //! the leader's clock counts. It asks for the revocation through the log, and only that deletes

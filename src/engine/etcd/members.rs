@@ -1,4 +1,4 @@
-//! The members of one cluster of etcd, and the versions that they have in common.
+//! The members of one etcd cluster, and the key versions that they share.
 //!
 //! What a store contains follows from the commands applied to it, and all members apply the same
 //! ones, a moment after each other. So their versions are kept once and lent to the member that

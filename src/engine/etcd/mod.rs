@@ -4,13 +4,13 @@
 //! |---|---|
 //! | `config` | the settings, each default once |
 //! | `member` | the actor: Raft, disk, clients, each in a file of its own |
-//! | `members` | all members of a cluster, and what they have in common |
-//! | `disk` | what survives a crash, and how long that takes |
+//! | `members` | all members of a cluster and their shared data |
+//! | `disk` | durable state and write latency |
 //! | `store` | the multi-version store: revisions, ranges, transactions, compaction; pure and deterministic |
-//! | `lease` | leases and when the leader's clock ends them |
-//! | `watch` | who on this member is interested in which keys |
-//! | `check` | what is refused before it reaches the log |
-//! | `route` | which requests enter the log, which the store answers by itself |
+//! | `lease` | leases and their expiry on the leader |
+//! | `watch` | this member's watchers, by key |
+//! | `check` | request validation before the log |
+//! | `route` | routing of requests to the log or the local store |
 //!
 //! Imports: kernel, raft, wire
 //! Floor: 3

@@ -1,4 +1,4 @@
-//! Which way a request takes through a member: into the log, to the leader, or to its own store.
+//! Routes a request within a member: to the Raft log, to the leader, or to the local store.
 //!
 //! Source: etcd-io/etcd:server/etcdserver/v3_server.go.
 

@@ -1,4 +1,4 @@
-//! Applying what is committed: store, watches, answers, leases, snapshots.
+//! Applies committed entries: store, watches, responses, leases, snapshots.
 //!
 //! Source: etcd-io/etcd:server/etcdserver/server.go `applyAll`, `applyEntryNormal`, `snapshot`.
 

@@ -1,4 +1,4 @@
-//! Questions that only the leader can answer: how long a lease lives, and its renewal.
+//! Forwards lease time-to-live and renewal requests to the leader, which alone can answer them.
 //!
 //! A follower passes them on, as often as it takes, until the request's time is over.
 //! Source: etcd-io/etcd:server/etcdserver/v3_server.go `LeaseRenew`, `LeaseTimeToLive`.

@@ -1,4 +1,4 @@
-//! Changing the members: what is refused before it reaches the log, and what follows from it.
+//! Membership changes: the checks before they reach the log, and their effects.
 //!
 //! Source: etcd-io/etcd:server/etcdserver/server.go (`mayAddMember`, `mayRemoveMember`,
 //! `mayPromoteMember`, `isLearnerReady`), with `--strict-reconfig-check`, which is on by default.

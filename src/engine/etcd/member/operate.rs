@@ -1,4 +1,4 @@
-//! Requests about the member itself: status, defragmentation, hand-over of leadership.
+//! Maintenance requests to one member: status, defragmentation, leadership transfer.
 //!
 //! Source: etcd-io/etcd:server/etcdserver/api/v3rpc/maintenance.go.
 

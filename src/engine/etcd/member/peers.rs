@@ -1,4 +1,4 @@
-//! What Raft hands out: messages to peers, writes for the disk, facts for observers.
+//! Processes Raft's output: messages to peers, disk writes, facts for observers.
 //!
 //! A leader's messages leave while its own disk still works; everything that another member
 //! says waits until its fsync is done. That is how etcd does it, and it matters: a vote takes a

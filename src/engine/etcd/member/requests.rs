@@ -1,4 +1,4 @@
-//! Requests of clients: what each has to wait for, and for how long.
+//! Pending client requests: the condition that each waits for, and its timeout.
 //!
 //! A change is proposed and answered when it comes out of the log here. Without a leader it waits
 //! outside Raft until there is one; a proposal that was forwarded to a leader that died is simply

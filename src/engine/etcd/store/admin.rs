@@ -1,4 +1,4 @@
-//! Everything but reading and writing keys: compaction, leases, alarms, hash, size.
+//! Store operations other than key reads and writes: compaction, leases, alarms, hash, size.
 
 use super::Store;
 use super::versions::Step;

@@ -1,4 +1,4 @@
-//! The changes of the store in the order they happened: what a watch from the past is fed from.
+//! The store's changes in revision order, which serve watches from past revisions.
 //!
 //! The log is cut into chunks behind `Arc`s. A full chunk never changes again, so a clone of the
 //! world shares it, and compaction drops whole chunks at a time.

@@ -1,4 +1,4 @@
-//! The whole store as one value, for a member that has fallen behind the log.
+//! A snapshot of the whole store, for a member that has fallen behind the log.
 //!
 //! Source: etcd-io/etcd:server/etcdserver/snapshot_merge.go (there, a copy of the database file).
 

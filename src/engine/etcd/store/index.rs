@@ -1,4 +1,4 @@
-//! Every key with the versions of it that are still known.
+//! The key index: every key with its uncompacted versions.
 //!
 //! A hash table finds a key at once, which is what writes need; a sorted map beside it serves
 //! intervals. Both lead to a place in one table of entries. Keys are added and removed rarely

@@ -1,4 +1,4 @@
-//! Who belongs to the cluster: a part of what the log makes, like the keys.
+//! Cluster membership, which is replicated through the log like the keys.
 //!
 //! Source: etcd-io/etcd:server/etcdserver/api/membership/cluster.go.
 

@@ -1,4 +1,4 @@
-//! The multi-version store of one member: the state machine behind the Raft log.
+//! The multi-version (MVCC) store of one member: the state machine behind the Raft log.
 //!
 //! It is a pure function of the commands applied to it: [`Store::apply`] takes a command and
 //! gives the answer and the events, and members that applied the same commands are equal (their
@@ -7,15 +7,15 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `versions` | what members that have applied the same log have in common |
+//! | `versions` | the data shared by members that have applied the same log |
 //! | `index` | every key with its known versions |
 //! | `history` | all changes in order, for watches |
-//! | `range` | reading an interval |
+//! | `range` | range reads |
 //! | `write` | putting and deleting, one revision per command |
-//! | `txn` | guards and branches |
+//! | `txn` | comparisons and branches |
 //! | `space` | size, quota |
-//! | `image` | the whole store, to be sent to a member that lags |
-//! | `membership` | who belongs to the cluster |
+//! | `image` | snapshots for a member that lags |
+//! | `membership` | cluster membership |
 //! | `admin` | compaction, leases, alarms, hash |
 
 mod admin;

@@ -1,4 +1,4 @@
-//! Reading an interval: revision, order, limit and filters, in etcd's order of doing things.
+//! Range reads: revision, sorting, limit and filters, applied in etcd's order.
 //!
 //! Source: etcd-io/etcd:server/etcdserver/txn/range.go.
 

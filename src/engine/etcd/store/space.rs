@@ -1,4 +1,4 @@
-//! How large the store is, and what a command would add.
+//! Size accounting for the space quota: the store's size and the cost of a command.
 
 use crate::wire::etcd::{KeyValue, Mutation, PutRequest, RequestOp, TxnRequest};
 

@@ -1,4 +1,5 @@
-//! Transactions: judge every guard, choose the branches, check them, then do it all at once.
+//! Transactions: evaluates the comparisons, chooses and checks the branches, then applies
+//! atomically.
 //!
 //! All guards, also those of nested transactions, see the state before the transaction. A check
 //! that fails fails the whole: nothing is applied.

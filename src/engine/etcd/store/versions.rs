@@ -1,4 +1,4 @@
-//! What is large in a store: every version of every key, and their order.
+//! The bulk of a store's data: every version of every key, and their order.
 //!
 //! Members that have applied the same commands have the same versions, so a cluster keeps them once
 //! (see `etcd::members`). Whoever comes to a command first writes; what it gave is kept as a

@@ -1,4 +1,4 @@
-//! Changing the store: everything one command changes becomes one revision.
+//! Writes to the store: all changes of one command form one revision.
 //!
 //! Source: etcd-io/etcd:server/storage/mvcc/kvstore_txn.go.
 

@@ -1,4 +1,4 @@
-//! Watches, one at a time.
+//! Tests of individual watches.
 
 use super::*;
 use crate::etcd::store::StoreConfig;
