@@ -1,4 +1,4 @@
-//! The Docker engine of one machine, with the names that its containers know each other by.
+//! The Docker engine of one machine, with name resolution between its containers.
 
 use std::sync::Arc;
 

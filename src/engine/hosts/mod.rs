@@ -1,4 +1,4 @@
-//! The world before Kubernetes: plain machines, a Docker engine on each, and a person.
+//! A deployment without Kubernetes: plain machines, a Docker engine on each, and an administrator.
 //!
 //! Nobody here keeps a wish and compares it with what there is. A container runs because somebody
 //! typed `docker run`; when it ends, it is down until somebody sees it and types again. The machines
@@ -7,10 +7,10 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `plan` | what is run by hand, and how the person lives |
+//! | `plan` | the containers to run and the administrator's schedule |
 //! | `docker` | the Docker engine of one machine, its network, its script |
-//! | `person` | looks, finds, types: one thing after the other, and not at night |
-//! | `watch` | what the person does and believes, for who looks on |
+//! | `person` | the administrator: inspects and repairs, sequentially and not at night |
+//! | `watch` | the administrator's activity and beliefs, for observers |
 //!
 //! Floor: 3
 //! Imports: kernel, api, wire

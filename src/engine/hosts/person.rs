@@ -1,4 +1,4 @@
-//! The person: looks at the machines, finds what is wrong, and mends it, one thing after the other.
+//! The human administrator: inspects the machines, finds failures, and repairs them one at a time.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

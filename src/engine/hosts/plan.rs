@@ -1,4 +1,4 @@
-//! What is run by hand, and how the person who does it lives.
+//! The configuration of a manual deployment: its containers and the administrator's schedule.
 
 use crate::api::Str;
 use crate::kernel::Span;

@@ -1,4 +1,4 @@
-//! What the person does and believes, for who looks on.
+//! The administrator's current activity and beliefs, for observers.
 
 use crate::api::Str;
 use crate::kernel::SimTime;
