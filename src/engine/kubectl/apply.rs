@@ -1,4 +1,4 @@
-//! `kubectl apply`: each object is looked up, then made, or changed by a three-way merge.
+//! `kubectl apply`: gets each object, then creates it or updates it by a three-way merge.
 //!
 //! kubectl writes what it applied into an annotation. When it applies again it compares three
 //! versions: what was applied last, what is applied now, and what is there. A field that was applied

@@ -1,5 +1,5 @@
-//! `kubectl drain`: the node is cordoned, then every pod is asked to go, again and again while its
-//! disruption budget holds it, and waited for.
+//! `kubectl drain`: cordons the node, evicts every pod, retries while a PodDisruptionBudget blocks
+//! the eviction, and waits for the pods to terminate.
 //!
 //! All pods go at once: each has its own next moment, and the earliest is served first.
 //!

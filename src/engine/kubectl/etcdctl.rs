@@ -1,4 +1,4 @@
-//! `etcdctl`, which the same person types: it asks a member of etcd without the API server.
+//! `etcdctl`, run by the same user: sends requests to an etcd member, bypassing the API server.
 //!
 //! Source: etcd-io/etcd:etcdctl/ctlv3/command.
 

@@ -1,4 +1,4 @@
-//! A careless program that runs beside kubectl: it lists everything, and as soon as it has it, again.
+//! A misbehaving client beside kubectl that lists everything in a tight loop.
 //!
 //! Whoever is refused asks again, too: the program looks at no error.
 

@@ -1,4 +1,4 @@
-//! Each command's program: which call comes first, and what an answer leads to.
+//! The state machine of each kubectl command: its first request, and the step after each response.
 
 use std::sync::Arc;
 

@@ -1,5 +1,5 @@
-//! The three-way merge of `kubectl apply`: what is there, without what was applied last and no longer
-//! is, with what is applied now.
+//! The three-way merge of `kubectl apply`: the live object, minus fields removed since the last
+//! applied configuration, plus the new configuration.
 //!
 //! Some lists are merged item by item, so that what somebody else has put there stays. kubectl writes
 //! the difference as a strategic merge patch with its directives (`$setElementOrder`, `$retainKeys`,

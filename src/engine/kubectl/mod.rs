@@ -1,4 +1,4 @@
-//! The person at the keyboard: kubectl's commands as the calls that the real kubectl makes.
+//! The simulated kubectl: runs a user's commands as the API requests that the real kubectl makes.
 //!
 //! It has no special powers: it connects through the balancer like everybody, waits
 //! for answers, and sees errors. A command is a small program (`Job`): each answer decides the

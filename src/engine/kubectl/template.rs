@@ -1,4 +1,5 @@
-//! `kubectl set image` and `rollout restart` on a StatefulSet or DaemonSet: one field of its template.
+//! `kubectl set image` and `rollout restart` on a StatefulSet or DaemonSet: changes one field of
+//! its pod template.
 
 use serde_json::{Value, json};
 

@@ -1,4 +1,4 @@
-//! What a drain deletes, and what it refuses.
+//! Tests of the pods that a drain deletes or refuses to delete.
 
 use super::*;
 use serde_json::{Value, json};
