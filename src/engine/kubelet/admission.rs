@@ -1,4 +1,4 @@
-//! Whether a pod that the API server gave to this node can run on it.
+//! Kubelet admission: checks that a pod bound to this node can run on it.
 //!
 //! The scheduler decided with what it knew; the kubelet looks once more, because two schedulers,
 //! a static placement or a changed node can make that wrong.

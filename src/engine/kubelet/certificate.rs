@@ -1,4 +1,5 @@
-//! The kubelet's client certificate: by it the API server knows the node, until its time is over.
+//! The kubelet's client certificate, which authenticates the node until it expires, and its
+//! rotation.
 //!
 //! The kubelet asks for a new one when 70 to 90 % of that time have passed. Two controllers of the controller
 //! manager approve the request and sign it. Where nobody does, or `rotateCertificates` is off, the API server

@@ -1,4 +1,4 @@
-//! What a kubelet is configured with, and what distinguishes its node.
+//! The kubelet's configuration and the properties of its node.
 
 use std::sync::Arc;
 

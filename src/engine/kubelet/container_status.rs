@@ -1,4 +1,4 @@
-//! What is reported of one container.
+//! Computes the status of one container.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `convertToAPIContainerStatuses`.
 

@@ -1,4 +1,4 @@
-//! The environment of a container: it is made when the container is, and stays as it was then.
+//! Resolves a container's environment variables once, when the container is created.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `makeEnvironmentVariables`.
 

@@ -1,5 +1,5 @@
-//! Evicts pods when the node runs short of memory, disk, inodes or process numbers, and those that write
-//! more than they may.
+//! The eviction manager: evicts pods when the node is low on memory, disk, inodes or PIDs, and pods
+//! that exceed their storage limits.
 //!
 //! One pod goes at a time, and the next look comes when it has ended: perhaps that was enough. Its
 //! object stays, as Failed; whoever owns it makes another one, which finds its way to a node that the

@@ -1,5 +1,5 @@
-//! Files made of ConfigMaps and Secrets follow them: each pod is looked at again every one to one
-//! and a half minutes. Environment variables do not; they are made with their container.
+//! Refreshes ConfigMap and Secret volumes at each pod resync, every 60 to 90 seconds. Environment
+//! variables are not refreshed; they are set when the container is created.
 //!
 //! Simplified: when the object is gone, the files stay as they were, as in life, but nobody warns
 //! of it.

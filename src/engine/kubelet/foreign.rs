@@ -1,5 +1,5 @@
-//! What a Linux machine with nothing but a kubelet cannot run or mount: pods for another system,
-//! kernel settings that would reach beyond the pod, volumes whose drivers somebody must install.
+//! Pod features that a plain Linux node cannot run or mount: another operating system, unsafe
+//! sysctls, and volumes whose drivers must be installed.
 //!
 //! Simplified: these fields are read from what was kept of the pod, since nothing else asks for them;
 //! a driver that the manifests install is not seen.

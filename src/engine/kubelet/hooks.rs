@@ -1,5 +1,5 @@
-//! The postStart hook: a container does not count as running before it has ended, and is killed
-//! when it fails. (The preStop hook stands in `stop`.)
+//! The postStart hook: a container does not count as running until the hook has finished, and is
+//! killed if it fails. (The preStop hook is in `stop`.)
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/kuberuntime/kuberuntime_container.go
 //! `startContainer`, pkg/kubelet/lifecycle/handlers.go.

@@ -1,4 +1,4 @@
-//! What all workers of a kubelet share: the way to the API and to the runtime, events, timers.
+//! The context shared by all pod workers: the API and runtime clients, Events, timers.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What may be the name of an image.
+//! Validates image references.
 //!
 //! Source: distribution/reference:{normalize,regexp,reference}.go; opencontainers/go-digest:{digest,
 //! algorithm}.go.

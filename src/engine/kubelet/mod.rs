@@ -1,4 +1,4 @@
-//! The kubelet: makes what the API server says of a node's pods come true, and tells it what is.
+//! The kubelet: runs the pods bound to its node and reports their status to the API server.
 //!
 //! It watches the pods of its node. For each it has a worker that does one thing at a time: make
 //! the sandbox, fetch an image, make and start a container; after that it listens to what the
@@ -18,24 +18,24 @@
 //! | `sync` | what to do next for a pod |
 //! | `volumes` `files` | ConfigMaps and Secrets as files: FailedMount; files that follow them |
 //! | `start` | the steps of starting a container |
-//! | `image_name` `pulls` | names of images; fetching them, one at a time |
+//! | `image_name` `pulls` | image references; serial image pulls |
 //! | `environment` `user` | environment variables, `runAsNonRoot`: CreateContainerConfigError |
 //! | `sources` | the ConfigMaps and Secrets that pods refer to |
 //! | `hooks` | postStart |
-//! | `static_pods` | pods from files of the machine |
-//! | `network` | who sets up the network of the pods |
-//! | `stop` | the graceful end of a pod, with preStop |
-//! | `pressure` `eviction` | memory and disk that run short: the rules; who is sent away |
-//! | `resize` | other resources for a pod that runs |
-//! | `restart_all` | a pod that begins anew, by a rule of a container |
-//! | `shutdown` | the node goes off in order |
-//! | `relist` | what happened to containers (PLEG) |
+//! | `static_pods` | static pods |
+//! | `network` | pod network readiness |
+//! | `stop` | graceful pod termination, with preStop |
+//! | `pressure` `eviction` | node-pressure eviction: the rules; the eviction manager |
+//! | `resize` | in-place pod resize |
+//! | `restart_all` | `RestartAllContainers`, triggered by a container's restart rule |
+//! | `shutdown` | graceful node shutdown |
+//! | `relist` | the pod lifecycle event generator (PLEG) |
 //! | `probes` `thresholds` | probes |
-//! | `reports` | statuses, written when they changed |
-//! | `phase` `restart` `container_status` `status` | what is so, as pure functions |
-//! | `words` | how Go prints lists and durations |
-//! | `certificate` | by what the API server knows the kubelet, and how long |
-//! | `node` `node_status` | the Node object and its Lease; its status, when somebody else wrote it |
+//! | `reports` | the status manager |
+//! | `phase` `restart` `container_status` `status` | status computation, as pure functions |
+//! | `words` | Go's formatting of lists and durations |
+//! | `certificate` | the client certificate and its expiry |
+//! | `node` `node_status` | the Node object and its Lease; node status updates |
 //!
 //! Floor: 3
 //! Imports: kernel, api, wire, client

@@ -1,5 +1,5 @@
-//! The network of a machine's pods: an agent among them sets it up when it first runs there, and leaves
-//! a file that says so. Before that the node is not ready, and only pods on the host's network start.
+//! Pod network readiness: a network agent pod writes the CNI configuration when it first runs on
+//! the node. Until then the node is not ready, and only host-network pods start.
 //!
 //! Simplified: the agent has written its file as soon as its container runs. Where a cluster has no
 //! agent, its pods have their network all the same.

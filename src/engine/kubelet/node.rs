@@ -1,4 +1,4 @@
-//! The Node object and its Lease: how the cluster knows that this node is there.
+//! Node registration and the node Lease, the kubelet's heartbeat.
 //!
 //! The Lease says "alive" each ten seconds and is small; the Node says how the node is, and is
 //! written every five minutes or when something changed (`node_status`).

@@ -1,5 +1,5 @@
-//! The status of this kubelet's own node: looked at each ten seconds, and written when the API
-//! server shows it otherwise, or when nothing was written for five minutes.
+//! Node status updates: checked every ten seconds, and written when the API server's copy differs
+//! or after five minutes without a write.
 //!
 //! A look costs the API server a reading in life, and nothing here: the kubelet watches its own
 //! Node, so it looks only when somebody else has written there. That happens after a silence, when

@@ -1,4 +1,4 @@
-//! Where a pod stands in its life: one word made of the states of all its containers.
+//! Computes a pod's phase from the states of its containers.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `getPhase`.
 

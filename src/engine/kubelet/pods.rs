@@ -1,4 +1,4 @@
-//! Pods come, change and go.
+//! Handles pod additions, updates and deletions.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What runs short on a node, and whom that costs his place: the rules, without any doing.
+//! The rules of node-pressure eviction, without side effects: thresholds and the ranking of pods.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/eviction/{eviction_manager,helpers}.go.
 

@@ -1,4 +1,4 @@
-//! Probes: asked at intervals, counted, acted upon.
+//! Runs probes periodically, counts their results, and acts on them.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/prober/{worker,prober_manager}.go.
 

@@ -1,4 +1,4 @@
-//! Images are fetched one at a time; the others wait in the order of asking.
+//! The serial image puller: pulls one image at a time, in request order.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/images/puller.go `serialImagePuller`.
 

@@ -1,4 +1,4 @@
-//! What happened to containers: the pod lifecycle event generator (PLEG).
+//! The pod lifecycle event generator (PLEG): detects container state changes.
 //!
 //! The real kubelet asks the runtime for all containers each second and looks what is different.
 //! Here the runtime tells what changed, and the kubelet looks at it at the same whole seconds of

@@ -1,4 +1,4 @@
-//! Statuses, written when they changed: the status manager.
+//! The status manager: writes pod statuses to the API server when they change.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/status/status_manager.go.
 

@@ -1,5 +1,5 @@
-//! Other resources for a pod that runs: what is wanted is set aside first, as soon as there is room,
-//! and then given to the containers, to some only with a new start.
+//! In-place pod resize: allocates the desired resources as soon as they fit, then applies them to
+//! the containers, restarting those that require it.
 //!
 //! Simplified: upstream looks every three minutes, too, whether there is room; here whenever something
 //! happens on the node. What was set aside is read from the pod's status, not from the node's disk.

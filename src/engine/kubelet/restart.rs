@@ -1,4 +1,4 @@
-//! Whether a container is started (again).
+//! Decides whether a container should be started or restarted.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/container/helpers.go `ShouldContainerBeRestarted`.
 

@@ -1,4 +1,4 @@
-//! The action `RestartAllContainers`: a pod begins anew, in its old sandbox and with its volumes.
+//! The `RestartAllContainers` action: restarts a pod in place, keeping its sandbox and volumes.
 //!
 //! All containers are killed without grace and without hooks; then the init containers run again, and after
 //! them the others.

@@ -1,5 +1,5 @@
-//! The machine goes off in order: the kubelet holds it back until the pods have ended, first the usual
-//! ones, then the critical ones.
+//! Graceful node shutdown: the kubelet delays it until the pods have terminated, regular pods
+//! first, then critical ones.
 //!
 //! Without `shutdownGracePeriod` (the default) it holds nothing back, and the pods die with the
 //! machine.

@@ -1,4 +1,4 @@
-//! ConfigMaps and Secrets that the node's pods refer to.
+//! The cache of ConfigMaps and Secrets that the node's pods reference.
 //!
 //! Simplified: the real kubelet watches each object that one of its pods refers to and looks at
 //! its own copy. Here it reads the object when it needs it, and keeps the copy for the time when

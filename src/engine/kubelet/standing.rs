@@ -1,5 +1,5 @@
-//! What a kubelet has in mind that was at work before the run began: a cluster may begin as another
-//! one was left, and its kubelets did not start at that moment.
+//! Restores the state of a kubelet that was already running when the simulation began from a
+//! snapshot of an existing cluster.
 
 use crate::api::{Condition, ConditionStatus, reasons};
 use crate::wire::Cx;

@@ -1,5 +1,5 @@
-//! Static pods: manifests in a folder of the machine, which the kubelet runs by itself, with an API
-//! server or without.
+//! Static pods: manifests in a directory on the node, which the kubelet runs with or without an API
+//! server.
 //!
 //! So that others see such a pod, the kubelet makes a mirror of it in the API server and writes its
 //! status there. Who deletes the mirror does not end the pod: there is a new mirror at once. Only the

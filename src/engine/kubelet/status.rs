@@ -1,4 +1,4 @@
-//! What is reported of a pod: conditions, phase, containers.
+//! Computes the status of a pod: conditions, phase, containers.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/{kubelet_pods.go,status/generate.go}.
 

@@ -1,4 +1,4 @@
-//! The graceful end of a pod: containers first, sidecars after them, the sandbox last.
+//! Graceful pod termination: containers first, then sidecars, then the sandbox.
 //!
 //! A preStop hook comes before the signal and takes its time from the same grace period.
 //!

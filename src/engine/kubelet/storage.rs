@@ -1,5 +1,5 @@
-//! Claims among a pod's volumes: the claim must have its volume, this machine must reach it, and a disk
-//! must have been attached to this machine.
+//! Checks a pod's PersistentVolumeClaims: each must be bound, its volume reachable from this node,
+//! and a disk attached to it.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/volumemanager/{volume_manager,reconciler/reconciler}.go,
 //! pkg/kubelet/volumemanager/populator/desired_state_of_world_populator.go `getPVCExtractPV`.

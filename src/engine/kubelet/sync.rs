@@ -1,4 +1,4 @@
-//! What to do next for a pod.
+//! The pod sync: computes the next action for a pod.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/kuberuntime/kuberuntime_manager.go
 //! `computePodActions`, `doBackOff`.

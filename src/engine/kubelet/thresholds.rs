@@ -1,5 +1,5 @@
-//! When a probe's answers change anything: not at the first good or bad one, but after enough of
-//! the same in a row.
+//! Probe success and failure thresholds: the result changes only after enough consecutive equal
+//! outcomes.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/prober/worker.go `doProbe`.
 

@@ -1,4 +1,4 @@
-//! `runAsNonRoot`: a container that must not run as root does not start when it would.
+//! Enforces `runAsNonRoot`: refuses to start such a container if it would run as root.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/kuberuntime/security_context_others.go
 //! `verifyRunAsNonRoot`.

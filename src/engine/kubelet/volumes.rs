@@ -1,4 +1,4 @@
-//! Volumes made of ConfigMaps, Secrets and claims: a pod's sandbox waits until all are mounted.
+//! Mounts ConfigMap, Secret and claim volumes; a pod's sandbox waits until all are mounted.
 //!
 //! Simplified: every other kind of volume is mounted at once or never.
 //!

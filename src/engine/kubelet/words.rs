@@ -1,4 +1,4 @@
-//! How Go prints what upstream puts into its sentences.
+//! Formats lists and durations as Go does, for upstream's messages.
 
 use crate::kernel::Span;
 

@@ -1,4 +1,4 @@
-//! What the kubelet remembers of one pod.
+//! The pod worker: the kubelet's state for one pod.
 
 use std::sync::Arc;
 
