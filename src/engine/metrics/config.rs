@@ -1,4 +1,4 @@
-//! How the metrics server is configured.
+//! The metrics server's configuration.
 
 use crate::kernel::Span;
 use crate::setting;

@@ -1,4 +1,4 @@
-//! The metrics server: asks every kubelet what its pods use, and tells those who scale by it.
+//! The metrics server: scrapes pod resource usage from every kubelet and serves it to autoscalers.
 //!
 //! It keeps only the newest window of each node, in memory; a metrics server that starts again
 //! knows nothing until its first round is over. A node that does not answer drops out: its
