@@ -1,4 +1,4 @@
-//! The network agent's part: who is who in the cluster, and whom network policies let through.
+//! The network agent's cache: the cluster's pods and namespaces, and the NetworkPolicies over them.
 //!
 //! Simplified: an agent such as Calico's Felix is a process of its own on every node, with an account of
 //! its own. Here it lives and dies with the node's kube-proxy, and writes its rules together with it.

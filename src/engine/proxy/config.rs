@@ -1,4 +1,4 @@
-//! What a kube-proxy is configured with.
+//! The configuration of kube-proxy.
 
 use crate::kernel::Span;
 use crate::setting;

@@ -1,4 +1,4 @@
-//! What controllers of the Gateway API know, for those of them whose pods run on this node.
+//! The object cache of the Gateway API controllers whose pods run on this node.
 //!
 //! Simplified: each pod of a controller watches these objects itself. Here it reads what the node's
 //! kube-proxy has written, as long as its own account may list them (`runtime::informers`).

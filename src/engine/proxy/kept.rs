@@ -1,4 +1,4 @@
-//! News of a kind that has no type of its own.
+//! Tracks object versions from the watch events of a kind that has no Rust type of its own.
 
 use crate::api::{Object, ObjectKey, Stored};
 use crate::client::Feed;

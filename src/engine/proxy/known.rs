@@ -1,4 +1,4 @@
-//! What a proxy knows of the Services and their slices, and the rules that follow from it.
+//! A proxy's cache of Services and EndpointSlices, and the rules derived from it.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What proxies learned lately, so that the others need not work it out again.
+//! Memoizes recent cache updates, so that other proxies need not recompute them.
 //!
 //! All proxies of a cluster watch the same objects: thousands of them hear the same news within a
 //! moment, and whoever knew the same before knows the same after. So the first one works out what

@@ -1,4 +1,4 @@
-//! kube-proxy: makes packet rules of Services and EndpointSlices.
+//! kube-proxy: translates Services and EndpointSlices into packet rules.
 //!
 //! It watches both kinds, notes which Services changed, and writes their rules into the machine's
 //! kernel, but not more often than once a second. The rules are the kernel's from then on (see
@@ -9,11 +9,11 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `known` | what a proxy knows, and the rules that follow from it |
-//! | `learned` | what proxies learned lately, lent to those who hear the same |
+//! | `known` | a proxy's cache and the rules derived from it |
+//! | `learned` | recent cache updates, shared with proxies that get the same events |
 //! | `agent` `kept` | the network agent beside the proxy: network policies |
-//! | `guests` | calls of programs in the node's pods |
-//! | `ingresses` `gateways` | what ingress controllers on the node know · those of the Gateway API |
+//! | `guests` | API requests of programs in the node's pods |
+//! | `ingresses` `gateways` | caches of the node's ingress and Gateway controllers |
 //!
 //! Floor: 3
 //! Imports: kernel, api, wire, client
