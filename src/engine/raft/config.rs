@@ -1,4 +1,4 @@
-//! The knobs of one node, each default once, with its source.
+//! The configuration of one Raft node: each default once, with its source.
 //!
 //! All times are ticks: the node has no clock. etcd calls `tick` every 100 ms, so that ten ticks
 //! are its election time-out of one second.

@@ -1,4 +1,4 @@
-//! What a Raft log is made of: terms, indexes, entries, snapshots and the hard state.
+//! The value types of a Raft log: terms, indexes, entries, snapshots and the hard state.
 //!
 //! These are plain values. Everything that is shared between members (entries in a message, the
 //! payload of an entry) is shared by reference counting and never changed in place, so that a

@@ -1,4 +1,4 @@
-//! One member's log: what it holds, what is on disk, what is committed, what is applied.
+//! One member's Raft log, with its stable, committed and applied indexes.
 //!
 //! The log keeps every entry since the compaction floor in memory and moves five marks along it:
 //!

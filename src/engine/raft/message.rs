@@ -1,4 +1,4 @@
-//! Everything one node may say to another: a closed list.
+//! The closed set of messages between Raft nodes.
 //!
 //! Each message has its sender's term, the logical clock that orders leaderships. Requests to the
 //! leader (`Propose`, `ReadIndex`) carry no meaning in their term: a follower that lags may still

@@ -1,4 +1,4 @@
-//! Raft as a state machine without input or output: consensus that can be held in one hand.
+//! The Raft consensus algorithm as a compact state machine without I/O.
 //!
 //! The contract is one sentence: a message, a tick or a proposal goes in; out come messages to
 //! send, entries and a hard state to save, and committed entries to apply ([`Ready`]). The node
@@ -26,7 +26,7 @@
 //!   others has agreed already. Else a crash could let it be elected twice in one term, with two
 //!   different entries at one index.
 //!
-//! Simplified: no learners and no membership change (their room: a second list in `VoterSet`, a
+//! Simplified: no learners and no membership change (their place: a second list in `VoterSet`, a
 //! third case in `Payload`, applied in `Node::applied`); writes may overlap and finish late, but
 //! they finish in order, and applying has no separate acknowledgement message (upstream's
 //! asynchronous storage writes); no lease-based reads; inflight limits count messages, not bytes.

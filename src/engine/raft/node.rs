@@ -1,4 +1,4 @@
-//! One member of a Raft cluster: its state, its clock, and the rule of terms.
+//! One member of a Raft cluster: its state, its ticks, and term handling.
 //!
 //! What each role does stands in its own file below `node/`. The role is an enum with data, so
 //! that a follower cannot have votes and only a leader has progress.

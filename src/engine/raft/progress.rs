@@ -1,4 +1,4 @@
-//! What a leader knows about one follower's log, and how fast it may talk to it.
+//! The leader's record of one follower's replication progress, with flow control.
 //!
 //! ```text
 //!             accepted                      needs a compacted entry

@@ -1,4 +1,4 @@
-//! Who votes, and what a majority of them agrees on.
+//! The voter set and majority decisions.
 //!
 //! Knows nothing of roles or logs: it counts. A joint configuration will be a second list in
 //! [`VoterSet`]; then `committed` becomes the minimum of both lists and `tally` needs both, and

@@ -1,4 +1,4 @@
-//! What the node hands out: messages, writes, committed entries, answers to reads, and facts.
+//! The node's output: messages, writes, committed entries, read states, and facts for observers.
 
 use super::entry::{Entry, HardState, Index, NodeId, Snapshot, Term};
 use super::message::{Message, ReadContext};

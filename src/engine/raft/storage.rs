@@ -1,4 +1,4 @@
-//! The image of one member's disk: hard state, snapshot and log.
+//! One member's persistent state: hard state, snapshot and log.
 //!
 //! The node never reads it; it only comes back to life from it. A caller that models latency
 //! keeps one `Storage` for what is durable and saves each [`Write`] into it when the fsync ends,

@@ -1,4 +1,4 @@
-//! A log grows, is cut and is shortened.
+//! Tests of appending to, truncating and compacting a log.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! How a member stands for election: first a trial (pre-vote), then the vote itself.
+//! The candidate role: pre-vote, then the election.
 
 use super::{Node, State};
 use crate::raft::entry::Data;

@@ -1,4 +1,4 @@
-//! What a follower does: believe the leader, take its entries, answer votes.
+//! The follower role: follows the leader, appends its entries, and answers vote requests.
 
 use super::{Node, State};
 use crate::raft::entry::{Data, Entries, Index, NodeId, Position, Snapshot, Term};

@@ -1,4 +1,4 @@
-//! What a leader does: order proposals, count replicas, notice when it is alone.
+//! The leader role: orders proposals, counts replicas, and detects the loss of its quorum.
 
 use super::{Node, ProposalDropped, State};
 use crate::raft::entry::{Bytes, Data, Entry, Index, NodeId, Payload};

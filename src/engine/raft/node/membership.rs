@@ -1,4 +1,4 @@
-//! Who belongs to the cluster can change, one member at a time.
+//! Membership changes, one member at a time.
 //!
 //! Old and new majority of a single change always overlap, so no joint configuration is needed. The
 //! change takes effect when the state machine has applied it, as etcd does it; in the dissertation

@@ -1,4 +1,4 @@
-//! How results leave the node, and how the disk's answers come back.
+//! Produces the node's `Ready` output and takes the acknowledgements of disk writes.
 
 use std::collections::VecDeque;
 

@@ -1,5 +1,5 @@
-//! Linearizable reads without a log entry: ask the leader how far the log was committed, and let
-//! it prove that it still leads.
+//! ReadIndex, linearizable reads without a log entry: the leader confirms its leadership and
+//! returns its commit index.
 //!
 //! The proof is one round of heartbeats that a majority answers. A new leader first commits an
 //! entry of its own term, since before that it does not know what its predecessors committed.

@@ -1,4 +1,4 @@
-//! How a leader brings one follower's log up to its own: appends, answers, snapshots.
+//! Log replication from the leader to one follower: appends, responses, snapshots.
 
 use super::{Node, State};
 use crate::raft::entry::{Data, Entries, Index, NodeId, Position};

@@ -1,4 +1,4 @@
-//! What observers may see of a node. Nothing here changes anything.
+//! Read-only accessors of a node's state, for observers.
 
 use super::{Node, State};
 use crate::raft::config::Config;

@@ -1,4 +1,4 @@
-//! Handing leadership to a chosen member: bring it up to date, then let it campaign at once.
+//! Leadership transfer: brings the chosen member up to date, then lets it campaign immediately.
 //!
 //! Source: dissertation 3.10; etcd-io/raft `MsgTransferLeader`, `MsgTimeoutNow`.
 
