@@ -1,4 +1,4 @@
-//! What is on the machine in truth, for who looks at the stage from outside.
+//! The actual state of a machine's containers, for outside observers.
 //!
 //! No component sees this: the cluster knows only what the kubelet tells of it.
 

@@ -1,4 +1,4 @@
-//! What the kubelet asks of the programs: probes and lifecycle hooks.
+//! Executes the kubelet's probes and lifecycle hooks against the simulated programs.
 
 use crate::api::{PodSpec, Str};
 use crate::kernel::{SimTime, Span};

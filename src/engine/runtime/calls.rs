@@ -1,4 +1,4 @@
-//! CRI, call by call.
+//! Handles each Container Runtime Interface (CRI) call.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! How fast the runtime is, how big images are, how applications behave.
+//! The runtime's configuration: latencies, image sizes and application behavior.
 
 use std::sync::Arc;
 

@@ -1,5 +1,5 @@
-//! What CoreDNS and the controllers of Ingresses and Gateways must read before they can work, by their images
-//! and their options.
+//! The resources that CoreDNS and the ingress and Gateway controllers must list before they can
+//! work, by image and options.
 //!
 //! Simplified: only the kinds count without which no version of the program works. Options in files are not read.
 //! Source: kubernetes/ingress-nginx:internal/ingress/controller/store/store.go (EndpointSlices since 1.4);

@@ -1,4 +1,4 @@
-//! Which endpoints a connection to a Service may go to from this node.
+//! Selects the endpoints that a connection to a Service may reach from this node.
 
 use crate::api::service::{Endpoint, EndpointConditions, EndpointPort, ServicePort};
 use crate::api::service_reach::Hints;

@@ -1,4 +1,4 @@
-//! Faults: what goes wrong inside a machine that itself stays up.
+//! Faults inside a machine that itself stays up.
 
 use crate::api::{ObjectKey, Str};
 use crate::kernel::Shared;

@@ -1,4 +1,4 @@
-//! What is on the disk, and fetching what is not.
+//! The node's image store and image pulls.
 
 use crate::api::{Str, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};

@@ -1,6 +1,6 @@
-//! Programs that live on what they hear from the API server: CoreDNS, and controllers of Ingresses and
-//! Gateways. Each lists what it needs with the account of its pod when it starts, and asks again whenever its
-//! watches end. One that was never answered knows nothing; one that is refused later knows what was.
+//! The informers of programs in pods: CoreDNS and the ingress and Gateway controllers. Each lists
+//! with its pod's ServiceAccount at startup and relists when its watches end. One that never got a
+//! response has an empty cache; one that is denied later keeps a stale one.
 //!
 //! Simplified: what it knows is what the node's rules say, and only lists are asked for.
 

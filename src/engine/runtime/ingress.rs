@@ -1,5 +1,5 @@
-//! The half of an ingress controller that its pods do: a request that has come to one of them goes on to
-//! the Service that the rules of the Ingresses name, or those of the Gateway API.
+//! The data plane of an ingress controller: its pods forward each request to the Service named by
+//! the Ingress or Gateway API rules.
 
 use crate::api::{ObjectKey, PodSpec, Service};
 use crate::kernel::Purpose;

@@ -1,4 +1,5 @@
-//! The container of kube-proxy: the process that writes the node's rules lives and dies with it.
+//! Ties the process that writes the node's packet rules to the lifetime of the kube-proxy
+//! container.
 //!
 //! Simplified: the process is an actor of its own, so it can also be stopped by itself. It keeps the
 //! node's network policies, Ingresses and routes of the Gateway API up to date, too: while it is gone they

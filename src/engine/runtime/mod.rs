@@ -1,5 +1,5 @@
-//! A node's machine below the Kubernetes processes: containerd, the processes in the containers,
-//! and the packet rules in the machine's kernel.
+//! A node's machine below the Kubernetes components: containerd, the container processes, and the
+//! kernel's packet rules.
 //!
 //! Programs are not run; a process is an `AppModel`: when it
 //! listens, how long it takes to end, what a request costs. CPU use follows from the requests
@@ -12,25 +12,25 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `aboard` | what is here in truth, for who looks from outside |
+//! | `aboard` | the machine's actual state, for observers |
 //! | `config` | latencies, images, behaviour of applications |
-//! | `images` | what is on the disk, and fetching |
-//! | `process` | one container: life, work, CPU, queue |
-//! | `program` | what is assumed of a program: memory, ports, hooks |
-//! | `programs` `shell` | how a program behaves; what its command says of that |
+//! | `images` | the image store and pulls |
+//! | `process` | one container: lifecycle, work, CPU, queue |
+//! | `program` | default assumptions about a program: memory, ports, hooks |
+//! | `programs` `shell` | a program's behavior; the analysis of its command |
 //! | `sandbox` | one pod's sandbox, addresses |
 //! | `standing` `proven` | pods that ran here before the run began; containers like theirs |
 //! | `usage` `oom_score` `tmpfs` | memory and disk that run short |
 //! | `calls` `asks` | CRI, call by call; probes and hooks |
 //! | `requests` | rules, connections, requests |
-//! | `resize` | other limits for containers that run |
-//! | `resolver` | names: the resolver's cache, questions to the cluster's DNS |
-//! | `ways` `ends` | where a connection goes: doors, policies, proxy modes |
-//! | `informers` `duties` | programs that list and watch with the account of their pod; what each must read |
-//! | `ingress` | where an ingress controller sends a request |
+//! | `resize` | changing the limits of running containers |
+//! | `resolver` | DNS: the resolver's cache, queries to the cluster's DNS |
+//! | `ways` `ends` | connection routing: entry points, policies, proxy modes |
+//! | `informers` `duties` | programs that list and watch as their pod; the resources each needs |
+//! | `ingress` | request routing in an ingress controller |
 //! | `webhook` | calls of an API server to a pod |
 //! | `kube_proxy` | its container, and the process that writes the rules |
-//! | `network_policy` | whom network policies keep out |
+//! | `network_policy` | NetworkPolicy enforcement |
 //! | `faults` | faults |
 //!
 //! Floor: 3

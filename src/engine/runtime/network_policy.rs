@@ -1,5 +1,5 @@
-//! Network policies, as the network agent wrote them into the machine's kernel: a packet that none of
-//! them lets through is dropped without a word.
+//! Enforces the NetworkPolicies that the network agent programmed into the kernel: a packet that
+//! none of them allows is dropped silently.
 //!
 //! Both ends look: the machine of the pod that calls at what leaves it, the machine of the pod that is
 //! called at what enters. The kubelet's own calls, the probes, come from the node and always arrive.

@@ -1,4 +1,4 @@
-//! How well a process is protected when the kernel has to end one.
+//! Computes a process's OOM score adjustment.
 
 use crate::api::pod::RestartPolicy;
 use crate::api::pod_status::QosClass;

@@ -1,4 +1,4 @@
-//! Containers whose program follows from their pod's spec alone, remembered.
+//! Caches the program models of containers whose behavior depends only on their pod's spec.
 //!
 //! Before a container starts, its image and its command are held against everything that is known of
 //! programs. Replicas have the same answer, unless it turned on a Service or on the pod's own name.

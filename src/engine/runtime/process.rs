@@ -1,4 +1,4 @@
-//! One container: its life, its work, its queue, what it uses.
+//! The process of one container: its lifecycle, work, request queue and resource usage.
 //!
 //! Work is a fluid: each request adds its CPU time to what lies before the process, and the CPU
 //! limit says how fast that drains. So a request is worked on at once while there is room, waits

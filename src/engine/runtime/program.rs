@@ -1,5 +1,5 @@
-//! What is assumed of a program when nobody says how it behaves: its memory, its ports, and what
-//! its lifecycle hooks do.
+//! Default assumptions about a program whose behavior is not configured: its memory, its ports, and
+//! the effect of its lifecycle hooks.
 //!
 //! Programs are not run, so these are rules of thumb; the `images` of a scenario say it better.
 

@@ -1,4 +1,5 @@
-//! How the program of a container behaves: by its command, by its image, by its place in the pod.
+//! Derives the behavior of a container's program from its command, its image and its role in the
+//! pod.
 //!
 //! An `AppModel` is what is left of a program here. The place suggests one (what runs for ever, what
 //! ends), the command says how it ends if it can be read (`shell`), and what a scenario says of the

@@ -1,4 +1,4 @@
-//! Rules, connections and requests: the part of the machine that carries the users' traffic.
+//! The machine's data plane for user traffic: packet rules, connections and requests.
 
 use std::sync::Arc;
 

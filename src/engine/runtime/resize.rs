@@ -1,4 +1,4 @@
-//! Other limits for containers that run.
+//! Changes the resource limits of running containers.
 //!
 //! Simplified: one call changes the pod and its containers, where upstream each has its own, and the
 //! runtime itself refuses a limit that lies below what a program holds; upstream the kubelet looks

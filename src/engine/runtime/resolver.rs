@@ -1,4 +1,4 @@
-//! From a name to what it stands for: the resolver of this machine, and the pods of the cluster's DNS.
+//! DNS resolution: this machine's resolver, and the cluster's DNS pods.
 //!
 //! A resolver keeps an answer as long as its records allow, and no longer than it wants to; that a name
 //! does not exist is an answer, too. So it goes on finding Services while DNS is away, and finds neither

@@ -1,4 +1,4 @@
-//! One pod's sandbox: its address and what faults did to it.
+//! One pod's sandbox: its IP address and the faults that affect it.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Pods that ran here before the run began: a cluster may begin as another one was left.
+//! Restores the pods that were already running here when the simulation began from a snapshot.
 
 use std::sync::Arc;
 

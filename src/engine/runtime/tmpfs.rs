@@ -1,4 +1,4 @@
-//! How much fits into an emptyDir in memory.
+//! The size of a memory-backed emptyDir.
 
 use crate::api::PodSpec;
 use crate::api::pod_sources::EmptyDirVolumeSource;

@@ -1,4 +1,4 @@
-//! What a machine has left: memory that runs short, disks that fill, and the kernel's last resort.
+//! A machine's resource usage: memory pressure, disk usage, and the OOM killer.
 //!
 //! Simplified: the operating system itself takes nothing, and images take no inodes. Where inodes or
 //! process numbers have run out, only the program that asks for more gets none.

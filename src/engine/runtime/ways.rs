@@ -1,4 +1,4 @@
-//! The way of a connection: from an address through the Service's door to one of its pods.
+//! Routes a connection from an address through a Service's entry point to one of its pods.
 
 use crate::api::service::ServiceType;
 use crate::api::{ObjectKey, Service, Str};

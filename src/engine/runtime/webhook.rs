@@ -1,5 +1,5 @@
-//! An API server calls an admission webhook: whether the program in the pod answers, and when. What it
-//! answers is for the scenario to say.
+//! Serves an API server's admission webhook call: decides whether and when the pod's program
+//! responds. The scenario configures the response.
 //!
 //! Simplified: the call costs the program no CPU time, and does not wait behind the requests of clients.
 

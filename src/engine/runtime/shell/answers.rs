@@ -1,4 +1,4 @@
-//! What the servers of official images answer to a request of a probe.
+//! The responses of official images' servers to probe requests.
 
 use crate::api::pod_handlers::Probe;
 use crate::api::{Container, PodSpec};

@@ -1,4 +1,4 @@
-//! Parts of a script that have a process of their own: subshells, pipes, jobs.
+//! Parts of a script that run in their own process: subshells, pipelines, background jobs.
 
 use super::output::Output;
 use super::play::{Flow, Job, Place, Play, Reached, Way};

@@ -1,4 +1,5 @@
-//! Programs that run and do not do their work: their database is not there, or they are made to fail.
+//! Programs that start but fail at their work: their database is unreachable, or they fail by
+//! design.
 
 use crate::api::Container;
 use crate::api::pod_handlers::Probe;

@@ -1,4 +1,4 @@
-//! What a shell does by itself: `exit`, `exec`, `wait`, `trap`, `set`, `[`, functions.
+//! Shell builtins: `exit`, `exec`, `wait`, `trap`, `set`, `[`, functions.
 
 use super::play::{Flow, Place, Play, STEPS_MAX, Trap, Way};
 use super::tools::Argument;

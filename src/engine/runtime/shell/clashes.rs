@@ -1,6 +1,6 @@
-//! Programs that end because a Service sets a variable that they read as a setting of their own: beside a
-//! Service `kafka` every container has `KAFKA_PORT=tcp://10.96.0.9:9092`, where Kafka expects a number.
-//! `enableServiceLinks: false` in the pod's `spec` prevents it.
+//! Programs that exit because a Service environment variable collides with one of their settings:
+//! with a Service `kafka`, every container has `KAFKA_PORT=tcp://10.96.0.9:9092`, where Kafka
+//! expects a number. `enableServiceLinks: false` in the pod's `spec` prevents it.
 
 use crate::wire::image_name::{EVER, LATEST, repository, tag, version};
 

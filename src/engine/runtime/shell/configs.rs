@@ -1,4 +1,4 @@
-//! Files that servers and languages read when they start: without them they end at once.
+//! Files that servers and interpreters read at startup, and without which they exit immediately.
 
 use crate::api::Container;
 use crate::kernel::Span;

@@ -1,4 +1,4 @@
-//! Which programs well-known images have.
+//! The executables that well-known images contain.
 //!
 //! Source: the Dockerfiles of the official images (github.com/docker-library, github.com/nginx),
 //! busybox.net/downloads/BusyBox.html, and the lists of Debian's essential packages

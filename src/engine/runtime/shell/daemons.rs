@@ -1,5 +1,5 @@
-//! Servers that go to the background: who has called them comes to its end, and if that was the
-//! container's first process, everything in the container ends with it.
+//! Servers that daemonize: the calling process exits, and if that was the container's first
+//! process, the whole container terminates.
 //!
 //! Source: the manuals of nginx (`daemon`), httpd(8), sshd(8), cron(8), crond(8), lighttpd(8),
 //! dnsmasq(8), redis.conf (`daemonize`), mongod(1), memcached(1), haproxy(1), php-fpm(8).

@@ -1,4 +1,4 @@
-//! What programs of well-known images must be told besides, and which secrets they do not take.
+//! Settings that the programs of well-known images require, and the secret values that they reject.
 //!
 //! Source: beside each row.
 

@@ -1,5 +1,5 @@
-//! Servers that a manifest starts without the entry point of their image: it would have made their data
-//! and changed the user.
+//! Servers that a manifest starts without their image's entrypoint, which would have initialized
+//! their data and switched the user.
 
 use crate::kernel::Span;
 use crate::wire::image_name::repository;

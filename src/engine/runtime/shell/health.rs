@@ -1,5 +1,5 @@
-//! Ports on which well-known programs answer health checks: probes ask there, and manifests seldom list
-//! them. Some programs open theirs only when they are told to.
+//! The health check ports of well-known programs, which probes use and manifests seldom list. Some
+//! programs open theirs only when configured to.
 
 use crate::api::Container;
 use crate::api::pod_handlers::HttpGetAction;

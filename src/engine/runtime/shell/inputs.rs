@@ -1,4 +1,4 @@
-//! What a container's program is given: its environment, and its command with `$(NAME)` put in.
+//! The inputs of a container's program: its environment, and its command with `$(NAME)` expanded.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `makeEnvironmentVariables`,
 //! pkg/fieldpath/fieldpath.go `ExtractFieldPathAsString`,

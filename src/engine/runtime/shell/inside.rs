@@ -1,4 +1,4 @@
-//! What a command finds in its container: the image's programs and files, and what is mounted.
+//! The file system that a command sees: the image's executables and files, and the mounts.
 //!
 //! Of images that are not well known nothing is said: whoever names a program of theirs knows it.
 

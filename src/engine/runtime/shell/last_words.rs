@@ -1,4 +1,4 @@
-//! What a container leaves for the kubelet to read: a file, or the end of its log.
+//! A container's termination message: a file, or the tail of its log.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/kuberuntime/kuberuntime_container.go `getTerminationMessage`,
 //! `readLastStringFromContainerLogs`.

@@ -1,4 +1,5 @@
-//! What load generators take: `stress --vm 1 --vm-bytes 250M`, `stress -mem-total 150Mi -cpus 2`.
+//! The resource usage of load generators: `stress --vm 1 --vm-bytes 250M`,
+//! `stress -mem-total 150Mi -cpus 2`.
 //!
 //! Source: the manual of stress(1); vishh/stress:main.go.
 

@@ -1,5 +1,5 @@
-//! Servers that only their own pod can reach, since they are told no other address than `127.0.0.1`, or none at
-//! all and choose that: what works on a developer's machine is refused in a cluster.
+//! Servers that only their own pod can reach because they bind to `127.0.0.1`, by configuration or
+//! by default. This works on a developer's machine, but connections in a cluster are refused.
 
 use crate::api::Container;
 

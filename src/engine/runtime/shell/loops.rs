@@ -1,4 +1,4 @@
-//! Loops and choices of a script.
+//! Interprets a script's loops and `case` statements.
 
 use super::output::plain;
 use super::play::{Flow, Place, Play, STEPS_MAX, Way};

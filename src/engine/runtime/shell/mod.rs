@@ -1,4 +1,4 @@
-//! What the command of a container does, as far as it decides when the container ends.
+//! A model of a container's command, as far as it decides when the container exits.
 //!
 //! Programs are not run, but `false`, `sleep 5` and `sh -c "prepare; exit 3"` say by themselves how
 //! they end, and an image without a program of its own ends at once. So a small reader of shell
@@ -7,22 +7,22 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `words` `script` `sums` | a script becomes a tree |
-//! | `inputs` `links` | the environment that a program gets; what Services bring into it |
-//! | `play` `loops` `apart` `builtins` `values` | the tree is played: time, results, ends |
-//! | `tools` `results` | what well-known programs do, and what follows |
-//! | `load` | what load generators take |
+//! | `words` `script` `sums` | lexer, parser, arithmetic |
+//! | `inputs` `links` | a program's environment; Service environment variables |
+//! | `play` `loops` `apart` `builtins` `values` | the interpreter: time, results, exits |
+//! | `tools` `results` | models of well-known commands, and their outcomes |
+//! | `load` | resource usage of load generators |
 //! | `needs` | commands that wait for a Service |
-//! | `own` `silent` | what images run when nobody names a command |
-//! | `rights` `owners` | what they must not be denied; new volumes that are root's |
-//! | `configs` | files that they must find |
-//! | `told` `demands` `clashes` | what they make of what they are told, and what they must be told |
-//! | `inside` `content` | which programs and files a container has |
-//! | `backing` | programs that do not do their work |
-//! | `answers` `health` | what well-known servers answer to probes, and at which ports |
-//! | `output` `last_words` | what a script prints; what a container leaves for the kubelet to read |
+//! | `own` `silent` | the default commands of images |
+//! | `rights` `owners` | required privileges; new volumes owned by root |
+//! | `configs` | required files |
+//! | `told` `demands` `clashes` | invalid, required and conflicting settings |
+//! | `inside` `content` | a container's executables and files |
+//! | `backing` | programs that start but fail at their work |
+//! | `answers` `health` | probe responses and health ports of well-known servers |
+//! | `output` `last_words` | a script's output; the termination message |
 //! | `python` | small programs whose exit code follows from their environment |
-//! | `daemons` | servers that go to the background |
+//! | `daemons` | servers that daemonize |
 //! | `direct` | servers without the entry point of their image |
 //!
 //! Simplified: no files but those that a script makes and removes by name.

@@ -1,4 +1,5 @@
-//! Whom a command asks for: init containers often wait until a Service can be found or answers.
+//! Finds the hosts that a command contacts: init containers often wait until a Service resolves or
+//! responds.
 
 use super::Need;
 use super::tools::{Argument, is_in};

@@ -1,4 +1,4 @@
-//! What a script prints, for those who read it: `$(…)`, the next command of a pipe, the log.
+//! A script's standard output, as read by `$(…)`, the next command of a pipeline, or the log.
 //!
 //! Simplified: of programs only `echo`, `getent hosts` and `redis-cli ping` print something that is known, and
 //! only `awk '{ print $1 }'` and `head -n 1` pass something on. What a failing `cp` or `mkdir` complains of is

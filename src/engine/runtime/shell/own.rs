@@ -1,4 +1,4 @@
-//! What a container runs when its manifest does not say it all: the programs of well-known images.
+//! The default commands of well-known images, used where the manifest does not specify everything.
 //!
 //! Source: the Dockerfiles of the official images (github.com/docker-library).
 

@@ -1,5 +1,5 @@
-//! Programs that end because of a new volume: it belongs to root, and they run as another user; or it is a
-//! disk and not empty, since its file system has a folder `lost+found`.
+//! Programs that exit because of a new volume: root owns it and they run as another user, or it is
+//! a disk whose `lost+found` directory makes it non-empty.
 //!
 //! Simplified: who may write into an older folder of the node, to a file server or to a disk that was
 //! formatted before is unknown; here every program may.

@@ -1,4 +1,4 @@
-//! A script is played without its programs: how long it runs, and how it ends.
+//! Interprets a script without running its programs, to find its duration and exit status.
 //!
 //! Where a test decides that nobody can answer, both ways are played. A way out with an error is a
 //! guard, and scripts are written to pass their guards; any other end is remembered beside the one

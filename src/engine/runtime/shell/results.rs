@@ -1,4 +1,4 @@
-//! What the programs that a script runs lead to.
+//! The outcomes of the programs that a script runs.
 
 use crate::kernel::Span;
 

@@ -1,4 +1,4 @@
-//! Images that do not start when their container may not do what they need.
+//! Images that fail to start when their container lacks privileges that they need.
 //!
 //! Simplified: only images whose end is sure are here; others start.
 

@@ -1,4 +1,4 @@
-//! The grammar of a shell script: lists, pipes, branches, loops, functions.
+//! Parses a shell script: lists, pipelines, conditionals, loops, functions.
 //!
 //! Source: pubs.opengroup.org/onlinepubs/9799919799/utilities/V3_chap02.html, 2.9 and 2.10.
 

@@ -1,5 +1,5 @@
-//! What images do when their manifest names no program: some end at once, some end because they
-//! were not told enough.
+//! Images that exit when their manifest names no command: some immediately, some for lack of
+//! configuration.
 //!
 //! Source: Dockerfile and entry point of each image: github.com/docker-library/NAME for official
 //! ones, else the repository that is named beside it.

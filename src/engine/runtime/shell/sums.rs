@@ -1,4 +1,4 @@
-//! `$(( … ))`, `((…))` and `let`: whole numbers, variables and what changes them.
+//! Shell arithmetic in `$(( … ))`, `((…))` and `let`: integers, variables and assignments.
 //!
 //! Source: the manual of bash(1), ARITHMETIC EVALUATION. Simplified: no bits, no powers, no `?:`.
 

@@ -1,4 +1,4 @@
-//! Commands of containers, and what they do.
+//! Tests of container commands and their behavior.
 
 use super::*;
 use crate::api::{Kind, Object};

@@ -1,5 +1,4 @@
-//! What well-known programs make of what they are told: words that they do not know, and what they
-//! must be told besides.
+//! Checks the arguments of well-known programs: unknown arguments and missing required settings.
 //!
 //! Simplified: a volume that another program has filled before may say some of it, too.
 

@@ -1,5 +1,5 @@
-//! What well-known programs do, as far as it decides when a container ends: how long they take,
-//! whether they end at all, what they wait for.
+//! Models of well-known commands, as far as they decide when a container exits: their duration,
+//! whether they terminate, and what they wait for.
 //!
 //! Simplified: whatever is not here is a program that only its image knows; whatever is here does
 //! what its caller hopes for, unless its arguments say otherwise.

@@ -1,4 +1,4 @@
-//! What words, tests and sums of a script come to, as far as it is known.
+//! Evaluates a script's words, tests and arithmetic, as far as their values are known.
 
 use super::links::may_be_one;
 use super::loops::fits_pattern;

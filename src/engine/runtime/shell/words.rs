@@ -1,4 +1,4 @@
-//! A script cut into words and signs: quotes, escapes, comments, redirections, expansions.
+//! Splits a script into words and operators: quotes, escapes, comments, redirections, expansions.
 //!
 //! Source: pubs.opengroup.org/onlinepubs/9799919799/utilities/V3_chap02.html, 2.2 to 2.7.
 

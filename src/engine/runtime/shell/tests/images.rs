@@ -1,4 +1,4 @@
-//! What images bring: programs, files, ports.
+//! Tests of the executables, files and ports of images.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! What scripts print, and what follows from it.
+//! Tests of script output and its effects.
 
 use serde_json::json;
 

@@ -1,4 +1,4 @@
-//! What an end hangs on: values, files, programs of other languages.
+//! Tests of exits that depend on values, files, or programs in other languages.
 
 use super::*;
 
