@@ -1,4 +1,4 @@
-//! The scheduler as an actor: what it watches, when it works, what it tells.
+//! The scheduler actor: its watches, the timing of its cycles, and its reports.
 //!
 //! One pod is decided on at a time, and the decision takes virtual time; bindings are written
 //! while the next pods are being decided on.

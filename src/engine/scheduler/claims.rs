@@ -1,5 +1,5 @@
-//! The claims, volumes and classes that the scheduler knows, and which volume a pod's claims would get
-//! on a machine.
+//! The scheduler's cache of claims, volumes and StorageClasses, and the matching of a pod's claims
+//! to volumes on a node.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/volumebinding/binder.go.
 

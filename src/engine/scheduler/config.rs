@@ -1,4 +1,4 @@
-//! What the scheduler is configured with, and upstream's defaults for it.
+//! The scheduler's configuration and its upstream defaults.
 
 use crate::api::{ObjectKey, Str, reasons};
 use crate::client::{ClientConfig, LeaderConfig};

@@ -1,4 +1,4 @@
-//! One scheduling cycle: from a pod to a node.
+//! One scheduling cycle: selects a node for a pod.
 //!
 //! Filter until enough nodes suit, score those, take the best. Nothing is changed in here but the
 //! place where the next search begins; the decision is carried out by the caller.

@@ -1,4 +1,4 @@
-//! What the scheduler does with a decision: bind, or say why not; and what it tells of it.
+//! Acts on a scheduling decision: binds the pod or records the failure, and reports the result.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go.
 

@@ -1,4 +1,4 @@
-//! What happens in the cluster that can make an unschedulable pod schedulable.
+//! Cluster events that can make an unschedulable pod schedulable.
 //!
 //! Every plugin says for each event whether it may help a pod that the plugin has refused (its
 //! *queueing hint*), so that a pod waits for what it really needs and not for just anything.

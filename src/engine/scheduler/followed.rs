@@ -1,4 +1,4 @@
-//! Objects of kinds that few clusters have; nothing is watched of them before somebody needs it.
+//! A cache for kinds that few clusters have; their watch starts only on first use.
 //!
 //! Simplified: upstream watches always.
 

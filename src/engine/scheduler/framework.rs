@@ -1,4 +1,4 @@
-//! The extension points, and the closed list of plugins that stand at them.
+//! The scheduling framework: its extension points and the closed list of plugins at them.
 //!
 //! A plugin is a value with a few functions; what it computes once per pod is its *state*, which
 //! the framework keeps for the cycle and hands back for every node. All calls are static: the list

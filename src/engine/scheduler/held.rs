@@ -1,4 +1,4 @@
-//! The pods that have their node and wait for their volumes there, and which of them are worth a look.
+//! Pods that were assigned a node and wait for their volumes, and the subset to check again.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Which node has which image, as bits.
+//! Bitsets of the images present on each node.
 
 use crate::api::{Node, Str};
 use crate::kernel::FixedMap;

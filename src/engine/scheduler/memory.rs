@@ -1,4 +1,4 @@
-//! What the plugins that look at one node alone have said of it, for pods of the same shape.
+//! Caches the results of node-local plugins for pods of the same shape.
 //!
 //! The pods of a template ask for the same, and a node changes only when a pod comes or goes: most
 //! answers are known already. Here they lie close together, while the nodes themselves take more

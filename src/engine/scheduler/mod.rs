@@ -1,22 +1,22 @@
-//! Gives every pod a node: queue, filter, score, reserve, bind.
+//! The scheduler: assigns every pod a node by queue, filter, score, reserve, bind.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `resource` | what a pod asks for and what a node has |
-//! | `snapshot` `node_info` `node_order` | the picture of the cluster |
-//! | `topology` `spread_index` `images` `selectors` `owners` `claims` | what plugins ask of many nodes at once |
+//! | `resource` | pod requests and node resources |
+//! | `snapshot` `node_info` `node_order` | the cluster snapshot |
+//! | `topology` `spread_index` `images` `selectors` `owners` `claims` | indexes for plugins |
 //! | `framework` `plugin_list` | the extension points and the closed list of plugins |
 //! | `plugins/` | one file per plugin |
-//! | `verdict` | why a node does not suit, in Kubernetes' words |
-//! | `events` | what can make an unschedulable pod schedulable |
-//! | `queue` | pods that wait: active, backing off, unschedulable |
-//! | `actor` `watching` `deciding` | the actor: when it works, what it takes in, what it does |
-//! | `pre_binding` | pods that wait for their volumes where they shall run |
-//! | `devices` `reserving` | which devices there are, and whose · how a pod gets its own |
-//! | `preemption` `preempting` `nominated` | who must go for a more important pod · how they are sent away · who waits for their places |
-//! | `config` `profiles` | defaults and settings · several schedulers in one |
+//! | `verdict` | filter failure reasons, with Kubernetes' messages |
+//! | `events` | cluster events that requeue unschedulable pods |
+//! | `queue` | the scheduling queue: active, backoff, unschedulable |
+//! | `actor` `watching` `deciding` | the actor: timing, event handlers, binding |
+//! | `pre_binding` | PreBind for volumes |
+//! | `devices` `reserving` | devices and their allocation · Reserve and PreBind for them |
+//! | `preemption` `preempting` `nominated` | victim selection · victim deletion · nominated pods |
+//! | `config` `profiles` | defaults and settings · scheduler profiles |
 //! | `cycle` | one scheduling cycle: from a pod to a node |
-//! | `memory` | what single nodes were worth to pods of the same shape |
+//! | `memory` | cached per-node results for pods of the same shape |
 //!
 //! Floor: 3
 //! Imports: kernel, api, wire, client

@@ -1,4 +1,4 @@
-//! One node as the scheduler sees it: what it has, what is taken, where it lies.
+//! The scheduler's view of one node: its allocatable and requested resources, and its topology.
 //!
 //! Everything that a plugin asks of a node in its inner loop is a number in here, brought up to
 //! date once per event; no label is looked up by its text while nodes are being compared.

@@ -1,4 +1,4 @@
-//! The order in which nodes are looked at: one of each zone in turn.
+//! The order in which nodes are evaluated: round robin across zones.
 //!
 //! When only a part of a large cluster is looked at, that part lies in all zones.
 //! Source: kubernetes/kubernetes:pkg/scheduler/backend/cache/node_tree.go.

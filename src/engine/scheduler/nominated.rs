@@ -1,4 +1,5 @@
-//! Pods that wait for victims to go, with the node that they will get: others respect their place.
+//! Nominated pods, which wait for preemption victims to terminate; other pods respect their
+//! reservation on the node.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/backend/queue/nominator.go.
 

@@ -1,5 +1,5 @@
-//! What the scheduler knows of StatefulSets and ReplicationControllers: the selectors by which their
-//! pods are spread. (ReplicaSets it watches itself.)
+//! The selectors of StatefulSets and ReplicationControllers, by which their pods are spread. (The
+//! scheduler watches ReplicaSets itself.)
 
 use crate::api::{Kind, LabelSelector, ReplicationController, StatefulSet};
 use crate::client::{ApiClient, Feed, Informer, InformerId};

@@ -1,4 +1,4 @@
-//! Between a decision and its binding: claims that waited for the pod get their volumes first.
+//! PreBind for volumes: claims that waited for their first consumer are bound before the pod is.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/volumebinding/binder.go
 //! `BindPodVolumes`.

@@ -1,5 +1,5 @@
-//! What the scheduler does for a pod without a node that is more important than others: it ends some
-//! of them, and keeps their place for the pod.
+//! Executes preemption for an unschedulable pod: deletes lower-priority victims and nominates the
+//! pod for their node.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/preemption/{preemption,executor}.go.
 

@@ -1,5 +1,5 @@
-//! DefaultPreemption: which less important pods must go so that a pod finds a place, and on which
-//! node that harms least.
+//! DefaultPreemption: selects the lower-priority victims that make a pod fit, and the node where
+//! that is least disruptive.
 //!
 //! Nothing is changed in here: every node is tried out on a copy, or put back as it was.
 //!

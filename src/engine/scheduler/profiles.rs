@@ -1,4 +1,4 @@
-//! Several profiles of one scheduler: a pod says in `spec.schedulerName` which one decides on it.
+//! Scheduler profiles: a pod selects one with `spec.schedulerName`.
 //!
 //! All share one queue and one picture of the cluster. A pod with a name that no scheduler has waits
 //! for ever, and nobody says so.

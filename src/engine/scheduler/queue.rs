@@ -1,4 +1,4 @@
-//! The pods that wait for a node.
+//! The scheduling queue of pending pods.
 //!
 //! - *active*: ready to be tried, by priority and time of waiting;
 //! - *backing off*: tried before, and to be tried again when their back-off is over, or at once

@@ -1,4 +1,4 @@
-//! Between a decision and its binding: the devices of a pod are written into its claims.
+//! Reserve and PreBind for devices: writes a pod's allocations into its claims before it is bound.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/dynamicresources/dynamicresources.go
 //! `Reserve`, `PreBind`, `Unreserve`.

@@ -1,4 +1,4 @@
-//! What a pod asks for and what a node has, in whole numbers.
+//! Pod requests and node resources as integers.
 //!
 //! CPU is counted in thousandths, memory and ephemeral storage in bytes, everything else in units.
 //! Requests are added up once per pod, never inside a loop over nodes.

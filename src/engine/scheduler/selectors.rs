@@ -1,4 +1,4 @@
-//! To which Services and to which set a pod belongs: the selector of the default constraints.
+//! Derives the selector of the default spread constraints from a pod's Services and its owner.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The scheduler's picture of the cluster: nodes, and the pods that are (or will be) on them.
+//! The scheduler's snapshot of the cluster: nodes with their bound and assumed pods.
 //!
 //! Upstream keeps a cache and copies what changed into a snapshot before every cycle, since events
 //! arrive while plugins run in parallel. Here events and cycles never overlap, so the cache is the

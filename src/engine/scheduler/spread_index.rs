@@ -1,4 +1,4 @@
-//! How many pods a selector selects, on every node and in every topology value, kept up to date.
+//! An incrementally updated count of the pods that match a selector, per node and topology value.
 //!
 //! Spreading asks for each new pod how its siblings lie. Counting them anew would walk over all
 //! pods of the cluster. But pods come in *classes* (same namespace, same labels: the pods of one

@@ -1,4 +1,5 @@
-//! The scheduler against a small stage: what it writes, in which words, and who of two writes.
+//! Tests of the scheduler in a small simulation: its writes, its messages, and which of two
+//! instances writes.
 
 use crate::api::persistent_volume_claim::SELECTED_NODE;
 use crate::api::pod::{Container, ResourceRequirements};

@@ -1,4 +1,4 @@
-//! Topology keys and their values as small numbers.
+//! Interns topology keys and their values as small integers.
 //!
 //! A topology key is a node label that some constraint spreads over: zone, hostname, rack. The
 //! first constraint that names a key registers it; from then on every node carries its value of

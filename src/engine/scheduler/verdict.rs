@@ -1,4 +1,4 @@
-//! Why a node does not suit a pod, and how that is told.
+//! The reasons why a pod does not fit a node, and their messages.
 
 use std::fmt;
 use std::fmt::Write;

@@ -1,4 +1,4 @@
-//! What the scheduler does when pods and nodes come, change and go.
+//! The scheduler's event handlers for added, updated and deleted pods and nodes.
 //!
 //! A pod is in one of three situations: it waits for a node (the queue's), it is on a node (the
 //! snapshot's), or it is no concern of this scheduler.

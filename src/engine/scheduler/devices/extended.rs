@@ -1,5 +1,5 @@
-//! Extended resources (`example.com/gpu: 1`) that the devices of a class serve: a pod that knows nothing of
-//! claims gets one all the same, where its machine does not count that resource itself.
+//! Extended resources (`example.com/gpu: 1`) backed by a DeviceClass: a pod without claims gets one
+//! implicitly where its node does not advertise that resource itself.
 //!
 //! Simplified: the pod's status does not say which container has which request; a claim that is left of an
 //! earlier attempt is used again, where upstream deletes it.

@@ -1,13 +1,14 @@
-//! The devices that the scheduler knows, and which of them a pod's claims would get on a machine.
+//! Dynamic resource allocation (DRA): the scheduler's device cache, and the allocation of a pod's
+//! claims on a node.
 //!
 //! Nothing is watched before the first pod asks for a device.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `mod` | claims, classes and slices; what a pod wants |
-//! | `requests` | what a claim asks for, and whether a device is meant |
-//! | `extended` | extended resources that the devices of a class serve |
-//! | `search` | which devices a claim gets |
+//! | `mod` | claims, classes and slices; a pod's requirements |
+//! | `requests` | a claim's requests; device matching |
+//! | `extended` | extended resources backed by a DeviceClass |
+//! | `search` | the device allocator |
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/dynamicresources;
 //! kubernetes/dynamic-resource-allocation:structured.

@@ -1,4 +1,4 @@
-//! What a claim asks for, and whether a device is meant.
+//! The device requests of a ResourceClaim, and matching devices against them.
 
 use std::sync::Arc;
 

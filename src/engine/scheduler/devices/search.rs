@@ -1,5 +1,5 @@
-//! Which devices a claim gets: the first that fit, in the order in which the drivers name them, so that
-//! all requests are served and all constraints hold.
+//! The device allocator: picks the first devices, in the drivers' order, that satisfy all requests
+//! and constraints of a claim.
 //!
 //! Source: kubernetes/dynamic-resource-allocation:structured/internal/stable/allocator_stable.go.
 

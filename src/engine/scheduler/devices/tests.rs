@@ -1,4 +1,4 @@
-//! Which devices the claims of a pod get.
+//! Tests of device allocation for a pod's claims.
 
 use serde_json::json;
 

@@ -1,4 +1,4 @@
-//! Makes a decision known: posts a Binding to the API server.
+//! `DefaultBinder`: posts a Binding to the API server.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/defaultbinder.
 

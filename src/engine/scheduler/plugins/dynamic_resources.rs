@@ -1,5 +1,5 @@
-//! Lets a pod wait until its device claims are there and can be served, and keeps it to the machines
-//! that have such devices; those that have its first choice are preferred.
+//! `DynamicResources`: keeps a pod pending until its ResourceClaims exist and can be allocated,
+//! filters nodes by their devices, and prefers those that have its first choice.
 //!
 //! Simplified: upstream does not even try a pod whose claims are not made yet (`PreEnqueue`); here an
 //! Event says so.

@@ -1,4 +1,4 @@
-//! Prefers nodes that have the pod's images already.
+//! `ImageLocality`: prefers nodes that already have the pod's images.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/imagelocality.
 

@@ -1,4 +1,4 @@
-//! The plugins, one file each.
+//! The scheduler plugins, one file each.
 
 pub mod default_binder;
 pub mod dynamic_resources;

@@ -1,4 +1,4 @@
-//! Node selectors and node affinity: where a pod must be, and where it would like to be.
+//! `NodeAffinity`: node selectors, and required and preferred node affinity.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/nodeaffinity.
 

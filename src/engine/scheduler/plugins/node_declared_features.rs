@@ -1,4 +1,5 @@
-//! Keeps a pod that needs a young feature off the nodes whose kubelets do not declare it.
+//! `NodeDeclaredFeatures`: filters out nodes whose kubelet does not declare a recent feature that
+//! the pod needs.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/nodedeclaredfeatures.
 

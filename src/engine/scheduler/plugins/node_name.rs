@@ -1,4 +1,4 @@
-//! Honours a node that the pod names itself.
+//! `NodeName`: restricts a pod to the node named in its spec.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/nodename.
 

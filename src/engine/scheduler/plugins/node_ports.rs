@@ -1,4 +1,4 @@
-//! Keeps two pods from taking the same port of a node.
+//! `NodePorts`: keeps two pods from using the same host port.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/nodeports.
 

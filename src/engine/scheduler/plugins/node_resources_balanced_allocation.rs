@@ -1,4 +1,4 @@
-//! Prefers nodes whose resources would be used to equal parts.
+//! `NodeResourcesBalancedAllocation`: prefers nodes whose resources would be used evenly.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/noderesources/balanced_allocation.go.
 

@@ -1,4 +1,5 @@
-//! Rules out nodes that lack resources; prefers nodes by how full they would be.
+//! `NodeResourcesFit`: filters out nodes with insufficient resources, and scores nodes by
+//! allocation.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/noderesources/{fit,
 //! least_allocated,most_allocated,requested_to_capacity_ratio}.go.

@@ -1,4 +1,4 @@
-//! Keeps pods off cordoned nodes.
+//! `NodeUnschedulable`: filters out cordoned nodes.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/nodeunschedulable.
 

@@ -1,4 +1,4 @@
-//! Rules out machines to which no more disks of a driver can be attached.
+//! `NodeVolumeLimits`: filters out nodes that have reached a driver's volume attachment limit.
 //!
 //! Simplified: disks that wait to be detached do not count.
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/nodevolumelimits/csi.go.

@@ -1,4 +1,4 @@
-//! Orders the active queue: higher priority first, then who has waited longer.
+//! `PrioritySort`: orders the active queue by priority, then by waiting time.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/queuesort.
 

@@ -1,4 +1,4 @@
-//! How much of which resource would be taken: the common part of the two resource scorers.
+//! Requested and allocatable amounts per resource, shared by the two resource scoring plugins.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/noderesources/resource_allocation.go.
 

@@ -1,5 +1,5 @@
-//! Keeps pods off nodes with taints that they do not tolerate; prefers nodes with fewer of the
-//! milder sort.
+//! `TaintToleration`: filters out nodes with untolerated taints, and prefers nodes with fewer
+//! untolerated `PreferNoSchedule` taints.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/tainttoleration.
 

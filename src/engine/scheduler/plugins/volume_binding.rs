@@ -1,6 +1,6 @@
-//! Lets a pod wait until its claims are there and have their volumes, and keeps it to the machines that
-//! reach them. Claims that wait for their first pod get volumes where it shall run, if their driver
-//! has room there; machines on which most room is left are preferred.
+//! `VolumeBinding`: keeps a pod pending until its claims exist and are bound, and filters nodes by
+//! access to the volumes. `WaitForFirstConsumer` claims get volumes at the pod's node if their
+//! driver has capacity there; nodes with the most free capacity are preferred.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/volumebinding/volume_binding.go.
 

@@ -1,4 +1,4 @@
-//! Lets a pod wait while another one has a claim that only one pod at a time may have.
+//! `VolumeRestrictions`: keeps a pod pending while another pod uses its `ReadWriteOncePod` claim.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/volumerestrictions/volume_restrictions.go.
 

@@ -1,4 +1,4 @@
-//! Keeps a pod to the zone that its volumes are labelled with.
+//! `VolumeZone`: restricts a pod to the zone that its volumes are labeled with.
 //!
 //! Volumes of today say it in `nodeAffinity`, which is `VolumeBinding`'s.
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/volumezone/volume_zone.go.

@@ -1,4 +1,4 @@
-//! Pods that must not be tried while others make room for them.
+//! Holds pods out of scheduling while their preemption is in progress.
 
 use crate::api::Uid;
 use crate::kernel::SimTime;

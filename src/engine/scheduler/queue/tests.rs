@@ -1,4 +1,4 @@
-//! Who waits where, and who is next.
+//! Tests of the scheduling queue's placement and order.
 
 use super::*;
 use crate::api::{Node, ObjectMeta, Pod};

@@ -1,4 +1,4 @@
-//! What must hold: which nodes have the wrong neighbours.
+//! Filters nodes by required pod affinity and anti-affinity.
 
 use crate::api::node_selector::checked_requirement;
 use crate::api::pod_affinity::PodAffinityTerm;

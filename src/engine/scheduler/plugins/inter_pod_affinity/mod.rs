@@ -1,5 +1,5 @@
-//! Places pods next to those that they must be near to, and away from those that they must not;
-//! among the nodes that are left, prefers those whose neighbours suit best.
+//! `InterPodAffinity`: filters nodes by required pod affinity and anti-affinity, and scores the
+//! rest by the preferred terms.
 //!
 //! A rule against neighbours holds both ways: a pod that is already there keeps newcomers away, too.
 //! So do preferences: what the pods that are there would like counts as much as what the newcomer

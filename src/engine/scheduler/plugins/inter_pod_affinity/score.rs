@@ -1,4 +1,4 @@
-//! What should hold: how well the neighbours on a node suit the pod, and the pod them.
+//! Scores nodes by the affinity preferences of the incoming pod and of the existing pods.
 
 use crate::api::Pod;
 use crate::api::pod_affinity::PodAffinityTerm;

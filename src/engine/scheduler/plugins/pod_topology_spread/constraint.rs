@@ -1,4 +1,4 @@
-//! A constraint, read once per pod, and the counting of pods by topology value.
+//! A topology spread constraint, parsed once per pod, and the pod counts per topology domain.
 
 use crate::api::node_selector::RequiredNodeAffinity;
 use crate::api::pod::TopologySpreadConstraint;

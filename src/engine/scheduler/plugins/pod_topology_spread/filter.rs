@@ -1,4 +1,4 @@
-//! Hard constraints: which nodes would make the spread too uneven.
+//! Hard constraints: filters out nodes that would exceed `maxSkew`.
 
 use crate::api::Str;
 use crate::api::node_selector::RequiredNodeAffinity;

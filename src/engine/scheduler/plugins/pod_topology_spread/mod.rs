@@ -1,4 +1,4 @@
-//! Spreads pods evenly over zones, hosts, or whatever a node label tells apart.
+//! `PodTopologySpread`: spreads pods evenly over zones, hosts, or the values of any node label.
 //!
 //! `DoNotSchedule` constraints rule nodes out (`filter`), `ScheduleAnyway` ones only count in the
 //! score (`score`). A pod without constraints of its own that belongs to a Service or a ReplicaSet

@@ -1,4 +1,4 @@
-//! Soft constraints: the fewer matching pods in a node's domains, the better.
+//! Soft constraints: scores a node higher the fewer matching pods its domains have.
 
 use crate::api::node_selector::RequiredNodeAffinity;
 use crate::scheduler::framework::{MAX_NODE_SCORE, ScorePlugin};
