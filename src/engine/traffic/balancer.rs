@@ -1,5 +1,5 @@
-//! The balancer outside, before the nodes: it asks every machine itself whether it takes
-//! connections, and sends clients only to those that do.
+//! The external load balancer in front of the nodes: health-checks every node and sends clients
+//! only to those that accept connections.
 //!
 //! Where clients come from outside and no cloud has put a balancer before the nodes, they know the
 //! nodes' addresses and choose one themselves, dead or alive.

@@ -1,4 +1,4 @@
-//! What clients of Services are configured with.
+//! The configuration of Service clients.
 
 use crate::kernel::Span;
 use crate::setting;

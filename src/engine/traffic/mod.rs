@@ -1,4 +1,4 @@
-//! Clients that call Services, so that availability is measured per request and not guessed.
+//! Clients that send requests to Services, so that availability is measured per request.
 //!
 //! A client calls at a rate that may change over time, whether the answers come or not (people
 //! do not wait for each other). It stands on a node, or outside before a `balancer` that spreads

@@ -1,4 +1,4 @@
-//! What a client counted: served, lost and why, and how long answers took.
+//! A client's statistics: requests served, requests lost by reason, and latencies.
 
 use crate::kernel::Span;
 use crate::wire::note::RequestLost;
