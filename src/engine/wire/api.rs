@@ -1,4 +1,4 @@
-//! The API server's protocol: what clients call, what they get, what streams to them.
+//! The API server's protocol: requests, responses and watch streams.
 //!
 //! A client holds one connection to one API server, which the balancer chose: `Connect` →
 //! `Connected`, then `Open` → `Opened`. Calls are numbered by the client. A watch is a numbered

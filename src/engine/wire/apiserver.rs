@@ -1,4 +1,4 @@
-//! What an API server is told: calls and watches of clients, answers of etcd, its own timers.
+//! Messages to an API server: client requests and watches, etcd responses, and its own timers.
 
 use crate::kernel::{Digest, Slot};
 

@@ -1,4 +1,4 @@
-//! An entry of the audit trail: who did what, when, and with which answer.
+//! An audit event: the user, the action, the time and the response.
 //!
 //! Source: kubernetes/apiserver:pkg/apis/audit/v1/types.go.
 

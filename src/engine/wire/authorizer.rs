@@ -1,4 +1,4 @@
-//! What the service behind `authorization-mode: Webhook` is told.
+//! Messages to the service behind `authorization-mode: Webhook`.
 //!
 //! Source: kubernetes/api:authorization/v1/types.go `SubjectAccessReviewSpec`.
 

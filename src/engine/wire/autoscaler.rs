@@ -1,4 +1,4 @@
-//! What the cluster autoscaler is told.
+//! Messages to the cluster autoscaler.
 
 use std::sync::Arc;
 

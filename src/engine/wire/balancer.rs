@@ -1,4 +1,4 @@
-//! What the balancer before the API servers is told.
+//! Messages to the load balancer in front of the API servers.
 //!
 //! It balances connections, not requests (layer 4), as the usual load balancer before a highly
 //! available control plane does; a client keeps its API server until the connection breaks.

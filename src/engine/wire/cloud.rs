@@ -1,4 +1,4 @@
-//! What a cloud is told that provisions machines, and what it tells of them.
+//! Messages to the cloud provider, and its reports about machines.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What the controller manager is told.
+//! Messages to the controller manager.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! CRI: what a kubelet and its container runtime say to each other.
+//! The Container Runtime Interface (CRI): messages between a kubelet and its container runtime.
 //!
 //! Calls go with [`super::runtime::RuntimeIn::Cri`], answers with `KubeletIn::Runtime`.
 //!

@@ -1,4 +1,4 @@
-//! The cluster's DNS: which records a Service has, and what a resolver hears when it asks for its name.
+//! Cluster DNS: the records of a Service, and the queries and answers for its name.
 //!
 //! Simplified: there are no records for IPv6, none that lead from an address back to a name, and none of
 //! pods by their addresses.

@@ -1,4 +1,4 @@
-//! `etcdctl`: what a person asks etcd itself, past the API server.
+//! `etcdctl` commands, which go to etcd directly, bypassing the API server.
 
 use std::str::FromStr;
 

@@ -1,4 +1,4 @@
-//! Which way requests take through the Gateway API: from a listener to a rule to a Service.
+//! Gateway API routing: from a listener to a rule to a Service.
 
 use std::sync::Arc;
 

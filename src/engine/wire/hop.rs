@@ -1,4 +1,4 @@
-//! One part of a request's way, as the machine saw it that decided where it goes: name, rule, pod.
+//! One hop of a request, as recorded by the machine that routed it: DNS name, rule, pod.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The world before Kubernetes: what a person and the Docker engines of plain machines say.
+//! Messages of a deployment without Kubernetes: the administrator and the machines' Docker engines.
 
 use std::sync::Arc;
 

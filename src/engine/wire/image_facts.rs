@@ -1,5 +1,5 @@
-//! What is known of the own programs of well-known images, one row each: how long they take to start,
-//! what they hold, what they do not take, whom they need.
+//! A table of the default programs of well-known images, one row each: startup time, memory use,
+//! rejected input, and dependencies.
 //!
 //! Programs are not run, so these are typical values; who speaks of an image in a scenario knows
 //! better.

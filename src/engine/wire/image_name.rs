@@ -1,4 +1,4 @@
-//! What the name of an image says: its repository, and whether any registry can have it.
+//! Parses an image reference: its repository, and whether any registry can have it.
 //!
 //! Source: distribution/reference:reference.go.
 

@@ -1,9 +1,9 @@
-//! Which options well-known programs take, and how they end when they are told others.
+//! The options that well-known programs accept, and their exits on unknown ones.
 //!
 //! | file | what lives there |
 //! |---|---|
 //! | `databases` `servers` | lists of options |
-//! | `postgres` `postgres_settings` | how PostgreSQL reads its settings · what they take |
+//! | `postgres` `postgres_settings` | PostgreSQL's parsing of settings · their valid values |
 //! | `traefik` | the settings of Traefik, which are also its variables |
 
 mod databases;

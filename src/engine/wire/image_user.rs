@@ -1,4 +1,4 @@
-//! As whom the programs of well-known images run: what CRI's ImageStatus says of an image.
+//! The default users of well-known images, as CRI's ImageStatus reports them.
 //!
 //! Source: `USER` in the Dockerfiles of the official images, github.com/docker-library.
 

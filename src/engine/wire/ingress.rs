@@ -1,4 +1,4 @@
-//! Which way requests take through an ingress controller: from an address to a rule to a Service.
+//! Ingress routing: from a URL to a rule to a Service.
 
 use std::sync::Arc;
 

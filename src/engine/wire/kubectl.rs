@@ -1,4 +1,4 @@
-//! What the person at the keyboard is told: what to do, and what the API server answered.
+//! Messages to kubectl: commands to run, and the API server's responses.
 //!
 //! kubectl has no special powers: every command becomes the calls
 //! that the real kubectl makes.

@@ -1,4 +1,4 @@
-//! What a kubelet is told.
+//! Messages to a kubelet.
 
 use crate::api::Uid;
 use crate::kernel::{Digest, Ticket};

@@ -1,4 +1,4 @@
-//! What a caller shows to say who he is, and as whom he wants to act.
+//! A caller's credentials and impersonation settings.
 //!
 //! A component shows nothing special: its calls carry the subject of a certificate that the cluster's
 //! own authority signed, or the name of its service account, and that is believed.

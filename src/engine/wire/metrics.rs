@@ -1,4 +1,4 @@
-//! What the metrics server is told.
+//! Messages to the metrics server.
 
 use std::sync::Arc;
 

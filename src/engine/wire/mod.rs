@@ -1,4 +1,4 @@
-//! The closed vocabulary of the play: every message that any two components exchange.
+//! The closed set of messages that components exchange.
 //!
 //! One file per component; each gives that component's *inbox*: all it can ever be told. [`Msg`]
 //! is the sum of the inboxes. A message that its receiver does not understand does not compile.
@@ -7,30 +7,30 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `api` `reply` `status` | the API server's protocol: calls and watches · answers and changes · refusals |
+//! | `api` `reply` `status` | the API server's protocol: requests · responses and events · errors |
 //! | `apiserver` `etcd` `scheduler` `controllers` `kubelet` `runtime` `proxy` `traffic` `metrics` `kubectl` | inboxes |
-//! | `audit` | entries of the audit trail |
-//! | `authorizer` | inbox: the service outside that API servers ask for permission |
-//! | `autoscaler` `cloud` | inboxes: who orders machines, and who provisions them |
-//! | `cri` | what kubelet and runtime say to each other |
-//! | `dns` | the records of a Service, and what a resolver hears |
-//! | `etcdctl` | what a person asks etcd itself |
-//! | `gateway` | which way requests take through the Gateway API |
-//! | `hop` | what one machine did with a connection: name, rule, pod |
-//! | `hosts` | inboxes of the world before Kubernetes: a person, and Docker on each machine |
-//! | `image_facts` | what is known of the programs of well-known images |
-//! | `image_name` | what the name of an image says |
-//! | `image_options` | which options well-known servers take |
-//! | `image_user` | as whom the programs of well-known images run |
-//! | `ingress` | which way requests take through an ingress controller |
-//! | `login` | what a caller shows to say who he is |
-//! | `node_use` | what a machine has, and what its pods use |
+//! | `audit` | audit events |
+//! | `authorizer` | inbox: the external authorization webhook |
+//! | `autoscaler` `cloud` | inboxes: the cluster autoscaler and the cloud provider |
+//! | `cri` | messages between kubelet and runtime |
+//! | `dns` | DNS records, queries and answers for Services |
+//! | `etcdctl` | `etcdctl` commands |
+//! | `gateway` | Gateway API routing |
+//! | `hop` | one machine's routing of a connection: name, rule, pod |
+//! | `hosts` | inboxes without Kubernetes: an administrator, and Docker on each machine |
+//! | `image_facts` | the table of well-known images' programs |
+//! | `image_name` | parsing of image references |
+//! | `image_options` | the options of well-known servers |
+//! | `image_user` | the default users of well-known images |
+//! | `ingress` | Ingress routing |
+//! | `login` | credentials and impersonation |
+//! | `node_use` | the stats summary of a node and its pods |
 //! | `note` | facts for the observers |
-//! | `network_policies` | whom network policies let through, as the rules of a machine see it |
-//! | `restored` | what an etcd that was restored does not know |
-//! | `routes` | which machine a node's name means |
-//! | `setting` | how a default can be changed by name |
-//! | `webhook` | calls of admission webhooks, and what they answer |
+//! | `network_policies` | a node's NetworkPolicy table |
+//! | `restored` | the changes lost in an etcd restore |
+//! | `routes` | the machine of each node name |
+//! | `setting` | named settings that override defaults |
+//! | `webhook` | admission webhook calls and responses |
 //!
 //! Floor: 1
 //! Imports: kernel, raft, api

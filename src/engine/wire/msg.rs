@@ -1,4 +1,4 @@
-//! The sum of all inboxes.
+//! The enum of all components' message types.
 
 use crate::kernel::Digest;
 use crate::kernel::Message;

@@ -1,4 +1,4 @@
-//! What the network agent of a node knows: who is who, and whom the policies let through.
+//! A node's NetworkPolicy table: pods, namespaces, and the traffic that the policies allow.
 
 use std::sync::Arc;
 

@@ -1,5 +1,5 @@
-//! What a machine has, and what its pods use of it: the summary by which a kubelet sees that something
-//! runs short.
+//! The stats summary of a node's capacity and its pods' usage, from which a kubelet detects
+//! pressure.
 //!
 //! Source: kubernetes/kubelet:pkg/apis/stats/v1alpha1/types.go `Summary`.
 

@@ -1,4 +1,5 @@
-//! Facts for the observers: what components tell about themselves, without effect on the play.
+//! Notes for the observers: facts that components report about themselves, with no effect on the
+//! simulation.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! What programs in pods ask of the API server before they can work, each with the account of its pod.
+//! The API requests that programs in pods need before they can work, each made with its pod's
+//! ServiceAccount.
 //!
 //! Simplified: such a program has a connection of its own. Here the node's kube-proxy carries its calls.
 

@@ -1,4 +1,4 @@
-//! What kube-proxy is told, and which kinds of rules it writes.
+//! Messages to kube-proxy, and its proxy modes.
 
 use crate::kernel::{Digest, Ticket};
 

@@ -1,4 +1,4 @@
-//! What the API server tells its clients: answers to calls, and changes on watches.
+//! Messages from the API server to its clients: responses and watch events.
 
 use crate::api::Object;
 use crate::kernel::{Digest, Slot, Span};

@@ -1,4 +1,4 @@
-//! What an etcd that was restored from a snapshot does not know.
+//! The changes lost when etcd is restored from a snapshot.
 
 use std::sync::Arc;
 

@@ -1,5 +1,5 @@
-//! What a node's machine is told: CRI calls of its kubelet, rules of its proxy, requests of
-//! clients, faults.
+//! Messages to a node's machine: CRI calls from its kubelet, rules from its proxy, client requests,
+//! faults.
 //!
 //! The runtime's actor stands for everything on a node that lives below the two Kubernetes
 //! processes: containerd, the containers and their processes, and the packet rules in the

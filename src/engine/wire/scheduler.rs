@@ -1,4 +1,4 @@
-//! What the scheduler is told.
+//! Messages to the scheduler.
 
 use crate::kernel::{Digest, Ticket};
 

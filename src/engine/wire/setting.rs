@@ -1,4 +1,4 @@
-//! How a default can be changed by name.
+//! Named settings that override configuration defaults.
 //!
 //! Every constant of Kubernetes stands once, in the configuration of the component that uses it,
 //! with the name of the real flag. A room lists its settings beside that configuration; the

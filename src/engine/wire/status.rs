@@ -1,4 +1,4 @@
-//! Refusals of the API server.
+//! The API server's `Status` errors.
 
 use crate::api::Str;
 

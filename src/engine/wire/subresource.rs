@@ -1,4 +1,4 @@
-//! Which part of an object a call is about, as paths and RBAC rules spell it.
+//! Subresources, as URL paths and RBAC rules spell them.
 
 use crate::api::Kind;
 

@@ -1,4 +1,4 @@
-//! What a client of Services is told.
+//! Messages to a Service client.
 
 use crate::api::ObjectKey;
 use crate::kernel::{Digest, Slot, Span, Ticket};

@@ -1,4 +1,4 @@
-//! Calls of admission webhooks, and what they answer where a scenario says it.
+//! Admission webhook calls, and the responses that a scenario configures.
 
 use std::sync::Arc;
 

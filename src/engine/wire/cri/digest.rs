@@ -1,4 +1,4 @@
-//! What calls and replies of CRI are called in traces, and what the digest of a run hears of them.
+//! The trace labels of CRI calls and replies, and their contribution to the run's digest.
 
 use crate::kernel::Digest;
 

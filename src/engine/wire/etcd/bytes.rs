@@ -1,4 +1,4 @@
-//! What a value looks like on etcd's disk: to whoever takes the disk, or runs `etcdctl get`.
+//! The bytes of a value as seen on etcd's disk or by `etcdctl get`.
 
 use serde_json::Value as Json;
 

@@ -1,4 +1,4 @@
-//! What goes through the Raft log: the requests that change something, and nothing else.
+//! The commands in the Raft log: mutating requests only.
 //!
 //! A command carries every fact that its leader had to choose (the id of a lease), so that all
 //! members come to the same state whenever they apply it.

@@ -1,4 +1,4 @@
-//! Why a request was refused, in etcd's own words.
+//! etcd's errors, with its own messages.
 
 use std::fmt;
 

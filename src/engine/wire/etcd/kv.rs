@@ -1,4 +1,4 @@
-//! Keys, values and the pair with its history numbers.
+//! Keys, values, and the key-value pair with its revisions and version.
 
 use std::cmp::Ordering;
 use std::sync::Arc;

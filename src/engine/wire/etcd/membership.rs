@@ -1,4 +1,4 @@
-//! Who belongs to the cluster.
+//! Types for etcd cluster membership.
 
 use super::response::ResponseHeader;
 

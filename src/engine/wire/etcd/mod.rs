@@ -1,4 +1,4 @@
-//! What etcd is asked, what it answers, and what its members write into their Raft log.
+//! etcd's protocol: requests, responses, and the commands in the Raft log.
 //!
 //! The shapes follow etcd's own `rpc.proto` and `kv.proto` field by field, with three liberties:
 //! an interval is a [`KeyRange`] (not two byte strings with magic values), a value is a [`Value`]

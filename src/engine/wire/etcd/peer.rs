@@ -1,4 +1,4 @@
-//! What members tell each other, and what a member reminds itself of.
+//! Messages between etcd members, and a member's own timers.
 
 use std::sync::Arc;
 

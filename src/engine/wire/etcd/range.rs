@@ -1,4 +1,4 @@
-//! Intervals of keys: the addressing that ranges, deletions, watches and compares share.
+//! Key ranges, shared by range reads, deletions, watches and comparisons.
 
 use super::kv::Key;
 

@@ -1,4 +1,4 @@
-//! What a client may ask of a member.
+//! Client requests to an etcd member.
 
 use super::kv::{Key, LeaseId, NO_LEASE, Revision, Value};
 use super::membership::MemberChange;

@@ -1,4 +1,4 @@
-//! What a member answers.
+//! The responses of an etcd member.
 
 use std::sync::Arc;
 

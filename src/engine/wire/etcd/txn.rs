@@ -1,4 +1,4 @@
-//! Transactions: guards, and the two lists of operations they choose between.
+//! Transactions: comparisons, and the two lists of operations they choose between.
 
 use super::kv::{Key, LeaseId, Revision, Value};
 use super::range::{KeyRange, RangeEnd};

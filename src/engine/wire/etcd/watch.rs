@@ -1,4 +1,4 @@
-//! The watch stream: a client's standing interest in an interval of keys.
+//! The watch stream: requests and events for a range of keys.
 
 use std::sync::Arc;
 

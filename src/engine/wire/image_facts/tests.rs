@@ -1,4 +1,4 @@
-//! The table of images: each stands there once, and programs refuse what they do not know.
+//! Tests of the image table: each image appears once, and programs reject unknown input.
 
 use super::*;
 

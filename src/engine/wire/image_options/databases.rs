@@ -1,4 +1,4 @@
-//! The options of database servers, as their programs take them.
+//! The options that database servers accept.
 
 /// What MySQL 8 and 9 and MariaDB 10.11 and 11.8 take alike.
 /// Source: `mysqld --verbose --help`, `mariadbd --verbose --help`.

@@ -1,4 +1,4 @@
-//! The settings of PostgreSQL, as it is told them on its command line.
+//! PostgreSQL's settings as given on its command line.
 
 use super::super::image_name::{is_in, is_slip, version};
 use super::postgres_settings::{BROKEN, FIXED, GONE, Row, SINCE, SWITCHES, WHOLE, WORDS};

@@ -1,4 +1,4 @@
-//! What the settings of PostgreSQL take, and which of its versions have them.
+//! The valid values of PostgreSQL's settings, and the versions that have each.
 //!
 //! Source: `pg_settings` of PostgreSQL 12 to 18; each range is the widest that one of these versions has.
 //! Words that are valid and not listed there: postgres/postgres:src/backend/utils/misc/guc_tables.c

@@ -1,4 +1,4 @@
-//! The options of servers that are no databases, and of Kubernetes' helpers.
+//! The options of servers other than databases, and of Kubernetes helper programs.
 
 /// Source: prometheus/alertmanager:cmd/alertmanager/main.go, 0.20 to 0.33.
 pub(super) const ALERTMANAGER: &str = "\

@@ -1,4 +1,4 @@
-//! The settings of Traefik, which are the same as options, as variables and in a file.
+//! Traefik's settings, which are the same as options, as environment variables and in a file.
 
 /// What may follow each part of a name, in all versions since 2: `*` is a name that its user gives.
 /// Source: traefik/traefik:docs/content/reference/static-configuration/cli-ref.md,

@@ -1,4 +1,4 @@
-//! How the program in a container behaves, as far as anybody outside can tell.
+//! The model of a containerized program's externally visible behavior.
 
 use std::sync::Arc;
 
