@@ -1,6 +1,6 @@
-//! Floors 0 to 4 of the house: the engine, the cluster's components and their messages.
+//! Layers 0 to 4 of the architecture: the engine, the cluster's components and their messages.
 //!
-//! Nothing here knows of files, terminals, scenarios or people. The plan of all floors stands in
+//! Nothing here knows of files, terminals, scenarios or people. All layers are described in
 //! the package `prova` (`src/lib.rs`).
 
 pub mod apiserver;
