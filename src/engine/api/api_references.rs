@@ -1,4 +1,4 @@
-//! What a pod needs of the API server: a static pod must need nothing, and a node may read no more.
+//! A pod's references to API objects: a static pod may have none, and a node may read only those.
 
 use serde_json::Value;
 

@@ -1,4 +1,4 @@
-//! How `kubectl get hpa` shows an autoscaler's metrics: how much there is, and what it is held at.
+//! The TARGETS column of `kubectl get hpa`: the current and the target value of each metric.
 //!
 //! Source: kubernetes/kubernetes:pkg/printers/internalversion/printers.go `formatHPAMetrics`.
 

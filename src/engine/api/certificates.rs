@@ -1,5 +1,4 @@
-//! CertificateSigningRequests: whoever needs a client certificate asks for one, somebody approves it, and
-//! somebody signs it.
+//! CertificateSigningRequest: requesting, approving and signing a client certificate.
 //!
 //! Simplified: the request and the certificate are a line that people can read, and not base64 of PEM; keys
 //! and signatures do not exist.

@@ -1,4 +1,4 @@
-//! Status conditions: what is true of an object, since when, and why.
+//! Status conditions: the state of an object, with transition time and reason.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;

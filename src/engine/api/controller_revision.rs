@@ -1,4 +1,4 @@
-//! ControllerRevision: a template as it once was, so that a StatefulSet or DaemonSet can go back.
+//! ControllerRevision: a past pod template, to which a StatefulSet or DaemonSet can roll back.
 
 use std::sync::Arc;
 

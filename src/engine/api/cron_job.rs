@@ -1,4 +1,4 @@
-//! CronJob: Jobs by the clock.
+//! CronJob: creates Jobs on a schedule.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! DaemonSet: a pod on every node that suits it.
+//! DaemonSet: runs a pod on every eligible node.
 
 use std::sync::Arc;
 

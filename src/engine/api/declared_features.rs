@@ -1,4 +1,4 @@
-//! Young features of kubelets: those that a node declares, and those that a pod needs of its node.
+//! Node declared features: the new kubelet features that a node declares and that a pod requires.
 //!
 //! They matter where kubelets are older than the control plane, as in the dump of a cluster during its upgrade.
 //!

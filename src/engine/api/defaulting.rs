@@ -1,4 +1,5 @@
-//! Fields that nobody stated get Kubernetes' defaults, so that everybody reads the same.
+//! Defaulting: sets unspecified fields to Kubernetes' defaults, so that all components read the
+//! same values.
 //!
 //! Many defaults already stand in the types of `api`, whose JSON form fills them in; here is what
 //! depends on other fields, and what a program that builds objects in memory left empty. Lists

@@ -1,4 +1,4 @@
-//! What a kind's own file says of it.
+//! The `Describe` trait: the kind-specific behavior that each kind's file implements.
 //!
 //! Whoever must treat all kinds alike asks these questions and names no kind. Each has an answer
 //! for kinds that have nothing to say to it.

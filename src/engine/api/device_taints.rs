@@ -1,4 +1,4 @@
-//! Taints of devices: where they come from, and which claims put up with them.
+//! Device taints: their sources, and the tolerations of claims.
 //!
 //! Simplified: they count in every version; upstream those of slices do since 1.36, those of rules since 1.37.
 //! Source: kubernetes/api:resource/v1/types.go; kubernetes/dynamic-resource-allocation:

@@ -1,4 +1,4 @@
-//! Claims to devices (DRA): which ones a pod has, what each asks for, and what it got.
+//! Dynamic resource allocation (DRA): a pod's ResourceClaims, their requests and their allocations.
 //!
 //! ResourceClaims, their templates, DeviceClasses and ResourceSlices are kept as they were written; here
 //! is what components read in them.

@@ -1,4 +1,4 @@
-//! The environment of a container with the values of ConfigMaps and Secrets in it.
+//! Resolves a container's environment variables from ConfigMaps and Secrets.
 
 use super::pod_sources::{EnvFromSource, EnvVar, EnvVarSource, KeySelector};
 use super::{Container, Kind, Object, PodSpec, Secret, Str};

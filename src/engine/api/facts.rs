@@ -1,4 +1,4 @@
-//! What is true of a kind, whichever object one looks at.
+//! Static metadata of a kind, the same for all its objects.
 
 /// What the simulated cluster does with the objects of a kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

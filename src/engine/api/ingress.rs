@@ -1,4 +1,4 @@
-//! Where an Ingress leads: from the host and the path of a request to a Service.
+//! Ingress rules: maps the host and path of a request to a Service.
 //!
 //! Source: kubernetes/api:networking/v1/types.go, `IngressSpec` and below;
 //! kubernetes/website:content/en/docs/concepts/services-networking/ingress.md.

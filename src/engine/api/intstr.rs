@@ -1,4 +1,4 @@
-//! "25%" or 3: how Kubernetes writes a part of something.
+//! `IntOrString`: an absolute number or a percentage, such as 3 or "25%".
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! Job: pods that have an end.
+//! Job: runs pods to completion.
 
 use std::sync::Arc;
 

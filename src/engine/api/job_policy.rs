@@ -1,4 +1,4 @@
-//! What a Job makes of the ends of its pods: the rules by which it fails or is complete early.
+//! A Job's pod failure policy and success policy: the rules by which it fails or completes early.
 //!
 //! Source: kubernetes/api:batch/v1/types.go.
 

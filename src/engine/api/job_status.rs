@@ -1,4 +1,4 @@
-//! What is known of a Job, and how kubectl shows it.
+//! `JobStatus`, and how kubectl prints it.
 
 use serde::{Deserialize, Serialize};
 

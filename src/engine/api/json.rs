@@ -1,4 +1,4 @@
-//! Reads typed values from JSON, and says which fields have no place in the type.
+//! Deserializes typed values from JSON and reports unknown fields.
 //!
 //! Serde compiles each type anew for each reader and for each form that the reader may hand it. With
 //! `serde_json` and `serde_ignored` that was nearly half of this package's code, and of the time that its

@@ -1,4 +1,4 @@
-//! Looking an object up by a namespace and a name that stand elsewhere.
+//! Borrowed object keys, for look-ups by a namespace and a name without an owned key.
 
 use crate::kernel::Equivalent;
 

@@ -1,4 +1,4 @@
-//! Every kind of object, one line each.
+//! The list of all object kinds, one line each.
 //!
 //! A kind whose objects somebody acts on has a file with its shape and its rules, and a line under
 //! `typed`. All other kinds of Kubernetes are a line under `stored`: their objects are kept, listed,

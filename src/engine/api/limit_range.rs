@@ -1,4 +1,4 @@
-//! LimitRange: how much one container, pod or claim of a namespace may ask for.
+//! LimitRange: resource constraints on each container, pod or claim in a namespace.
 
 use std::sync::Arc;
 

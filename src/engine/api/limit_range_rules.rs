@@ -1,5 +1,5 @@
-//! What a LimitRange does to the objects of its namespace: it completes containers, and refuses
-//! what lies outside its bounds.
+//! LimitRanger admission: defaults the resources of containers and rejects objects outside a
+//! LimitRange's bounds.
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/limitranger/admission.go.
 

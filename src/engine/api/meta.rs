@@ -1,4 +1,4 @@
-//! What every object carries: name, identity, version, owners, times.
+//! Object metadata: name, UID, resource version, owner references and timestamps.
 
 use std::cmp::Ordering;
 use std::fmt;

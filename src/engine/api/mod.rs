@@ -1,4 +1,4 @@
-//! Kubernetes objects: the nouns of the whole play.
+//! The Kubernetes API types.
 //!
 //! The types have the shape and the JSON form of Kubernetes' own API (`serde`), cut down to the
 //! fields that Prova simulates. An [`Object`] is one shared pointer to an immutable value:
@@ -7,9 +7,9 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `kind` | [`Kind`]: the list of all kinds |
-//! | `facts` `describe` `columns` | what a kind's own file says of it: names, defaults, rules, its table |
-//! | `pod_columns` `autoscaling_targets` `stored_columns` | tables that are longer: of pods, of autoscalers, of kinds without a type |
-//! | `object` | [`Object`], [`Resource`]: any object, and what all have in common |
+//! | `facts` `describe` `columns` | per-kind names, defaults, validation and table columns |
+//! | `pod_columns` `autoscaling_targets` `stored_columns` | the longer `kubectl get` tables |
+//! | `object` | [`Object`], [`Resource`]: any object, and the common interface |
 //! | `cel` | the language of admission policies |
 //! | `json` `omitted` | reads typed values from JSON · numbers that JSON omits while they are zero |
 //! | `rest` `stored` | what was written and is not simulated: fields, and whole objects |
@@ -17,23 +17,23 @@
 //! | `defaulting` `service_defaults` `validation` | what the API server fills in, and what it refuses |
 //! | `meta` | names, uids, versions, owners, time |
 //! | `labels` | label sets and selectors in manifests |
-//! | `selector` | selectors as people type them |
-//! | `names` | what may be a name |
+//! | `selector` | label selector strings |
+//! | `names` | syntax checks of names |
 //! | `quantity` | `100m`, `64Mi` |
 //! | `intstr` | "25%" or 3 |
 //! | `conditions` | status conditions |
 //! | `pod` `pod_status` `node` `workload` `stateful_set` `daemon_set` `job` `job_status` `job_policy` `cron_job` `replication_controller` `controller_revision` `pod_disruption_budget` `limit_range` `resource_quota` `service` `persistent_volume` `persistent_volume_claim` `storage_class` `volume_attachment` `autoscaling` `misc` | the kinds |
-//! | `limit_range_rules` `quota` `pod_resources` | what LimitRanges and quotas allow · what a whole pod asks for |
-//! | `pod_resize` | a pod whose resources change while it runs |
-//! | `pod_security` | what a namespace demands of its pods |
-//! | `api_references` | whether a pod needs the API server to start |
-//! | `pod_sources` `environment` `pod_handlers` `pod_placement` | a pod's environment and volumes · its probes and hooks · which nodes it wants |
-//! | `volume_source` `storage_capacity` | where the data of a volume lies · how much room its driver has |
-//! | `node_selector` `toleration` `declared_features` `device_taints` | which node suits which pod, which device which claim |
-//! | `certificates` | who asks for a client certificate, and who gets one |
-//! | `network_policy` `ingress` `gateway` | whom a NetworkPolicy lets through · where an Ingress leads · the Gateway API |
-//! | `schedule` `time_zone` | when a CronJob's time has come |
-//! | `reasons` | reasons, conditions, taints and labels, each spelled once |
+//! | `limit_range_rules` `quota` `pod_resources` | LimitRanger · quota usage · pod totals |
+//! | `pod_resize` | in-place pod resize |
+//! | `pod_security` | the Pod Security Standards |
+//! | `api_references` | a pod's references to API objects |
+//! | `pod_sources` `environment` `pod_handlers` `pod_placement` | volumes, env, probes, affinity |
+//! | `volume_source` `storage_capacity` | volume sources · CSI storage capacity |
+//! | `node_selector` `toleration` `declared_features` `device_taints` | node and device matching |
+//! | `certificates` | CertificateSigningRequests |
+//! | `network_policy` `ingress` `gateway` | NetworkPolicy · Ingress · the Gateway API |
+//! | `schedule` `time_zone` | cron schedules and time zones |
+//! | `reasons` | well-known reasons, conditions, taints and labels |
 //!
 //! Floor: 1
 //! Imports: kernel

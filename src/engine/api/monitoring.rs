@@ -1,4 +1,4 @@
-//! The custom kinds of the Prometheus operator that stand for pods.
+//! The Prometheus operator's custom resources that result in pods.
 //!
 //! Source: prometheus-operator/prometheus-operator:pkg/apis/monitoring/v1/{prometheus,alertmanager}_types.go.
 

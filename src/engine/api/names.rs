@@ -1,4 +1,4 @@
-//! What may be a name: of an object, a label key, a label value.
+//! Syntax checks for object names, label keys and label values.
 //!
 //! Source: kubernetes/apimachinery:pkg/util/validation/validation.go.
 

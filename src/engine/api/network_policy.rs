@@ -1,4 +1,4 @@
-//! Whom a NetworkPolicy lets through.
+//! NetworkPolicy rules: evaluates which connections a policy allows.
 //!
 //! Source: kubernetes/api:networking/v1/types.go, `NetworkPolicySpec` and below;
 //! kubernetes/website:content/en/docs/concepts/services-networking/network-policies.md.

@@ -1,4 +1,4 @@
-//! Which nodes a pod may and would like to run on.
+//! Matches a pod's node selector and its required and preferred node affinity against nodes.
 //!
 //! The scheduler, the kubelet's admission and (later) DaemonSets all ask this; they ask it here.
 //! Terms are ORed, the requirements of a term are ANDed, a term without requirements matches

@@ -1,4 +1,4 @@
-//! Any object: one shared pointer, whatever the kind.
+//! `Object`: a shared pointer to an API object of any kind.
 
 use std::fmt;
 use std::hash::Hash;

@@ -1,4 +1,4 @@
-//! PersistentVolume: storage that is there.
+//! PersistentVolume: provisioned storage, and its matching to claims.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! PersistentVolumeClaim: a wish for storage that outlives its pods.
+//! PersistentVolumeClaim: a request for storage that outlives its pods.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Rules of a pod about its neighbours.
+//! The types of inter-pod affinity and anti-affinity.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,5 +1,4 @@
-//! How `kubectl get pods` shows a pod: how many of its containers are ready, one word for the state of
-//! them all, and how often they were started again.
+//! The columns of `kubectl get pods`: ready containers, overall status and restart count.
 //!
 //! Source: kubernetes/kubernetes:pkg/printers/internalversion/printers.go `printPod`.
 

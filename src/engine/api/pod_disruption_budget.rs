@@ -1,4 +1,4 @@
-//! PodDisruptionBudget: how many pods may be missing on purpose at once.
+//! PodDisruptionBudget: limits how many pods voluntary disruptions may take down at once.
 //!
 //! It binds those who ask politely, by the eviction API; a deletion and a crash do not ask.
 

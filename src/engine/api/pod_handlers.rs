@@ -1,4 +1,4 @@
-//! What the kubelet asks of a running container: probes and lifecycle hooks.
+//! The types of container probes and lifecycle hooks.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What a pod says about the nodes that it wants, and about its neighbours.
+//! A pod's scheduling constraints: tolerations, scheduling gates, and affinity to nodes and pods.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! A pod whose resources change while it runs.
+//! In-place resize of a running pod's resources.
 //!
 //! What is wanted stands in the spec. What the node has set aside, and what the containers run with,
 //! stands in the status; until all three agree, whoever counts takes the greatest.

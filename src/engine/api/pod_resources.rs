@@ -1,4 +1,4 @@
-//! What a whole pod asks for and may use.
+//! Computes the total resource requests and limits of a pod.
 //!
 //! Containers run together, so they add up; init containers run one after the other, so only the
 //! greatest counts, each together with the sidecars started before it; sidecars stay and add up.

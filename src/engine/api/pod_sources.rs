@@ -1,5 +1,5 @@
-//! Where a container gets its configuration from: environment variables, volumes, and the
-//! ConfigMaps and Secrets behind them.
+//! The types of a container's configuration sources: environment variables, volumes, and their
+//! references to ConfigMaps and Secrets.
 //!
 //! Only the kubelet and admission look at these. Whatever is shared by all pods of a template is
 //! shared in memory, since it hangs below the containers and volumes of a

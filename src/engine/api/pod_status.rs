@@ -1,4 +1,4 @@
-//! What is known of a pod and of its containers.
+//! `PodStatus` and the statuses of containers.
 
 use serde::{Deserialize, Serialize};
 

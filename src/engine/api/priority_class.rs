@@ -1,4 +1,4 @@
-//! PriorityClass: a name for how important pods are.
+//! PriorityClass: a named pod priority.
 
 use serde::{Deserialize, Serialize};
 

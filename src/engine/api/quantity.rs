@@ -1,4 +1,4 @@
-//! Amounts of resources: `100m`, `64Mi`, `1e3`.
+//! Resource quantities: `100m`, `64Mi`, `1e3`.
 //!
 //! A quantity remembers its value and the style it was written in. Values are kept in
 //! billionths, the finest that Kubernetes keeps.

@@ -1,4 +1,4 @@
-//! How quotas count: what an object uses, which quotas it concerns, and whether there is room.
+//! Quota evaluation: an object's usage, the quotas that match it, and whether it fits into them.
 //!
 //! The API server asks before it lets an object in, the quota controller when it counts again.
 //!

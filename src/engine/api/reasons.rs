@@ -1,4 +1,4 @@
-//! Words of the API that several components share, each spelled once.
+//! Well-known reasons, condition types, taints and labels that several components share.
 //!
 //! A word that only one component uses stands in that component's file.
 

@@ -1,4 +1,4 @@
-//! ReplicationController: what ReplicaSet was before it could select by more than exact labels.
+//! ReplicationController: the predecessor of ReplicaSet, with equality-based selectors only.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! ResourceQuota: how much a whole namespace may ask for, and how many objects it may have.
+//! ResourceQuota: limits a namespace's total resources and object counts.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! What somebody wrote and Prova does not simulate: kept beside the fields that it does.
+//! Fields that Prova does not simulate, preserved beside the typed fields.
 //!
 //! The types of this room are a compact view of Kubernetes' objects. What has no place in the view
 //! is left over when an object is read, rests here, and comes back when it is written. Pods share

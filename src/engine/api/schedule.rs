@@ -1,4 +1,4 @@
-//! Schedules as crontab writes them: `30 2 * * 1-5`, `@daily`, `@every 90m`.
+//! Cron schedules: `30 2 * * 1-5`, `@daily`, `@every 90m`.
 //!
 //! Source: robfig/cron:v3 `parser.go`, `spec.go`, `constantdelay.go`, which Kubernetes uses.
 

@@ -1,4 +1,4 @@
-//! Selectors as people type them: `app=web,tier in (a,b),!old`.
+//! Parses and matches label selector strings: `app=web,tier in (a,b),!old`.
 //!
 //! Source: kubernetes/apimachinery:pkg/labels/selector.go.
 

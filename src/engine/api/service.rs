@@ -1,4 +1,4 @@
-//! Services and the addresses behind them.
+//! Service and EndpointSlice.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! ServiceAccount: as whom a pod calls the API server.
+//! ServiceAccount: the identity with which a pod calls the API server.
 
 use serde::{Deserialize, Serialize};
 

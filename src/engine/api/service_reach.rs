@@ -1,4 +1,4 @@
-//! How a Service can be reached: what is said of its traffic, and the addresses that a cloud gave.
+//! A Service's traffic settings and the load balancer addresses that a cloud assigned.
 //!
 //! Few Services say any of it, so these fields have no room of their own in the type: they rest with
 //! what is left over of the object, and are read from there.

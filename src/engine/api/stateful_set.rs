@@ -1,4 +1,4 @@
-//! StatefulSet: pods with names, an order, and storage of their own.
+//! StatefulSet: pods with stable names, an order, and their own storage.
 
 use std::sync::Arc;
 

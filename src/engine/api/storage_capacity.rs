@@ -1,4 +1,4 @@
-//! CSIStorageCapacity: how much room a driver has left for the volumes of a class, near which machines.
+//! CSIStorageCapacity: a driver's remaining capacity for a storage class in a topology segment.
 //!
 //! The objects are kept as they were written; here is what the scheduler and the provisioner read in them.
 //!

@@ -1,4 +1,4 @@
-//! StorageClass: who makes volumes for claims, and how.
+//! StorageClass: the provisioner and parameters with which volumes are created for claims.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! An object of a kind that nobody acts on yet, or of a custom one: kept as it was written.
+//! An unstructured object, stored as written: a custom resource, or a kind that no component acts
+//! on yet.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! The columns of kinds that have no type of their own: each cell is read from where it was written.
+//! The `kubectl get` columns of unstructured kinds: each cell is read from the stored JSON.
 //!
 //! Source: kubernetes/kubernetes:pkg/printers/internalversion/printers.go;
 //! kubernetes/apiserver:pkg/registry/rest/table.go (kinds that it does not name: `Created At`).

@@ -1,4 +1,4 @@
-//! Time zones: how far local clocks are from UTC, and until when.
+//! Time zones: UTC offsets and their transitions.
 //!
 //! The rules come from the IANA database, which is part of the program; nothing is read from the
 //! machine, so a run is the same everywhere.

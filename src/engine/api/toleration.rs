@@ -1,4 +1,4 @@
-//! Which taints a pod puts up with.
+//! Matches a pod's tolerations against taints.
 //!
 //! The scheduler, the taint eviction controller and the kubelet all ask this; they ask it here.
 

@@ -1,4 +1,5 @@
-//! VolumeAttachment: a disk is to be attached to a machine, or is. CSINode: how many can be.
+//! VolumeAttachment: the intended or actual attachment of a volume to a node. CSINode: a node's
+//! attach limit.
 
 use serde::{Deserialize, Serialize};
 

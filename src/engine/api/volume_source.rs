@@ -1,5 +1,5 @@
-//! Where the data of a volume lies: on a machine, on a server beside the cluster, or on a disk that
-//! can be attached to one machine after the other.
+//! Persistent volume sources: local to a node, on an external server, or a disk that attaches to
+//! one node at a time.
 //!
 //! From this alone follows what becomes of data when a pod moves or a machine dies.
 

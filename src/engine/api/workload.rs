@@ -1,4 +1,4 @@
-//! ReplicaSet and Deployment: who makes pods.
+//! The Deployment and ReplicaSet types.
 
 use std::sync::Arc;
 

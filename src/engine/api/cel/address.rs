@@ -1,4 +1,4 @@
-//! Addresses: of machines, of networks, of pages.
+//! CEL's IP, CIDR and URL libraries.
 //!
 //! Source: kubernetes/apiserver:pkg/cel/library/{ip,cidr,urls}.go; golang/go:src/net/url/url.go.
 

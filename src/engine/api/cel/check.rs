@@ -1,4 +1,5 @@
-//! What an expression needs: names that nobody knows, and patterns that are known and not simulated.
+//! Finds undeclared references in an expression, and regular expressions that are valid but not
+//! simulated.
 
 use ::cel::common::ast::{CallExpr, EntryExpr, Expr, IdedExpr, LiteralValue};
 

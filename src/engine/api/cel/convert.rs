@@ -1,4 +1,4 @@
-//! `int('7')` and its like: from one type to another.
+//! CEL's type conversion functions, such as `int('7')`.
 //!
 //! Source: google/cel-go:common/stdlib/standard.go (which types each takes), common/types.
 

@@ -1,4 +1,4 @@
-//! What an expression costs, as Kubernetes counts it: none works for ever.
+//! The runtime cost of an expression as Kubernetes counts it, which bounds every evaluation.
 //!
 //! A name or a field costs 1, a list 10, a map 30, and a function what it has to walk through.
 //!

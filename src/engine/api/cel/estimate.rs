@@ -1,4 +1,5 @@
-//! What an expression costs at least when all lists and texts are as long as their schema allows.
+//! Estimates a lower bound of an expression's cost when all lists and strings have the maximum
+//! length that their schema allows.
 //!
 //! Simplified: Kubernetes estimates the whole cost. Here only loops and functions that read a text letter by
 //! letter are counted, and only where the length of the list or text is known. So this estimate is never

@@ -1,4 +1,4 @@
-//! Works out what a tree comes to.
+//! Evaluates an expression's syntax tree.
 
 use std::sync::Arc;
 

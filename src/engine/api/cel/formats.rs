@@ -1,4 +1,4 @@
-//! Formats that texts can be checked for: `format.dns1123Label().validate(object.metadata.name)`.
+//! CEL's library of named string formats: `format.dns1123Label().validate(object.metadata.name)`.
 //!
 //! Source: kubernetes/apiserver:pkg/cel/library/format.go.
 

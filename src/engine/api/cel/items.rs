@@ -1,5 +1,5 @@
-//! The items of a list, and when two lists are equal. In lists with `x-kubernetes-list-type: set` or `map`
-//! the order does not count, and `+` adds no item that is already there.
+//! List values and their equality. Lists with `x-kubernetes-list-type: set` or `map` ignore order,
+//! and `+` adds no item that is already present.
 //!
 //! Source: kubernetes/apiserver:pkg/cel/common/valuesunstructured.go `unstructuredSetList`,
 //! `unstructuredMapList`.

@@ -1,4 +1,4 @@
-//! Of what type an expression is, as far as it can be told before it is worked out.
+//! Infers the type of an expression as far as possible before evaluation.
 //!
 //! The fields of objects can be anything (`dyn`), so a condition that only names one is refused:
 //! `object.spec.paused == true` is a condition, `object.spec.paused` is none.

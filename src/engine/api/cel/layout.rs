@@ -1,4 +1,4 @@
-//! `'%s has %d'.format([object.metadata.name, 3])`
+//! CEL's string `format` function: `'%s has %d'.format([object.metadata.name, 3])`.
 //!
 //! Kubernetes uses the second version of CEL's functions on text: fractions are written as English
 //! has them, with a comma after each thousand.

@@ -1,4 +1,4 @@
-//! Functions on lists.
+//! CEL's list and set functions.
 //!
 //! Source: google/cel-go:ext/{lists,sets}.go; kubernetes/apiserver:pkg/cel/library/lists.go.
 

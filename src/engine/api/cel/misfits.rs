@@ -1,4 +1,4 @@
-//! What does not fit together in an expression, before it is worked out.
+//! Finds type errors in an expression before evaluation.
 //!
 //! Source: google/cel-go:checker/checker.go, cel/validator.go;
 //! kubernetes/apiserver:pkg/cel/environment/base.go (which validators there are).

@@ -6,13 +6,13 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `evaluate` `walks` `functions` | trees, loops, and what is called in them |
-//! | `value` `special` `convert` | values; those that only functions make; one of another |
-//! | `numbers` `strings` `patterns` `layout` `items` `lists` `moment` | what can be done with each |
-//! | `address` `netip` `versions` `formats` `rights` | what Kubernetes adds to it |
-//! | `cost` `estimate` | what an expression costs; what it will cost at least, before it is evaluated |
-//! | `check` `kinds` `misfits` | what is wrong with an expression before it is evaluated |
-//! | `types` `signatures` `typed` | the same, where the types of all names are known |
+//! | `evaluate` `walks` `functions` | evaluation, comprehensions and function calls |
+//! | `value` `special` `convert` | values, opaque values and type conversions |
+//! | `numbers` `strings` `patterns` `layout` `items` `lists` `moment` | functions by type |
+//! | `address` `netip` `versions` `formats` `rights` | Kubernetes' CEL libraries |
+//! | `cost` `estimate` | runtime cost; a static lower bound of it |
+//! | `check` `kinds` `misfits` | static checks before evaluation |
+//! | `types` `signatures` `typed` | type checking when all variables are declared |
 //!
 //! Simplified: in the expressions of policies, types are checked only where `kinds` can tell them, and the
 //! cost is not estimated beforehand. Patterns with classes of Unicode (`\p{L}`) are recognised but not

@@ -1,4 +1,4 @@
-//! Moments, and the time between them.
+//! CEL's timestamps and durations.
 //!
 //! Source: google/cel-spec:doc/langdef.md "Timestamps"; google/cel-go:common/types/{timestamp,duration}.go.
 

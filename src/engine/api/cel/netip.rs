@@ -1,4 +1,4 @@
-//! Addresses of machines and networks as text, and what is wrong with them in Go's words.
+//! Parses IP addresses and CIDRs, with Go's error messages.
 //!
 //! Source: golang/go:src/net/netip/netip.go; kubernetes/apiserver:pkg/cel/library/{ip,cidr}.go.
 

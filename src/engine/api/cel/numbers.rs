@@ -1,4 +1,4 @@
-//! Numbers: three types that compare with each other and do not add up with each other.
+//! CEL's three numeric types, which can be compared with each other but not mixed in arithmetic.
 
 use std::cmp::Ordering;
 

@@ -1,4 +1,4 @@
-//! Patterns in the language of RE2, which Go uses: `object.metadata.name.matches('^[a-z]+$')`.
+//! Regular expressions in Go's RE2 syntax: `object.metadata.name.matches('^[a-z]+$')`.
 //!
 //! Source: golang/go:src/regexp/syntax/parse.go; kubernetes/apiserver:pkg/cel/library/regex.go.
 

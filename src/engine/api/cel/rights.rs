@@ -1,4 +1,4 @@
-//! `authorizer`: what may whoever sends the request?
+//! CEL's `authorizer` library: authorization checks for the user of a request.
 //!
 //! Simplified: selectors of fields and labels are not taken into account.
 //! Source: kubernetes/apiserver:pkg/cel/library/authz.go.

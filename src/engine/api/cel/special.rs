@@ -1,4 +1,4 @@
-//! Values that only functions make: moments, addresses, versions, questions about rights.
+//! Values that only functions construct: timestamps, addresses, versions and authorization checks.
 
 use core::net::IpAddr;
 use std::cmp::Ordering;

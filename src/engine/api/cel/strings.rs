@@ -1,4 +1,4 @@
-//! Functions on text.
+//! CEL's string functions.
 //!
 //! Source: google/cel-go:ext/strings.go.
 

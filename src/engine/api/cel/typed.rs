@@ -1,4 +1,4 @@
-//! Whether the types in an expression fit together, when those of all its names are known.
+//! Type-checks an expression whose variables all have declared types.
 //!
 //! Source: google/cel-go:checker/checker.go, cel/validator.go (lists and maps of one type).
 

@@ -1,4 +1,4 @@
-//! Types, for expressions whose names all have one: `self.replicas` is an `int`.
+//! CEL types, for expressions whose variables are all declared: `self.replicas` is an `int`.
 //!
 //! Source: google/cel-go:checker/types.go.
 

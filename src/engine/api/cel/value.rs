@@ -1,4 +1,4 @@
-//! The values of expressions.
+//! CEL's runtime values.
 
 use std::cmp::Ordering;
 use std::fmt;

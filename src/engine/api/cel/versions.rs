@@ -1,4 +1,4 @@
-//! Versions of programs: `semver('1.2.3').isLessThan(semver('2.0.0'))`.
+//! CEL's semantic version library: `semver('1.2.3').isLessThan(semver('2.0.0'))`.
 //!
 //! Source: kubernetes/apiserver:pkg/cel/library/semverlib.go.
 

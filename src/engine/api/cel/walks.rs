@@ -1,5 +1,5 @@
-//! Walks through lists and maps: those that the parser leaves as they are, with two names or to sort by;
-//! and those that fill a list.
+//! Comprehensions over lists and maps: the two-variable and sorting macros that the parser leaves
+//! unexpanded, and those that build a list.
 //!
 //! Source: google/cel-go:ext/{comprehensions,lists}.go.
 

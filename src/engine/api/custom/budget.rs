@@ -1,5 +1,6 @@
-//! Whether a rule of a definition could cost too much. That is judged before there is any object: lists and
-//! texts count as being as long as the schema allows, so `maxItems` and `maxLength` make a rule cheaper.
+//! Checks the estimated cost of a CRD's validation rules against the budget. No object exists yet,
+//! so lists and strings count at the schema's maximum length: `maxItems` and `maxLength` make a
+//! rule cheaper.
 //!
 //! Simplified: the estimate is lower than that of Kubernetes (see [`Expression::least_cost`]), so a rule just
 //! above the limit is taken. The cost of messages, and that of all rules together, is not estimated.

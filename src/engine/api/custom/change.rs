@@ -1,4 +1,5 @@
-//! What may not change in a CustomResourceDefinition: etcd keeps its objects by its names and versions.
+//! Validates updates of a CustomResourceDefinition: etcd stores its objects by its names and
+//! versions, which restricts changes to them.
 //!
 //! Simplified: where `status.storedVersions` is empty, the storage version of the old definition counts.
 //! Source: kubernetes/apiextensions-apiserver:pkg/apis/apiextensions/validation/validation.go

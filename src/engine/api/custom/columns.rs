@@ -1,4 +1,4 @@
-//! The columns of `kubectl get`, the scale subresource and the selectable fields of a definition.
+//! Validates a CRD's printer columns, scale subresource and selectable fields.
 //!
 //! Source: kubernetes/apiextensions-apiserver:pkg/apis/apiextensions/validation/validation.go
 //! `ValidateCustomResourceColumnDefinition`, `ValidateCustomResourceDefinitionSubresources`,

@@ -1,4 +1,4 @@
-//! `spec.conversion` of a definition: who turns objects of one version into objects of another.
+//! Validates a CRD's `spec.conversion`: the strategy that converts objects between versions.
 //!
 //! Simplified: a webhook's certificate is not read.
 //! Source: kubernetes/apiextensions-apiserver:pkg/apis/apiextensions/validation/validation.go

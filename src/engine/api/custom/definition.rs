@@ -1,4 +1,4 @@
-//! What is wrong with a definition beside its schemas: names, versions, columns, subresources.
+//! Validates a CRD apart from its schemas: names, versions, columns and subresources.
 //!
 //! Simplified: an update is refused for mistakes that the old definition had, too; Kubernetes forgives some.
 //! Source: kubernetes/apiextensions-apiserver:pkg/apis/apiextensions/validation/validation.go

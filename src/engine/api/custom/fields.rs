@@ -1,5 +1,5 @@
-//! The CEL types of an object's fields, by its schema, and whether a rule fits them: `self.replcas` and
-//! `self.replicas == '3'` are mistakes that can be told before there is any object.
+//! Derives the CEL types of an object's fields from its schema and type-checks rules against them:
+//! `self.replcas` and `self.replicas == '3'` are rejected before any object exists.
 //!
 //! Source: kubernetes/apiserver:pkg/cel/common/schemas.go `SchemaDeclType`, pkg/cel/escaping.go;
 //! kubernetes/apiextensions-apiserver:pkg/apiserver/schema/cel/compilation.go,

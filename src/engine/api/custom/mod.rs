@@ -1,15 +1,16 @@
-//! Custom resources: what the schema in a CustomResourceDefinition makes of an object, and refuses.
+//! Custom resources: pruning, defaulting and validation by the schema of a
+//! CustomResourceDefinition.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `shape` | fields that nobody knows leave, defaults come; lists whose items must differ |
-//! | `schema` | types, bounds, patterns, what must be there |
-//! | `rules` | `x-kubernetes-validations`: what must be true, in CEL |
-//! | `values` | how expressions see an object |
-//! | `definition` `columns` `conversion` | what is wrong with a definition itself: names, versions, columns |
-//! | `change` | what may not change in it |
-//! | `written` `structure` `words` | what is wrong with its schemas and rules |
-//! | `budget` | whether a rule costs too much |
+//! | `shape` | pruning and defaulting; uniqueness of list items |
+//! | `schema` | validation of types, bounds, patterns and required fields |
+//! | `rules` | the CEL rules of `x-kubernetes-validations` |
+//! | `values` | objects as CEL values |
+//! | `definition` `columns` `conversion` | validation of a CRD itself: names, versions, columns |
+//! | `change` | validation of CRD updates |
+//! | `written` `structure` `words` | validation of a CRD's schemas and rules |
+//! | `budget` | the cost budget of rules |
 //! | `fields` `path` | the CEL types of an object's fields; JSON paths to them |
 //!
 //! Simplified: the parts of the Gateway API have their rules in `validation`, whatever a definition says.

@@ -1,4 +1,4 @@
-//! JSON paths from an object to one of its fields, as definitions write them: `.spec.size`, `.labels['a.b']`.
+//! JSON paths to an object's fields, as CRDs write them: `.spec.size`, `.labels['a.b']`.
 //!
 //! Source: kubernetes/apiextensions-apiserver:pkg/apiserver/schema/cel/validation.go `ValidFieldPath`.
 

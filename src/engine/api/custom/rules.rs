@@ -1,4 +1,4 @@
-//! `x-kubernetes-validations`: what must be true of an object and of its parts, in CEL.
+//! Evaluates the CEL rules of `x-kubernetes-validations` on an object and its fields.
 //!
 //! A rule that speaks of `oldSelf` compares with what was there before; without a past it is left out,
 //! unless it says that it can do without (`optionalOldSelf`).

@@ -1,4 +1,4 @@
-//! Whether an object has the types, the bounds and the fields that a schema asks for, in upstream's words.
+//! Validates an object's types, bounds and fields against a schema, with upstream's messages.
 //!
 //! Source: kubernetes/kube-openapi:pkg/validation/validate, pkg/validation/errors/schema.go;
 //! kubernetes/apiextensions-apiserver:pkg/apiserver/validation/{validation,ratcheting}.go.

@@ -1,5 +1,5 @@
-//! What a schema makes of an object before anybody looks at it: fields that it does not know leave, and
-//! defaults come. And lists that it calls a set or a map.
+//! Prunes unknown fields and applies a schema's defaults before validation, and checks lists of
+//! type set or map.
 //!
 //! Source: kubernetes/apiextensions-apiserver:pkg/apiserver/schema/{pruning,defaulting,listtype}.
 

@@ -1,4 +1,4 @@
-//! Whether a schema says of each field what it is: only then can unknown fields leave and defaults come.
+//! Checks that a schema is structural, which pruning and defaulting require.
 //!
 //! Simplified: what stands in `anyOf` and its like is not looked up among the fields of the whole object.
 //! Source: kubernetes/apiextensions-apiserver:pkg/apiserver/schema/validation.go.

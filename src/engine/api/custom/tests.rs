@@ -1,4 +1,4 @@
-//! Definitions with their schemas, and what objects of their kind become.
+//! Tests of CRDs, their schemas, and their custom resources.
 
 use serde_json::json;
 

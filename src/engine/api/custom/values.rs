@@ -1,5 +1,5 @@
-//! How expressions see an object: names that are no names in CEL are written in another way, and a text
-//! with a format can be a moment.
+//! Converts an object to CEL values: escapes field names that are not CEL identifiers, and turns
+//! formatted strings into timestamps.
 //!
 //! Source: kubernetes/apiserver:pkg/cel/common/valuesunstructured.go, pkg/cel/escaping.go.
 

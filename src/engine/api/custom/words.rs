@@ -1,4 +1,5 @@
-//! Which words a schema has, and what goes together: lists and their keys, rules and their messages.
+//! Validates a schema's keywords and their combinations: lists and their keys, rules and their
+//! messages.
 //!
 //! Simplified: `x-kubernetes-list-type: set` on something that is no array is refused for its type and, if they
 //! are not atomic, for its items, too; Kubernetes complains of the type alone.

@@ -1,4 +1,4 @@
-//! What is wrong with the schemas and rules that a definition has written, before there is any object.
+//! Validates the schemas and rules of a CRD itself, before any object exists.
 //!
 //! Simplified: defaults are not held against rules. Of a wrong rule only its text and its first mistake are
 //! shown, without the line.

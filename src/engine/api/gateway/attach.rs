@@ -1,4 +1,4 @@
-//! Which listener of a Gateway takes a route, and for which hosts.
+//! Route attachment: the Gateway listeners that accept a route, and for which hostnames.
 //!
 //! Source: kubernetes-sigs/gateway-api:apis/v1/gateway_types.go `AllowedRoutes`,
 //! apis/v1/httproute_types.go `Hostnames`, apis/v1/shared_types.go `RouteConditionAccepted`.

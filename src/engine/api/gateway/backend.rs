@@ -1,4 +1,5 @@
-//! Where a rule may lead: to a port of a Service, and into another namespace only with its consent.
+//! Resolves a rule's backend references: a Service port, in another namespace only with a
+//! ReferenceGrant.
 //!
 //! Source: kubernetes-sigs/gateway-api:apis/v1/shared_types.go `RouteConditionResolvedRefs`,
 //! apis/v1/referencegrant_types.go `ReferenceGrantSpec`.

@@ -1,4 +1,4 @@
-//! Which rule a request follows: the one that says most about it.
+//! Matches a request to the most specific route rule.
 //!
 //! Source: kubernetes-sigs/gateway-api:apis/v1/httproute_types.go `HTTPRouteRule.Matches`, `HTTPPathMatch`,
 //! `HTTPHeaderMatch`.

@@ -1,13 +1,13 @@
-//! The Gateway API: who may lead clients from outside to which Services, and by which rules.
+//! The Gateway API: Gateways and the route rules that lead external clients to Services.
 //!
 //! Its kinds are custom ones. A cluster knows none of them until somebody installs their definitions,
 //! and nobody acts on them until a controller runs.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `attach` | which listener of a Gateway takes a route, and for which hosts |
-//! | `matching` | which rule a request follows |
-//! | `backend` | where a rule may lead |
+//! | `attach` | attachment of routes to listeners and hostnames |
+//! | `matching` | matching of requests to rules |
+//! | `backend` | backend references |
 //!
 //! Source: kubernetes-sigs/gateway-api:apis/v1/{gateway,httproute,referencegrant,shared}_types.go.
 

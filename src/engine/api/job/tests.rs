@@ -1,4 +1,4 @@
-//! Jobs as they are written, and what they count.
+//! Tests of Job defaulting, validation and counting.
 
 use crate::api::{Kind, Object, Uid};
 use serde_json::{Value, json};

@@ -1,4 +1,4 @@
-//! Which volume suits which claim.
+//! Tests of matching volumes to claims.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! What `baseline` demands, and so does `restricted`.
+//! The checks of the `baseline` level, which `restricted` includes.
 //!
 //! Source: kubernetes/pod-security-admission:policy/check_*.go.
 

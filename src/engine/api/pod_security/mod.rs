@@ -1,11 +1,11 @@
-//! The Pod Security Standards: what a namespace can demand of its pods, and in what a pod breaks it.
+//! The Pod Security Standards: the levels that a namespace can enforce, and a pod's violations.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `mod` | the standards by level and version, and all in which a pod breaks one |
-//! | `policy` | what the labels of a namespace demand, and what is said when they demand more |
-//! | `subject` | a pod as the rules look at it, and the words that their messages share |
-//! | `baseline` `restricted` | the rules |
+//! | `mod` | the standards by level and version, and a pod's violations |
+//! | `policy` | a namespace's policy labels, and warnings when they become stricter |
+//! | `subject` | the view of a pod that the checks inspect; message helpers |
+//! | `baseline` `restricted` | the checks of each level |
 //!
 //! Simplified: nobody is exempt, and a namespace without labels demands nothing.
 //! Source: kubernetes/pod-security-admission:policy/registry.go, policy/checks.go, api/helpers.go.

@@ -1,4 +1,4 @@
-//! What the labels of a namespace demand, and what is said when they demand more than before.
+//! The policy that a namespace's labels set, and the warnings when it becomes stricter.
 //!
 //! Source: kubernetes/pod-security-admission:api/helpers.go, admission/admission.go.
 

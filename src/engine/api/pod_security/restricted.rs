@@ -1,4 +1,4 @@
-//! What `restricted` demands besides.
+//! The additional checks of the `restricted` level.
 //!
 //! Source: kubernetes/pod-security-admission:policy/check_*.go.
 

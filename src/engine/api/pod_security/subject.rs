@@ -1,4 +1,4 @@
-//! A pod as the rules look at it, and the words that their messages share.
+//! The view of a pod that the checks inspect, and helpers for their messages.
 //!
 //! Source: kubernetes/pod-security-admission:policy/helpers.go, policy/visitor.go.
 

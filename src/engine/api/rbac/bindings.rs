@@ -1,4 +1,4 @@
-//! Bindings: whom they mean, and which role they give.
+//! RoleBindings and ClusterRoleBindings: their subjects and role references.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! The roles and bindings that every cluster has, as objects.
+//! The bootstrap policy: the default roles and bindings of every cluster, as objects.
 //!
 //! They stand in tables, one file for each sort: `people`, `components`, `controllers`, `kubeadm`. A line
 //! without a space before it names a role; a name with a slash stands in that namespace. Each line below it

@@ -1,14 +1,14 @@
-//! Role-based access control: what a rule allows, whom a binding means, and who may do what.
+//! Role-based access control: policy rules, bindings and authorization decisions.
 //!
 //! Roles and bindings are stored as they were written; here they are read. The API server asks before
 //! each call, and so does whoever wants to know beforehand (`kubectl auth can-i`).
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `mod` | one rule: what it allows, which rules cover another |
-//! | `policy` | all roles and bindings: who may do what, and by which binding |
-//! | `bindings` | one binding: whom it means, which role it gives |
-//! | `defaults` | the roles and bindings that every cluster has |
+//! | `mod` | policy rules: matching and coverage |
+//! | `policy` | authorization over all roles and bindings |
+//! | `bindings` | the subjects and the role of a binding |
+//! | `defaults` | the bootstrap roles and bindings |
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/rbac/v1/evaluation_helpers.go;
 //! kubernetes/component-helpers:auth/rbac/validation/policy_comparator.go.

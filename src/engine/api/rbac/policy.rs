@@ -1,4 +1,5 @@
-//! All roles and bindings of a cluster: who may do what, and by which binding.
+//! RBAC authorization over all roles and bindings of a cluster, naming the binding that allows a
+//! request.
 
 use std::sync::{Arc, OnceLock};
 

@@ -1,4 +1,4 @@
-//! Addresses, ranges of addresses, and the objects that stand for them.
+//! Validates IP addresses, CIDRs, and the objects that represent them.
 //!
 //! Source: kubernetes/apimachinery:pkg/util/validation/ip.go,
 //! kubernetes/kubernetes:pkg/apis/networking/validation/validation.go.

@@ -1,4 +1,5 @@
-//! Who is asked before an object is stored: webhooks; the rules that policies share with them.
+//! Validates admission webhook configurations, and the rules that admission policies share with
+//! them.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/admissionregistration/validation/validation.go.
 

@@ -1,4 +1,4 @@
-//! Rules of a pod about nodes, neighbours, and even spreading.
+//! Validates a pod's node affinity, inter-pod affinity and topology spread constraints.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateAffinity`
 //! `validateTopologySpreadConstraints`.

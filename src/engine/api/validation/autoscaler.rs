@@ -1,4 +1,4 @@
-//! HorizontalPodAutoscaler: bounds, target, metrics, behavior.
+//! Validates a HorizontalPodAutoscaler: bounds, target, metrics and behavior.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/autoscaling/validation/validation.go.
 

@@ -1,4 +1,4 @@
-//! Trust bundles, and the requests for certificates of pods.
+//! Validates ClusterTrustBundles and PodCertificateRequests.
 //!
 //! Simplified: certificates and keys are not decoded.
 //! Source: kubernetes/kubernetes:pkg/apis/certificates/validation/validation.go; the fields' own comments in

@@ -1,4 +1,4 @@
-//! ConfigMap and Secret: keys, size, and what each type of Secret must hold.
+//! Validates ConfigMaps and Secrets: keys, size, and the data that each Secret type requires.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidateConfigMap`
 //! `ValidateSecret`, and the same with `Update`.

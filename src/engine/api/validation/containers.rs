@@ -1,5 +1,5 @@
-//! What a container says besides its image, resources and variables: where its probes ask, how it is
-//! started again, how its volumes are mounted.
+//! Validates a container's fields other than image, resources and environment: probe targets,
+//! restart policy and volume mounts.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateHTTPGetAction`
 //! `ValidatePortNumOrName` `validateContainerRestartPolicy`

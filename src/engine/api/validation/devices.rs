@@ -1,4 +1,4 @@
-//! Devices: their classes, the claims that ask for them, the slices that offer them.
+//! Validates DRA objects: DeviceClasses, ResourceClaims and ResourceSlices.
 //!
 //! Simplified: a selector's types and cost are not looked at, nor the bounds of shared capacities, nor
 //! whether a namespace allows `adminAccess`.

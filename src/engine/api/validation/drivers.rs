@@ -1,4 +1,4 @@
-//! What drivers of storage and of devices say of themselves, and the classes by which they are asked.
+//! Validates the objects that storage and device drivers publish, and the classes that select them.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/{storage,resource}/validation/validation.go.
 

@@ -1,4 +1,4 @@
-//! Where the data of a volume lies: disks and shares of many makers, none of which is simulated.
+//! Validates vendor-specific volume sources (disks and file shares), none of which is simulated.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateISCSIVolumeSource`
 //! `validateFCVolumeSource` `validateAzureDisk` and their neighbours.

@@ -1,4 +1,4 @@
-//! The addresses behind a Service.
+//! Validates Endpoints.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateEndpointSubsets`
 //! `ValidateNonSpecialIP`.

@@ -1,4 +1,4 @@
-//! One error at one field.
+//! `FieldError`: one validation error at one field.
 //!
 //! Source: kubernetes/apimachinery:pkg/util/validation/field/errors.go.
 

@@ -1,4 +1,4 @@
-//! Event: what it is about, and who tells it.
+//! Validates an Event: its involved object and its reporter.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/events.go.
 

@@ -1,4 +1,4 @@
-//! What makes a cluster larger than it comes: APIs of other servers, runtimes, certificates.
+//! Validates APIServices, RuntimeClasses and CertificateSigningRequests.
 
 use serde_json::Value;
 

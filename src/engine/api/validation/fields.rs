@@ -1,4 +1,4 @@
-//! Rules that look at one field each, as rows of a table: the way to the field, and what holds for it.
+//! Table-driven validation of single fields: each row is a field path and its rule.
 //!
 //! A way is names between dots; `[]` behind a name means each item of a list, `{}` each value of a map.
 //! Nothing is asked of the fields of something that is not there.

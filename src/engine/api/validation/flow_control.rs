@@ -1,4 +1,4 @@
-//! Whose turn it is at the API server: FlowSchemas and PriorityLevelConfigurations.
+//! Validates API Priority and Fairness objects: FlowSchemas and PriorityLevelConfigurations.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/flowcontrol/validation/validation.go.
 

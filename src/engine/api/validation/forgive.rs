@@ -1,5 +1,5 @@
-//! What a change may keep although it is wrong: a rule that became stricter does not lock anybody out of
-//! objects that are older than it.
+//! Validation ratcheting: an update may keep an invalid value, so that a stricter rule does not
+//! block changes to older objects.
 //!
 //! Labels, annotations and names are not among it: they must be valid whenever an object changes.
 //!

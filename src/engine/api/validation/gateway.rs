@@ -1,4 +1,4 @@
-//! The Gateway API, as its definitions have it: the server reads these rules from them.
+//! Validates Gateway API objects by the rules that a real API server reads from their CRDs.
 //!
 //! Simplified: the rules of definitions are not read but written down here, so that they hold whatever
 //! schema was installed. Of the filters of a route only the commonest rules are here.

@@ -1,4 +1,4 @@
-//! What the kubelet does with a container: hooks, probes, ports of the machine.
+//! Validates a container's lifecycle hooks, probes and host ports.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateLifecycle`
 //! `validateReadinessProbe` `AccumulateUniqueHostPorts`.

@@ -1,4 +1,5 @@
-//! How a pod is seen from outside, and what it shares with its machine: names, DNS, processes, users.
+//! Validates a pod's hostnames, its DNS settings, and the process and user namespaces that it
+//! shares with its node.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidatePodSpec`
 //! `validatePodDNSConfig` `ValidateHostAliases` `validateHostUsers`.

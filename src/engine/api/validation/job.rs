@@ -1,4 +1,4 @@
-//! Job, and the Jobs of a CronJob.
+//! Validates Jobs and the Job template of a CronJob.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/batch/validation/validation.go.
 

@@ -1,4 +1,4 @@
-//! The rules by which a Job fails or is complete early.
+//! Validates a Job's pod failure policy and success policy.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/batch/validation/validation.go.
 

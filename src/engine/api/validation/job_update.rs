@@ -1,5 +1,5 @@
-//! What may change in a Job: how many pods run at once and for how long, and where and with which
-//! resources they run as long as there are none.
+//! Validates Job updates: parallelism and deadline may change, and so may scheduling constraints
+//! and resources while the Job has no pods.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/batch/validation/validation.go `ValidateJobSpecUpdate`.
 

@@ -1,4 +1,4 @@
-//! Names, labels, annotations, finalizers.
+//! Validates object metadata: names, labels, annotations and finalizers.
 //!
 //! Source: kubernetes/apimachinery:pkg/api/validation/objectmeta.go, pkg/util/validation.
 

@@ -1,4 +1,4 @@
-//! Every error of an object at once, worded as Kubernetes words them.
+//! API validation: reports all errors of an object at once, with Kubernetes' messages.
 //!
 //! The API server refuses by these rules, and a manifest is checked by them before it is sent.
 //!
@@ -7,33 +7,33 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `error` | one error at one field |
-//! | `fields` `tables` | rules of one field each, as rows; which kind has which rows |
+//! | `fields` `tables` | table-driven rules for single fields; the tables of each kind |
 //! | `meta` | names, labels, annotations, finalizers |
 //! | `selector` | selectors of labels and of nodes |
 //! | `pod` | pod specs, containers, probes, tolerations |
 //! | `affinity` `resources` `security` | parts of a pod |
-//! | `containers` `hooks` `host` `pod_names` `profiles` `sources` `volumes` `drives` | more of them |
-//! | `pod_update` | what may change in a pod |
-//! | `windows` | what only pods of Windows say |
-//! | `resize` | other resources for a pod that runs |
-//! | `parts` | how they fit together |
+//! | `containers` `hooks` `host` `pod_names` `profiles` `sources` `volumes` `drives` | pod fields |
+//! | `pod_update` | pod updates |
+//! | `windows` | Windows pods |
+//! | `resize` | in-place pod resize |
+//! | `parts` | consistency across a pod's fields |
 //! | `workload` `autoscaler` | Deployment, ReplicaSet; what all workloads share; HorizontalPodAutoscaler |
-//! | `job` `job_policy` `job_update` | Job, the Jobs of a CronJob; their rules about pods that ended |
+//! | `job` `job_policy` `job_update` | Jobs, also of CronJobs; their policies; updates |
 //! | `service` `reach` | Service, EndpointSlice; its traffic |
 //! | `endpoints` `network` | Endpoints; Ingress, NetworkPolicy |
-//! | `addresses` | addresses and their ranges |
+//! | `addresses` | IP addresses and CIDRs |
 //! | `storage` | PersistentVolume, PersistentVolumeClaim |
 //! | `configuration` | ConfigMap, Secret |
-//! | `stored` | kinds that are kept as they were written |
-//! | `admission` `policies` | of them: webhooks; policies |
-//! | `extensions` | of them: APIs, runtimes, certificates |
-//! | `devices` | of them: classes of devices, claims, slices |
-//! | `certificates` `drivers` | of them: trust bundles; what drivers of storage and devices say |
+//! | `stored` | unstructured kinds |
+//! | `admission` `policies` | admission webhooks; admission policies |
+//! | `extensions` | APIService, RuntimeClass, CertificateSigningRequest |
+//! | `devices` | DeviceClass, ResourceClaim, ResourceSlice |
+//! | `certificates` `drivers` | trust bundles; the objects of storage and device drivers |
 //! | `event` | Event |
 //! | `gateway` | the Gateway API |
-//! | `flow_control` | whose turn it is at the API server |
-//! | `forgive` | what may stay wrong when an object changes |
-//! | `older` | what older versions refuse besides, and what they drop |
+//! | `flow_control` | API Priority and Fairness |
+//! | `forgive` | validation ratcheting |
+//! | `older` | rules and dropped fields of older versions |
 //!
 //! Simplified: fields that are not simulated are not there to be checked.
 //! Source: kubernetes/kubernetes:pkg/apis/*/validation/validation.go.

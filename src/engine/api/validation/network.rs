@@ -1,4 +1,4 @@
-//! Ingress and NetworkPolicy.
+//! Validates Ingresses and NetworkPolicies.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/networking/validation/validation.go.
 

@@ -1,4 +1,5 @@
-//! What older versions of Kubernetes refuse besides, and what they drop without a word.
+//! Validation of older Kubernetes versions: the values that they also reject, and the disabled
+//! fields that they silently drop.
 //!
 //! The rules of each kind are those of the newest version. A rule that became milder lives on here,
 //! behind the feature gate that made it so; so do kinds and fields that came later.

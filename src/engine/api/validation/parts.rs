@@ -1,4 +1,4 @@
-//! How the parts of a pod fit together: containers and volumes, ports of the machine, probes.
+//! Validates a pod across its fields: containers against volumes, host ports and probes.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidateVolumes`
 //! `ValidateVolumeMounts` `validateHostNetwork` `validateInitContainers` `validateHandler`.

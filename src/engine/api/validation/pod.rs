@@ -1,4 +1,4 @@
-//! Pod specs: containers, ports, resources, probes, tolerations; and what may change in a pod.
+//! Validates pod specs (containers, ports, resources, probes, tolerations) and pod updates.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go.
 

@@ -1,5 +1,5 @@
-//! What a pod names besides its containers and volumes: its account, gates, groups, devices; and what it
-//! asks for as a whole.
+//! Validates a pod's service account, gates, groups and resource claims, and its pod-level
+//! resources.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidatePodSpec`
 //! `validatePodResources` `validatePodResourceClaim` `validateSysctls`.

@@ -1,4 +1,5 @@
-//! What may change in a pod: images, few other things, and more as long as it waits at a gate.
+//! Validates pod updates: images and a few other fields may change, and more while the pod has
+//! scheduling gates.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidatePodUpdate`
 //! `ValidatePodSpecificAnnotationUpdates` `validateNodeAffinityMutation`.

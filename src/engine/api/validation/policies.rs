@@ -1,4 +1,4 @@
-//! Policies in CEL, and the bindings that make them work.
+//! Validates CEL admission policies and their bindings.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/admissionregistration/validation/validation.go;
 //! kubernetes/apiserver:pkg/admission/plugin/cel/compile.go.

@@ -1,4 +1,4 @@
-//! Profiles of seccomp and AppArmor in annotations, where they stood before they became fields.
+//! Validates the legacy seccomp and AppArmor annotations, which preceded the fields.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go
 //! `ValidateSeccompPodAnnotations` `ValidateAppArmorPodAnnotations`

@@ -1,4 +1,4 @@
-//! From where a Service can be reached, and which of its pods answer.
+//! Validates a Service's external access and traffic policies.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateService`
 //! `validateServiceExternalTrafficPolicy` `ValidateServiceClusterIPsRelatedFields`

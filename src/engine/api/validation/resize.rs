@@ -1,5 +1,5 @@
-//! What may change in a pod through its `resize` subresource: processor time and memory, of
-//! containers that stay, as long as the pod keeps its class.
+//! Validates a pod's `resize` subresource: only the CPU and memory of long-running containers may
+//! change, and the QoS class must stay the same.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidatePodResize`.
 

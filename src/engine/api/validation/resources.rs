@@ -1,4 +1,4 @@
-//! What containers ask for and may use.
+//! Validates the resource requests and limits of containers.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go
 //! `ValidateContainerResourceRequirements`, pkg/apis/core/helper/helpers.go.

@@ -1,5 +1,5 @@
-//! As whom a pod's programs run, and what keeps them in; Prova simulates none of it, but a pod that
-//! the API server refuses must not come up.
+//! Validates security contexts. Prova does not simulate them, but a pod that the API server rejects
+//! must not start.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go
 //! `ValidateAppArmorProfileField` `validatePodSpecSecurityContext`.

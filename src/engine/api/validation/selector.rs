@@ -1,4 +1,4 @@
-//! Selectors: of labels, and of nodes.
+//! Validates label selectors and node selectors.
 //!
 //! Source: kubernetes/apimachinery:pkg/apis/meta/v1/validation/validation.go
 //! `ValidateLabelSelector`; kubernetes/kubernetes:pkg/apis/core/validation/validation.go

@@ -1,4 +1,4 @@
-//! Service and EndpointSlice.
+//! Validates Services and EndpointSlices.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation, pkg/apis/discovery/validation.
 

@@ -1,4 +1,4 @@
-//! Where a container's variables come from.
+//! Validates a container's environment variables and their sources.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidateEnv`
 //! `validateEnvVarValueFrom` `ValidateEnvFrom` `validateObjectFieldSelector`

@@ -1,4 +1,4 @@
-//! PersistentVolume and PersistentVolumeClaim: sources, sizes and modes.
+//! Validates PersistentVolumes and PersistentVolumeClaims: sources, sizes and modes.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go
 //! `ValidatePersistentVolumeSpec` `ValidatePersistentVolumeClaimSpec`.

@@ -1,5 +1,4 @@
-//! Kinds that are kept as they were written, and who knows their rules; those of roles, their bindings
-//! and definitions of kinds stand here.
+//! Dispatches the validation of unstructured kinds, and validates roles, role bindings and CRDs.
 //! Source: kubernetes/kubernetes:pkg/apis/rbac/validation/validation.go,
 //! pkg/apis/networking/validation/validation.go.
 

@@ -1,4 +1,4 @@
-//! Which kind has which table of rules (see `fields`), and the tables that are short.
+//! Maps each kind to its table of field rules (see `fields`), and holds the short tables.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/{core,node,policy,storage}/validation/validation.go.
 

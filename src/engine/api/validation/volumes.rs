@@ -1,4 +1,4 @@
-//! The volumes of a pod: exactly one source each, and what the source must say.
+//! Validates a pod's volumes: exactly one source each, with its required fields.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateVolumeSource` and
 //! what it calls.

@@ -1,4 +1,4 @@
-//! Pods of Windows: what only they may say, and what they may not.
+//! Validates Windows pods: the fields that only they may set, and those that they may not.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateOS` `validateLinux`
 //! `validateWindows` `validateWindowsSecurityContextOptions` `validateWindowsHostProcessPod`.

@@ -1,4 +1,4 @@
-//! Deployment, ReplicaSet, and what other workloads share with them.
+//! Validates Deployments and ReplicaSets, and the fields that other workloads share with them.
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/apps/validation/validation.go.
 

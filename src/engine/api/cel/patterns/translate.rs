@@ -1,4 +1,4 @@
-//! Reads a pattern as Go does, and says the same in the words of the crate that searches.
+//! Translates Go's RE2 syntax to `regex-lite` syntax.
 //!
 //! Both speak nearly one language. They differ in what needs a `\` (`{`, or `-` and `[` in a set), in
 //! `\Q…\E`, in octal numbers, and in what is an error. Groups lose their names: nobody asks for them.

@@ -1,4 +1,4 @@
-//! Roles of the cluster's own programs, but for controllers, and of those that many clusters add.
+//! Default roles of cluster components other than controllers, and of common add-ons.
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/bootstrappolicy/policy.go `NodeRules`,
 //! `ClusterRoles`, `ClusterRoleBindings`, namespace_policy.go (1.37).

@@ -1,5 +1,5 @@
-//! What kubeadm adds when it sets a cluster up: who administers it, how machines join, and the roles of
-//! its add-ons. Nobody makes any of it again.
+//! The roles and bindings that kubeadm creates for administrators, joining nodes and its add-ons.
+//! Nothing recreates them.
 //!
 //! Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/{kubeconfig,bootstraptoken,kubelet,uploadconfig},
 //! cmd/kubeadm/app/phases/addons/{dns,proxy}.

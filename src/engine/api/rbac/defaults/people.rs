@@ -1,4 +1,4 @@
-//! Roles for people and programs: those that somebody binds, and those that everybody has.
+//! User-facing default roles: those that an administrator binds, and those that every user has.
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/bootstrappolicy/policy.go `viewRules`,
 //! `editRules`, `ClusterRoles` (1.37).
