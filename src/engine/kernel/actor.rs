@@ -1,4 +1,4 @@
-//! Who is on stage and what passes between them: addresses, lives, events, timers.
+//! Actors and their communication: addresses, life numbers, events and timers.
 //!
 //! Death is a number: an actor's address is its slot, and every crash gives the slot a new
 //! *life*. A message carries the life it was sent to; when that life is over, the message is

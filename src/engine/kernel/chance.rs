@@ -1,4 +1,4 @@
-//! Chance: one random stream per (seed, actor, purpose).
+//! Random numbers: one stream per (seed, actor, purpose).
 //!
 //! Because every purpose of every actor has a stream of its own, one more draw in the scheduler
 //! does not move the kubelets, and two variants of a scenario can be compared like with like.

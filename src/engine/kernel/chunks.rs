@@ -1,4 +1,4 @@
-//! A list that grows at its end and may shrink at its front, cheap to clone.
+//! A chunked list that grows at the back, may shrink at the front, and is cheap to clone.
 //!
 //! Its entries lie in chunks behind `Arc`s: a clone copies one pointer per full chunk, and whoever
 //! changes an old entry copies the one chunk it lies in. Histories are kept in it, since a

@@ -1,4 +1,5 @@
-//! What a handler can reach: the moment, its own address, sending, timers, chance, notes.
+//! The context of an event handler: current time, own address, sending, timers, random numbers and
+//! notes.
 //!
 //! Nothing else is reachable, so a handler cannot touch another actor, a clock or a file.
 

@@ -1,4 +1,4 @@
-//! The fingerprint of a run: every delivery is folded into one 64-bit number.
+//! The digest of a run: a 64-bit hash of every delivery.
 //!
 //! Two runs are equal iff their digests are (up to a chance of 2^-64). It is no cryptographic
 //! hash: it guards against accidents, not against malice.

@@ -1,4 +1,4 @@
-//! Short lists that most objects do not have, or have in common.
+//! A compact shared list, for short lists that are usually empty or equal across objects.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};

@@ -1,4 +1,4 @@
-//! The stage: a discrete-event engine that knows nothing of Kubernetes.
+//! The discrete-event simulation kernel, which is independent of Kubernetes.
 //!
 //! One loop takes the earliest event from a queue, moves the virtual clock to it and hands it
 //! to an actor; the actor changes only itself and sends messages, which become later events.
@@ -7,19 +7,19 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `time` | [`SimTime`] and [`Span`], whole nanoseconds, and their spelling |
+//! | `time` | [`SimTime`] and [`Span`] in whole nanoseconds; parsing and formatting |
 //! | `queue` | the pending events, a stable monotone priority queue |
-//! | `actor` | addresses, lives, events, timers |
-//! | `cx` | what a handler can reach: now, send, after, chance, note |
+//! | `actor` | addresses, life numbers, events, timers |
+//! | `cx` | the context of a handler: now, send, after, chance, note |
 //! | `sim` | the loop, crash, pause, resume, restart |
 //! | `chance` | random numbers, one stream per (seed, actor, purpose) |
 //! | `dist` | integer, table-driven distributions |
 //! | `links` | sites, latency, loss, partitions |
-//! | `digest` | the fingerprint of a run |
-//! | `standstill` | the end of a run in which time does not go on |
+//! | `digest` | the digest of a run |
+//! | `standstill` | livelock detection |
 //! | `fixed_map` | a look-up table that offers no iteration |
-//! | `ordered` | an ordered map and set whose code is small |
-//! | `shared` `few` | a value that clones share until one writes; so a short list |
+//! | `ordered` | an ordered map and set that compile to little code |
+//! | `shared` `few` | a copy-on-write value; a shared short list |
 //! | `shared_map` `sorted_map` `chunks` | a look-up table, a sorted map and a list, cheap to clone |
 //!
 //! Floor: 0

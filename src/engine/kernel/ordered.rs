@@ -1,4 +1,4 @@
-//! An ordered map and an ordered set whose code is small.
+//! An ordered map and an ordered set that compile to little code.
 //!
 //! They do what `BTreeMap` and `BTreeSet` do, under the same names; only a range that ends before it begins
 //! is empty here, and no panic. `BTreeMap` becomes some 7,500 lines of LLVM IR for each pair of types, and

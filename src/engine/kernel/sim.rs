@@ -1,4 +1,5 @@
-//! The loop: earliest event out, clock forward, digest on, deliver. And life and death.
+//! The event loop: pops the earliest event, advances the clock, updates the digest and delivers.
+//! Also starts and crashes actors.
 
 use super::OrderedMap;
 

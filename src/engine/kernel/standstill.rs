@@ -1,4 +1,4 @@
-//! A run in which time stands still: somebody is woken at one moment again and again.
+//! Livelock detection: finds an actor that is woken endlessly at one instant of virtual time.
 //!
 //! Such a run would never end and would eat the machine. The kernel counts what it delivers at one
 //! moment, and ends the run with the name of the actor that is woken most.

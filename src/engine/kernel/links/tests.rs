@@ -1,4 +1,4 @@
-//! What links do to messages.
+//! Tests of message delivery over network links.
 
 use super::super::actor::{ActorId, Event, EventId};
 use super::super::queue::Queue;

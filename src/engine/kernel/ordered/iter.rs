@@ -1,4 +1,4 @@
-//! The way through an ordered map.
+//! The iterator of an ordered map.
 
 use std::slice;
 

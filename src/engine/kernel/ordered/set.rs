@@ -1,4 +1,4 @@
-//! An ordered set: a map whose values say nothing.
+//! An ordered set, built on an ordered map without values.
 
 use std::borrow::Borrow;
 use std::fmt;

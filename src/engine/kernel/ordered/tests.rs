@@ -1,4 +1,4 @@
-//! The ordered map and set against those of the standard library.
+//! Tests that compare the ordered map and set with those of the standard library.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};

@@ -1,4 +1,4 @@
-//! What an ordered map has in common with other collections.
+//! Standard trait implementations of the ordered map.
 
 use std::borrow::Borrow;
 use std::cmp::Ordering;

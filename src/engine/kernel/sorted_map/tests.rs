@@ -1,4 +1,4 @@
-//! The map against one of the standard library.
+//! Tests that compare the sorted map with one of the standard library.
 
 use crate::OrderedMap;
 
