@@ -1,7 +1,7 @@
-//! What people write and what they read: scenario files and manifests (floor 5), the one table of
-//! Turkish and English texts (floor 0).
+//! User input and user-facing text: scenario files and manifests (layer 5), and the table of
+//! Turkish and English texts (layer 0).
 //!
-//! The plan of all floors stands in the package `prova` (`src/lib.rs`).
+//! The layers are described in the package `prova` (`src/lib.rs`).
 
 pub mod scenario;
 pub mod texts;

@@ -1,4 +1,5 @@
-//! A scenario for manifests that came alone, and what the command line changes in any scenario.
+//! The implicit scenario for manifests given without one, and command-line overrides of any
+//! scenario.
 
 use crate::api::job::COMPLETE;
 use crate::api::meta::EPOCH_UNIX_SECS;

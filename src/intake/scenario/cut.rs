@@ -1,4 +1,4 @@
-//! Takes one entry out of a list of a scenario's text, without touching anything else of it.
+//! Removes one list entry from a scenario's source text and leaves the rest unchanged.
 //!
 //! A branch without a step is saved as the scenario without it. What belongs to the entry goes with
 //! it: its comma, the comment at the end of its line, and the lines of comments right above it.

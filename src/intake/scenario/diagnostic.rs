@@ -1,4 +1,4 @@
-//! What is wrong with a text, where, and what to do about it.
+//! Diagnostics: an error or warning, its source location, and help.
 //!
 //! A diagnostic is data: a code from the table of texts, a place and the words that fill the holes.
 //! Which language and which form (lines for people, JSON for editors) is chosen when it is shown.

@@ -1,4 +1,4 @@
-//! What Prova does not simulate and could turn an answer.
+//! Caveats: behavior that Prova does not simulate and that could change a verdict.
 //!
 //! Where a field or an object that nobody acts on yet decides on a real cluster, the answer is
 //! neither yes nor no. Manifests that came alone are asked one question: does it all come up, and

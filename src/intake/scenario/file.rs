@@ -1,4 +1,4 @@
-//! The scenario language: what stands in a `.ron` file.
+//! The schema of the scenario language: the contents of a `.ron` file.
 //!
 //! Keys are English and say what they mean; titles and notes are for people, in their language.
 //! Everything but the title has a default. Wherever a name is written, its place is kept, so that

@@ -1,4 +1,4 @@
-//! The way in: names of texts go in, a plan and every finding come out.
+//! The entry point of loading: takes file names and returns a plan and all diagnostics.
 
 mod advice;
 mod arguments;

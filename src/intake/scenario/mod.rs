@@ -1,14 +1,14 @@
-//! Everything between a user's text and the simulator: what should happen.
+//! Loads and checks scenarios and manifests, which describe what a run should do.
 //!
 //! Manifests (Kubernetes YAML) and scenarios (RON) become trees with places ([`tree`]), trees
 //! become typed values, values are checked against each other, and out comes a plan that the
 //! laboratory executes, or every error at once, each at its very word.
 //!
-//! The room opens no file: texts come in through [`source::Sources`].
+//! This module opens no file: texts come in through [`source::Sources`].
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `load` | the way in: names go in, a plan and every finding come out |
+//! | `load` | the entry point: from file names to a plan and diagnostics |
 //! | `file` `target` `values` | the scenario language |
 //! | `faults` `steps` `expect` | its words, one file each |
 //! | `format` | recognizes a file of a later format version |

@@ -1,4 +1,4 @@
-//! Shows diagnostics: as lines for people, as JSON for editors and scripts.
+//! Renders diagnostics as text for users and as JSON for editors and scripts.
 //!
 //! The lines are plain text without colour or box drawing, so that a screen reader, a log and a
 //! golden file see the same thing; a face may paint them.

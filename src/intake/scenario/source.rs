@@ -1,4 +1,4 @@
-//! Texts as the user wrote them: files by name, places by byte, positions by line and column.
+//! Source files and locations: files by name, spans by byte, and positions by line and column.
 //!
 //! This room opens no file. The caller (the command line, a test, a web page) hands texts over
 //! through [`Sources`]; every later stage speaks of a place as a [`Place`]: which text, which bytes.

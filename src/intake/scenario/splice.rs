@@ -1,4 +1,4 @@
-//! Puts one more entry or field into a scenario's text, without touching anything else of it.
+//! Inserts an entry or field into a scenario's source text and leaves the rest unchanged.
 //!
 //! A session that is saved and a claim of the book both say: this scenario, and one thing more.
 //! The list is found through the tree, so a word in a comment or in the notes is not mistaken

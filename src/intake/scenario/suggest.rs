@@ -1,4 +1,4 @@
-//! "Did you mean …": which known word is nearest to a mistyped one.
+//! "Did you mean …" suggestions: finds the known word nearest to a mistyped one.
 //!
 //! Distance is counted after [`fold`]ing, so that `dugum` is no distance at all from `düğüm` and a
 //! wrong capital costs nothing; swapped neighbours count as one slip, because fingers make it.

@@ -1,4 +1,4 @@
-//! What a fault strikes, and where something stands: machines, zones, components.
+//! Fault targets and locations: machines, zones and components.
 
 use std::fmt;
 

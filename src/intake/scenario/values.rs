@@ -1,4 +1,5 @@
-//! The small words of the scenario language: durations, sizes, ratios, rates, names of objects.
+//! The scalar types of the scenario language: durations, sizes, ratios, rates and object
+//! references.
 //!
 //! Each is a newtype whose name the strict deserializer knows, so that a slip in it gets a message
 //! about durations or sizes and not about text. Numbers are whole inside: a fraction of a second is

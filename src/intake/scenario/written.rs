@@ -1,4 +1,4 @@
-//! The text of a scenario that plays what the command line named.
+//! Generates the source text of a scenario equivalent to the command-line arguments.
 //!
 //! Sessions are saved as scenarios. Manifests that came alone have no scenario's text, and words of
 //! the command line stand in place of a file's; here both become a text, and the text is read again

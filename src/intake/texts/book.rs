@@ -1,4 +1,4 @@
-//! What `prova book` says.
+//! Messages of `prova book`.
 
 crate::texts! {
     /// The talk of the book's maker.

@@ -1,4 +1,4 @@
-//! The words of the command line: its help, its complaints, its small talk.
+//! Command-line texts: help, usage errors and status messages.
 
 crate::texts! {
     /// Headings and one-line descriptions of the help pages.

@@ -1,4 +1,4 @@
-//! The words of lessons and exercises.
+//! Texts of lessons and exercises.
 
 crate::texts! {
     /// What a learner and an author are told.

@@ -1,4 +1,4 @@
-//! The words of the line mode of `prova learn`, and of its `--repair`.
+//! Texts of the line mode of `prova learn`, and of its `--repair`.
 
 crate::texts! {
     /// What can be typed in the line mode, and what came of a repair.

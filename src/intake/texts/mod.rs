@@ -1,8 +1,9 @@
-//! Every sentence Prova says to a person, in Turkish and in English, in one table.
+//! All user-facing texts, in Turkish and in English, in one table.
 //!
-//! Code keeps keys, this room keeps words, so that a native reader can review a whole language in
-//! one place and no message is built by gluing half-sentences together. A sentence is a template
-//! with named holes (`{pod} adlı pod silindi`); a value that fills a hole is never inflected.
+//! Code keeps keys, this module keeps the texts, so that a native reader can review a whole
+//! language in one place and no message is built by gluing half-sentences together. A sentence is a
+//! template with named holes (`{pod} adlı pod silindi`); a value that fills a hole is never
+//! inflected.
 //!
 //! The words of a step or fault stand in its own file ([`crate::scenario::steps`]), so that one is
 //! added in one place; the same tests hold them.

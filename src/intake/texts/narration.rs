@@ -1,4 +1,4 @@
-//! What the narrator says while a run plays: one sentence per entry.
+//! The narration of a run: one sentence per entry.
 //!
 //! Names stand in holes and are never inflected: the suffix hangs on the noun behind them
 //! (`{pod} adlı pod`, `{node} düğümünde`). Kubernetes' own words stay English.

@@ -1,4 +1,4 @@
-//! The words around a program of the learner's that takes part in a run.
+//! Texts about a learner's program that takes part in a run.
 
 crate::texts! {
     /// What is said about the learner's program.

@@ -1,4 +1,4 @@
-//! The words of the verdict, of expectations, of replays, sweeps and explanations.
+//! Texts of verdicts, expectations, replays, sweeps and explanations.
 
 crate::texts! {
     /// The end of a run.

@@ -1,4 +1,4 @@
-//! A request's whole way, and the records of DNS.
+//! Texts of a request's network path and of DNS records.
 
 crate::texts! {
     /// The way of a request.

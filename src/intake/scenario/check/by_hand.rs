@@ -1,4 +1,5 @@
-//! The world before Kubernetes: machines and names are known, and nothing asks for Kubernetes.
+//! Checks a scenario without Kubernetes: its machines and names are known, and nothing requires
+//! Kubernetes.
 
 use super::{Check, World};
 use crate::api::Kind;

@@ -1,4 +1,4 @@
-//! Names of etcd's operations.
+//! Checks the names in etcd operations.
 
 use super::Check;
 use crate::api::Kind;

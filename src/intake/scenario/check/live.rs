@@ -1,4 +1,4 @@
-//! A step that a person types during a run is held against the cluster as it is now.
+//! Checks a step typed during a run against the current state of the cluster.
 
 use crate::api::Kind;
 use crate::cluster::Cluster;

@@ -1,4 +1,4 @@
-//! What a scenario says must make sense: every name is known, every moment lies within the run.
+//! Semantic checks of a scenario: every name is known, and every time lies within the run.
 //!
 //! The reader has made sure of the shape; here the values are held against each other and against
 //! the objects of the manifests. Every finding points at the word that the writer must change.

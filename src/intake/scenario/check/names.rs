@@ -1,4 +1,4 @@
-//! Every name must mean something.
+//! Checks that every name in a scenario resolves.
 
 use super::Check;
 use super::reasons::REASONS;

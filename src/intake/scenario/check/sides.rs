@@ -1,4 +1,4 @@
-//! The two sides of a partition: the network parts machines, not programs.
+//! Checks the two sides of a partition: the network separates machines, not processes.
 
 use super::Check;
 use crate::scenario::diagnostic::Diagnostic;

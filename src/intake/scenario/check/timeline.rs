@@ -1,4 +1,4 @@
-//! Steps that contradict each other: ending what never began, beginning what already lasts.
+//! Finds contradictory steps: ending what never began, or beginning what is already active.
 
 use super::Check;
 use crate::kernel::OrderedMap;

@@ -1,4 +1,4 @@
-//! What a scenario says of admission webhooks, held against those that the manifests register.
+//! Checks a scenario's admission webhooks against those that the manifests register.
 
 use super::Check;
 use crate::api::cel::Expression;

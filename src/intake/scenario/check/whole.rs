@@ -1,4 +1,4 @@
-//! The parts of a scenario, one after the other.
+//! Checks each section of a scenario in turn.
 
 use super::by_hand::by_hand;
 use super::first_count;

@@ -1,4 +1,4 @@
-//! What there is in a scenario: machines, zones, members, objects, clients.
+//! The inventory of a scenario: machines, zones, etcd members, objects and clients.
 
 use std::ops::RangeInclusive;
 

@@ -1,4 +1,4 @@
-//! Accounts whose tokens work here and would not in a real cluster.
+//! Caveats for service accounts whose tokens work here but would not in a real cluster.
 //!
 //! Simplified: the tokens that the cluster issues for its add-ons are believed, so kube-proxy and CoreDNS go on
 //! working here when their accounts are gone. Those of controllers are made again in a real cluster, too.

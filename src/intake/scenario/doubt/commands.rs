@@ -1,4 +1,4 @@
-//! Commands whose end depends on what nobody knows who does not run them.
+//! Caveats for container commands whose outcome cannot be known without running them.
 
 use super::files::missing;
 use super::machine::Bound;

@@ -1,5 +1,5 @@
-//! Doors to the outside that nobody keeps here: an Ingress or a route of the Gateway API whose controller is
-//! not among the manifests, or is not simulated.
+//! Caveats for an Ingress or Gateway API route whose controller is not among the manifests or is
+//! not simulated.
 //!
 //! Simplified: nobody acts on such routes, so a client outside finds a `ClusterIP` closed that a real cluster
 //! may serve through one.

@@ -1,5 +1,5 @@
-//! Files that commands name and that the manifests do not bring: those in a folder that a ConfigMap or Secret
-//! fills without them, and those that lie in another folder than the command says.
+//! Caveats for files that commands name but the manifests do not provide: missing from a directory
+//! that a ConfigMap or Secret fills, or located in another directory.
 
 use super::commands::script_file;
 use super::mounts::{NAMES, Scene, is_below, is_in_image};

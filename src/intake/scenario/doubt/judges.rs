@@ -1,5 +1,5 @@
-//! Who else could refuse an object: webhooks of which nobody says what they answer, and policies with
-//! functions that are not simulated.
+//! Caveats for admission that could reject an object: webhooks without a configured response, and
+//! policies that use functions that are not simulated.
 
 use serde_json::Value;
 

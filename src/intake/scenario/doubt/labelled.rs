@@ -1,4 +1,5 @@
-//! Services whose pods no manifest has, and a program of the manifests could bring.
+//! Caveats for Services that select no pod of the manifests, when a program in them could create
+//! one.
 
 use super::objects::Objects;
 use super::{Doubt, Turn, made, may};

@@ -1,5 +1,5 @@
-//! What depends on a machine, or on a server beside the cluster: files that must be there, storage
-//! that must answer, and files of an image that a volume hides.
+//! Caveats for volumes that depend on a node or an external server: files that must exist, storage
+//! that must respond, and image files that a volume hides.
 
 use serde_json::Value;
 

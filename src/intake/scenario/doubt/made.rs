@@ -1,5 +1,5 @@
-//! Secrets that a program of the manifests makes for the others: the certificates of ingress-nginx and
-//! Contour, the password of Argo CD's Redis, whatever cert-manager issues.
+//! Recognizes Secrets that a program in the manifests generates: the certificates of ingress-nginx
+//! and Contour, the password of Argo CD's Redis, and whatever cert-manager issues.
 
 use super::objects::Objects;
 use super::{may, needs};

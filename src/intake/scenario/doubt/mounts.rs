@@ -1,5 +1,5 @@
-//! Mounts that cannot be made: a folder on a file of the image or the reverse, a file below a folder that
-//! nobody can write to, and parts of volumes that are not there.
+//! Caveats for impossible mounts: a directory over a file of the image or the reverse, a file below
+//! a read-only directory, and missing subpaths of volumes.
 //!
 //! Source: opencontainers/runc:libcontainer/rootfs_linux.go;
 //! kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `makeMounts` (a `subPath` that is not there becomes a

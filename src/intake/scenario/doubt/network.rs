@@ -1,4 +1,4 @@
-//! Whom network policies let in, where nobody says who calls.
+//! Caveats for NetworkPolicies when the caller is unspecified.
 
 use super::{Doubt, Turn};
 use crate::api::network_policy::{Direction, PolicyRules};

@@ -1,4 +1,4 @@
-//! The objects of all manifests, found by name and by label without going through all of them.
+//! An index of the objects of all manifests, by name and by label.
 
 use std::ops::Deref;
 

@@ -1,4 +1,5 @@
-//! The operators whose work is simulated: what they will make, and what could keep them from it.
+//! The simulated operators: the objects that they will create, and caveats for what could block
+//! them.
 
 use std::cell::LazyCell;
 

@@ -1,5 +1,5 @@
-//! What a pod needs from outside the manifests before its containers start: files and classes of the machine,
-//! drivers that somebody installs, certificates that somebody signs, the user of an image.
+//! Caveats for a pod's prerequisites outside the manifests: node files and classes, installed
+//! drivers, signed certificates, and the user of an image.
 
 use super::objects::Objects;
 use super::{Doubt, Turn};

@@ -1,5 +1,5 @@
-//! Names by which the pods of a StatefulSet call each other: `db-0.db-headless`. The cluster's DNS knows them
-//! only through the Service that the StatefulSet names.
+//! Caveats for the DNS names of StatefulSet peers, such as `db-0.db-headless`, which resolve only
+//! through the StatefulSet's governing Service.
 //!
 //! Source: kubernetes/endpointslice:util/controller_utils.go `ShouldSetHostname`;
 //! coredns/coredns:plugin/kubernetes/kubernetes.go `findServices` (the Service may have an address).

@@ -1,4 +1,4 @@
-//! Ports that Services ask for and nobody seems to open.
+//! Caveats for Service target ports that no container seems to open.
 //!
 //! What a container says of its ports is no promise: its program may open others. But it is the best
 //! that is known of a program of which nobody else knows anything.

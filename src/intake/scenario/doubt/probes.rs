@@ -1,5 +1,5 @@
-//! What probes ask for and the manifests do not show to be there: files that no ConfigMap has, ports that
-//! nobody seems to open, a Vault that somebody has to unseal first.
+//! Caveats for probes that may fail: files that no ConfigMap has, ports that no container seems to
+//! open, or a Vault that must be unsealed first.
 //!
 //! The ports that the command of an `exec` probe asks are not looked at here: many a program opens one that
 //! its manifest does not name, and where the ports of all images are known, the probe fails in the run

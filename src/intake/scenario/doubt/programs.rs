@@ -1,5 +1,5 @@
-//! What the programs of a pod need and the manifests do not show to be there: images, memory,
-//! room on the disk and settings of the machine.
+//! Caveats for requirements of a pod's programs that the manifests do not guarantee: images,
+//! memory, disk space and node settings.
 
 use super::{Doubt, Turn};
 use crate::api::pod_sources::EmptyDirVolumeSource;

@@ -1,5 +1,5 @@
-//! What stands in the way of requests on a real cluster, and not here: pods that cannot look up Services,
-//! ports that speak no TCP, doors that let in only some.
+//! Caveats for requests that would fail only on a real cluster: pods that cannot resolve Services,
+//! non-TCP ports, and entry points with restricted sources.
 
 use super::{Doubt, Turn};
 use crate::api::{Kind, Object, PodSpec, Service};

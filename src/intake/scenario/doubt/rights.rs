@@ -1,4 +1,4 @@
-//! Programs in pods that call the API server without being allowed to.
+//! Caveats for programs in pods that call the API server without permission.
 
 use super::commands::with_script;
 use super::objects::Objects;

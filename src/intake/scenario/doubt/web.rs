@@ -1,5 +1,4 @@
-//! Configuration of nginx that the manifests bring: ports, servers that it passes requests on to,
-//! lines that it cannot read.
+//! Checks nginx configuration in the manifests: ports, upstream servers and syntax errors.
 //!
 //! Source: nginx.org/en/docs/beginners_guide.html, nginx/nginx:src/core/ngx_conf_file.c.
 

@@ -1,5 +1,5 @@
-//! Which directives of nginx stand in which of its files: `server` alone in `nginx.conf`, or `http` in
-//! a file of `conf.d`, keeps it from starting.
+//! Checks that nginx directives are in a valid context: a top-level `server` in `nginx.conf`, or
+//! `http` in a file of `conf.d`, prevents it from starting.
 //!
 //! Source: nginx.org/en/docs/ngx_core_module.html, nginx/nginx:src/core/ngx_conf_file.c
 //! `ngx_conf_handler` ("unknown directive", "directive is not allowed here"), src/event/ngx_event.c

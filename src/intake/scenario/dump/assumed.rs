@@ -1,5 +1,5 @@
-//! What a dump leaves out and its objects refer to counts as there: Secrets and ConfigMaps with the
-//! keys that are asked for, accounts, claims, classes, namespaces, owners.
+//! Creates placeholders for objects that a dump references but omits: Secrets and ConfigMaps with
+//! the required keys, service accounts, claims, classes, namespaces and owners.
 
 use serde_json::{Value as Json, json};
 

@@ -1,4 +1,4 @@
-//! What has happened before lies before the run.
+//! Shifts a dump's timestamps to before the start of the run.
 //!
 //! Virtual time begins when the dump was taken, and nothing can be older than its beginning: all
 //! moments of the past come to lie in the first tenth of a second, in their order.

@@ -1,4 +1,4 @@
-//! Trees become JSON, as the API server would have sent it.
+//! Converts syntax trees to JSON as the API server would have sent it.
 
 use serde_json::{Value as Json, json};
 

@@ -1,4 +1,4 @@
-//! Nodes become machines: with what they have, where they stand, and as they were registered.
+//! Converts a dump's Nodes to simulated machines, with their capacity, location and registration.
 
 use std::sync::Arc;
 

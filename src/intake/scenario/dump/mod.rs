@@ -1,4 +1,4 @@
-//! A dump of a cluster, as `kubectl get … -A -o yaml` prints it, becomes the start of a run.
+//! Imports a cluster dump, as `kubectl get … -A -o yaml` prints it, as the initial state of a run.
 //!
 //! A dump is known by its nodes: they have been registered, which those of a manifest never are.
 //! Files beside it that came from an API server, too, belong to it; all others are manifests to apply.

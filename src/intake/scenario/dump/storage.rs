@@ -1,4 +1,4 @@
-//! Volumes and classes that a dump leaves out and its claims speak of.
+//! Adds the volumes and storage classes that a dump omits but its claims reference.
 
 use serde_json::{Value as Json, json};
 

@@ -1,6 +1,6 @@
-//! Passwords stand in dumps: as values of environment variables, in Secrets, and in the copies that
-//! `kubectl apply` and others keep in annotations. They are taken out while a dump is read, of the
-//! text as well, since texts are shown beside findings and travel with recordings.
+//! Redacts passwords in a dump: environment values, Secrets, and the copies that `kubectl apply`
+//! and others keep in annotations. The source text is redacted too while it is read, since it
+//! appears in diagnostics and recordings.
 
 use crate::api::pod_sources::UNTOLD;
 use crate::api::reasons::ANNOTATION_LAST_APPLIED;

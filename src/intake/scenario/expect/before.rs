@@ -1,4 +1,4 @@
-//! One thing must hold for the first time before another does.
+//! The `Before` expectation: one predicate must first hold before another does.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! So many events must have happened in a window.
+//! The `Count` expectation: a number of events must occur in a time window.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! Which Kubernetes Events are meant.
+//! A filter that selects Kubernetes Events.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! What must hold over time: one file per expectation.
+//! Expectations, which assert properties of a run over time: one file each.
 //!
 //! An expectation here is data; `observe` watches it and the laboratory turns it into a verdict.
 //! To add one: write its file, add a line to the list below.

@@ -1,4 +1,4 @@
-//! The way to a field of an object: `spec.template.spec.containers[0].image`.
+//! The path to a field of an object: `spec.template.spec.containers[0].image`.
 //!
 //! A key with a dot stands in a bracket, `metadata.annotations['deployment.kubernetes.io/revision']`,
 //! or has its dots escaped as in kubectl's jsonpath, `…annotations.deployment\.kubernetes\.io/revision`.

@@ -1,4 +1,4 @@
-//! What can be true of a cluster at a moment.
+//! Predicates on the state of a cluster at one point in time.
 //!
 //! A predicate here is data; `observe` answers it over the objects of the API server and over what
 //! it has seen. A name pattern needs at least one match, and every match must fit. Predicates about the past (`event`) become true once and stay true.

@@ -1,4 +1,4 @@
-//! The clients must be served well enough.
+//! The `Requests` expectation: the service level that client requests must meet.
 
 use serde::Deserialize;
 

@@ -1,4 +1,5 @@
-//! Something must begin to hold in a window; it may end again, or must hold to the end of the run.
+//! The expectation that a predicate becomes true in a time window, either temporarily or until the
+//! end of the run.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! Something must hold at every moment of a window, or at none.
+//! The expectation that a predicate holds always, or never, during a time window.
 
 use serde::Deserialize;
 

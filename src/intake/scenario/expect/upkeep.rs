@@ -1,4 +1,4 @@
-//! What it took to keep a shop open: how long it was closed, and how often somebody had to act.
+//! The `Upkeep` expectation: bounds on a service's downtime and on manual interventions.
 
 use serde::Deserialize;
 

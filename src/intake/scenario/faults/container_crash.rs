@@ -1,4 +1,4 @@
-//! A program inside a container ends by itself.
+//! The fault in which a container's process exits by itself.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! A machine or program dies at once; what was not on its disk is lost.
+//! The fault in which a machine or process crashes and loses all state that is not on disk.
 
 use serde::Deserialize;
 

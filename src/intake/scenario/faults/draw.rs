@@ -1,4 +1,4 @@
-//! Faults at random, for storms: what there is to strike, for how long, and less of it.
+//! Helpers for random faults: choosing targets and durations, and shrinking.
 
 use crate::api::Kind;
 use crate::api::Object;

@@ -1,4 +1,4 @@
-//! A program fills the disk of its node.
+//! The fault in which a program fills the disk of its node.
 
 use serde::Deserialize;
 

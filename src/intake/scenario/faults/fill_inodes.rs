@@ -1,4 +1,4 @@
-//! A program leaves so many small files that the disk of its node has no inode left.
+//! The fault in which a program exhausts the inodes of its node with small files.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! A program answers nothing, not even probes, but does not end.
+//! The fault in which a program stops responding, even to probes, but does not exit.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! Cut or slow networks become what they were.
+//! The step that heals network partitions and slow links.
 
 use serde::Deserialize;
 

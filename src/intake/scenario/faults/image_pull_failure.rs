@@ -1,4 +1,4 @@
-//! An image cannot be pulled: misspelt, deleted, or the registry is down.
+//! The fault in which an image cannot be pulled: misspelled, deleted, or its registry is down.
 
 use serde::Deserialize;
 

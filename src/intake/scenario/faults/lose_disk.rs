@@ -1,4 +1,4 @@
-//! A member of etcd loses its data directory.
+//! The fault in which an etcd member loses its data directory.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! A program holds ever more memory.
+//! The fault in which a program leaks memory.
 
 use serde::Deserialize;
 

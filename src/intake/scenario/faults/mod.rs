@@ -1,4 +1,4 @@
-//! What can go wrong: one file per fault.
+//! The faults that a scenario can inject: one file each.
 //!
 //! To add one, write its file, name the file below, and add a line to the list in
 //! [`crate::scenario::steps`]. Everything else is in the file: its checks, how it strikes, its words,

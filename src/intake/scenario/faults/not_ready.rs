@@ -1,4 +1,4 @@
-//! A program says that it cannot take requests.
+//! The fault in which a program reports that it is not ready for requests.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! The network between two groups is cut, both ways or one way.
+//! The network partition fault: cuts two groups apart, in one direction or both.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! A program stops without dying: it keeps its memory and misses time.
+//! The fault that pauses a process: it keeps its memory but does not run.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! A program starts ever more processes and threads.
+//! The fault in which a program leaks processes and threads.
 
 use serde::Deserialize;
 

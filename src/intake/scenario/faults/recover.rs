@@ -1,4 +1,4 @@
-//! What crashed is started again, with nothing but its disk.
+//! The step that restarts a crashed target with only the state on its disk.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! What was paused goes on, with all messages that waited for it.
+//! The step that resumes a paused target and delivers its pending messages.
 
 use serde::Deserialize;
 

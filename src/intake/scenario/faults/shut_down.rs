@@ -1,4 +1,4 @@
-//! Somebody shuts a machine down in order: `systemctl poweroff`.
+//! The fault that shuts a machine down gracefully: `systemctl poweroff`.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! A program answers more slowly.
+//! The fault that increases an application's response time.
 
 use serde::Deserialize;
 

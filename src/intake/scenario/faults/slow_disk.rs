@@ -1,4 +1,4 @@
-//! A disk becomes slow; etcd is the first to suffer.
+//! The fault that slows a disk down, which affects etcd first.
 
 use serde::Deserialize;
 

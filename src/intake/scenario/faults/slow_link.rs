@@ -1,4 +1,4 @@
-//! The way between two places becomes slow or lossy.
+//! The fault that adds latency or packet loss to a network link.
 
 use serde::Deserialize;
 

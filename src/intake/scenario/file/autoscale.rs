@@ -1,4 +1,4 @@
-//! Machines of a cloud, of which there may be more or fewer.
+//! The autoscaling settings of a group of cloud machines.
 
 use serde::Deserialize;
 

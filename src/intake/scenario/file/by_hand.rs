@@ -1,4 +1,4 @@
-//! The world before Kubernetes: containers that a person starts, and the person.
+//! The schema of scenarios without Kubernetes: manually started containers and their administrator.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! Devices in a machine.
+//! The schema of a machine's devices.
 
 use serde::Deserialize;
 use serde_json::{Map, Value, json};

@@ -1,4 +1,4 @@
-//! What admission webhooks answer. Their programs stand outside of what is simulated.
+//! The configured responses of admission webhooks, whose servers are not simulated.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! What a step's words mean at the moment it is carried out: processes, places, objects.
+//! Resolves a step's targets to processes, sites and objects when the step is executed.
 
 use crate::api::Kind;
 use crate::api::Object;

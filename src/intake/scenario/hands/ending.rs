@@ -1,4 +1,4 @@
-//! What is left for later: the end of a fault, or another step.
+//! Deferred actions: the end of a fault, or another step.
 
 use crate::kernel::CutId;
 use crate::kernel::Dist;

@@ -1,4 +1,4 @@
-//! What a person does to etcd's data: a snapshot, the loss of a disk, a restore, encryption.
+//! Step operations on etcd's data: snapshot, disk loss, restore and encryption.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The hands of a step: what it can do to a running cluster.
+//! The execution context of a step: the operations that it can perform on a running cluster.
 //!
 //! A fault touches the kernel (lives, links) or tells a machine to misbehave; every other step is a
 //! command that the person with kubectl types. Both are stamped with virtual time and enter the

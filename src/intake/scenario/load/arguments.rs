@@ -1,4 +1,4 @@
-//! Which manifests came with one argument: each argument is applied on its own.
+//! Groups manifests by command-line argument, since each argument is applied separately.
 
 use std::path::Path;
 

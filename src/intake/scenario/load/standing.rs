@@ -1,4 +1,4 @@
-//! A load that begins with a cluster as it was dumped.
+//! Loads a scenario that starts from a cluster dump.
 
 use super::{Loading, advice};
 use crate::scenario::diagnostic::Diagnostic;

@@ -1,4 +1,4 @@
-//! One step or one claim in words, as somebody types it.
+//! Parses a single step or predicate that a user types.
 
 use serde::de::DeserializeOwned;
 

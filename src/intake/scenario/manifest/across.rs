@@ -1,4 +1,4 @@
-//! Checks that need more than one object of a file: names met twice, references into nothing.
+//! Checks across the objects of a file: duplicate names and dangling references.
 
 use super::definitions::Definitions;
 use super::document::{Manifest, ManifestObject};

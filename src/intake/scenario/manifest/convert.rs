@@ -1,4 +1,4 @@
-//! From Kubernetes' JSON to Prova's own objects, keeping a list of what falls away.
+//! Converts Kubernetes JSON to Prova's API types and lists the ignored fields.
 
 use serde_json::{Value as Json, json};
 

@@ -1,4 +1,4 @@
-//! Custom kinds: what the definitions of a load say of them; and what has to be there before the next
+//! The CustomResourceDefinitions of a load, and the objects that must exist before the next
 //! `kubectl apply`.
 
 use serde_json::Value;

@@ -1,4 +1,4 @@
-//! From one YAML document to one object, or to every reason why not.
+//! Reads one YAML document into one object, or reports all its errors.
 
 use super::kinds::{self, KindRow};
 use super::nulls::Nulls;

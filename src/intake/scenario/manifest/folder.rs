@@ -1,4 +1,4 @@
-//! Manifests for the folder of a kubelet: what it will not run.
+//! Checks static pod manifests for what a kubelet will not run.
 
 use super::document::Manifest;
 use crate::api::{Object, Pod, Resource as _};

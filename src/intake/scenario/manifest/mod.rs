@@ -1,4 +1,4 @@
-//! Kubernetes manifests: from YAML trees to the objects of [`crate::api`].
+//! Kubernetes manifests: converts YAML trees to the objects of [`crate::api`].
 //!
 //! A document goes three ways at once. The types in `shapes` say whether its *shape* is that of
 //! Kubernetes 1.37 (every unknown field and wrong type with its place); the tables in [`rules`] say what

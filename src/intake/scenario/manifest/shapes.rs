@@ -1,4 +1,4 @@
-//! The types of Kubernetes, and how a document is held against them.
+//! The schemas of Kubernetes' types, and the check of a document against them.
 //!
 //! `shapes.txt` says which fields a type has; `tests/shapes` writes it from `k8s-openapi` and holds it against
 //! that package. Its own types would do here, but the compiler makes the reading of each of 500 types anew,

@@ -1,4 +1,4 @@
-//! Objects that the rehearsal only keeps, while on a real cluster somebody acts on them.
+//! Reports objects that the simulation only stores but that a real cluster acts on.
 
 use super::definitions::Definitions;
 use super::document::Manifest;

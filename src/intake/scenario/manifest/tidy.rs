@@ -1,4 +1,4 @@
-//! Puts what is written into the form in which the API server keeps it.
+//! Normalizes a manifest to the form in which the API server stores it.
 //!
 //! Most fields of Kubernetes' own types cannot tell an empty value from one that is not there.
 

@@ -1,5 +1,5 @@
-//! How clients outside get to a Service that has no door there: through an Ingress or a route of the
-//! Gateway API, and its controller.
+//! Finds the entry point of external clients to a Service that is not exposed itself: an Ingress or
+//! a Gateway API route, and its controller.
 
 use crate::api::ingress::{IngressRules, PathRule};
 use crate::api::{Kind, Object, ObjectKey, Service};

@@ -1,4 +1,4 @@
-//! From letters to tokens.
+//! The RON lexer.
 
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::limits;

@@ -1,4 +1,4 @@
-//! From tokens to a tree; after a slip the reading goes on behind the next comma or bracket.
+//! The RON parser, which recovers from an error at the next comma or bracket.
 
 mod bracket;
 

@@ -1,4 +1,4 @@
-//! What the house asks of every step: its names, its checks, how it is carried out and told.
+//! The `Act` trait that every step implements: its names, checks, execution and narration.
 
 use crate::scenario::check::{Check, Names};
 use crate::scenario::hands::Hands;

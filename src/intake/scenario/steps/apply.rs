@@ -1,4 +1,4 @@
-//! Somebody runs `kubectl apply`.
+//! The step that runs `kubectl apply`.
 
 use serde::Deserialize;
 

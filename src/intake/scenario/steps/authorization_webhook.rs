@@ -1,4 +1,4 @@
-//! The service outside the cluster that API servers ask for permission becomes slow, dies, or is back.
+//! The step that slows down, stops or restores the API servers' external authorization webhook.
 
 use serde::Deserialize;
 

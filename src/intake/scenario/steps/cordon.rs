@@ -1,4 +1,4 @@
-//! Somebody runs `kubectl cordon`.
+//! The step that runs `kubectl cordon`.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! Somebody runs `kubectl create job --from=cronjob/…`.
+//! The step that runs `kubectl create job --from=cronjob/…`.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! Somebody gets a token of a service account, and calls with it from then on.
+//! The step that creates a service account token and uses it for later calls.
 
 use serde::Deserialize;
 

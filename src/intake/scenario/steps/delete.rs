@@ -1,4 +1,4 @@
-//! Somebody runs `kubectl delete`.
+//! The step that runs `kubectl delete`.
 
 use serde::Deserialize;
 

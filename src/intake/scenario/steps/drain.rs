@@ -1,4 +1,4 @@
-//! Somebody runs `kubectl drain`.
+//! The step that runs `kubectl drain`.
 
 use serde::Deserialize;
 

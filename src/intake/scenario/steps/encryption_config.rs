@@ -1,4 +1,4 @@
-//! Somebody changes how the API servers encrypt what they store.
+//! The step that changes the API servers' configuration of encryption at rest.
 
 use serde::Deserialize;
 

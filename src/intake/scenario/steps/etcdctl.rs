@@ -1,4 +1,4 @@
-//! Somebody asks etcd itself.
+//! The step that runs `etcdctl` directly against etcd.
 
 use serde::Deserialize;
 

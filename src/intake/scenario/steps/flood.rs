@@ -1,4 +1,4 @@
-//! A careless program asks the API servers without a pause.
+//! The step in which a client floods the API servers with requests.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! The clients change their rate.
+//! The step that changes the request rate of clients.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! What happens to a cluster: one file per step. Faults are steps too.
+//! The steps that a scenario performs on a cluster: one file each. Faults are steps too.
 //!
 //! To add one, write its file, name the file below, and add a line to the list.
 

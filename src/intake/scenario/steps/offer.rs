@@ -1,4 +1,4 @@
-//! What can be done to what a person has chosen on the screen.
+//! The actions that steps offer for the item selected in the dashboard.
 
 use crate::kernel::ActorState;
 use crate::texts::Pair;

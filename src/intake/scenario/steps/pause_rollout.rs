@@ -1,4 +1,4 @@
-//! Somebody runs `kubectl rollout pause`.
+//! The step that runs `kubectl rollout pause`.
 
 use serde::Deserialize;
 

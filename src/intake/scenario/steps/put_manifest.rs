@@ -1,4 +1,4 @@
-//! Somebody writes a manifest into the folder of a kubelet: a static pod.
+//! The step that writes a static pod manifest into a kubelet's manifest directory.
 
 use serde::Deserialize;
 

@@ -1,4 +1,5 @@
-//! Somebody takes a manifest out of the folder of a kubelet: its static pod ends.
+//! The step that removes a manifest from a kubelet's manifest directory, which stops its static
+//! pod.
 
 use serde::Deserialize;
 

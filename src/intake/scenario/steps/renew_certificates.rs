@@ -1,4 +1,4 @@
-//! Somebody renews the certificates of the control plane.
+//! The step that renews the certificates of the control plane.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! Somebody writes objects back as they are.
+//! The step that writes objects back unchanged.
 
 use serde::Deserialize;
 

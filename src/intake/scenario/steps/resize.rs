@@ -1,4 +1,4 @@
-//! Somebody runs `kubectl patch pod … --subresource resize`: other resources for a pod that runs.
+//! The step that resizes a running pod: `kubectl patch pod … --subresource resize`.
 
 use serde::Deserialize;
 

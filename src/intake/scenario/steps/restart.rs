@@ -1,4 +1,4 @@
-//! Somebody runs `kubectl rollout restart`.
+//! The step that runs `kubectl rollout restart`.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! Somebody runs `kubectl rollout resume`.
+//! The step that runs `kubectl rollout resume`.
 
 use serde::Deserialize;
 

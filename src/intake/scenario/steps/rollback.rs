@@ -1,4 +1,4 @@
-//! Somebody runs `kubectl rollout undo`.
+//! The step that runs `kubectl rollout undo`.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! Somebody runs `kubectl scale`.
+//! The step that runs `kubectl scale`.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! Somebody runs `kubectl set image`: a new version goes out.
+//! The step that rolls out a new version with `kubectl set image`.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! A metric that an autoscaler goes by changes.
+//! The step that changes a metric that an autoscaler uses.
 
 use serde::Deserialize;
 

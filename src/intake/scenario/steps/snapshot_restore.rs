@@ -1,4 +1,4 @@
-//! Somebody makes a new etcd cluster out of a snapshot.
+//! The step that restores a new etcd cluster from a snapshot.
 
 use serde::Deserialize;
 

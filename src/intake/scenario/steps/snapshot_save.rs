@@ -1,4 +1,4 @@
-//! Somebody runs `etcdctl snapshot save`.
+//! The step that runs `etcdctl snapshot save`.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! Somebody runs `kubectl taint`.
+//! The step that runs `kubectl taint`.
 
 use serde::Deserialize;
 

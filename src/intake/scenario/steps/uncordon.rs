@@ -1,4 +1,4 @@
-//! Somebody runs `kubectl uncordon`.
+//! The step that runs `kubectl uncordon`.
 
 use serde::Deserialize;
 

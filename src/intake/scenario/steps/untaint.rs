@@ -1,4 +1,4 @@
-//! Somebody runs `kubectl taint … key-`.
+//! The step that runs `kubectl taint … key-`.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! Somebody else sits down at the keyboard.
+//! The step that switches the user and credentials of later commands.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! A program writes a file.
+//! The step in which a program writes a file.
 
 use serde::Deserialize;
 

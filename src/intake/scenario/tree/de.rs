@@ -1,4 +1,5 @@
-//! A serde deserializer over the tree that keeps going: every wrong word is found in one reading.
+//! A serde deserializer over the syntax tree that recovers from errors and reports all of them in
+//! one call.
 //!
 //! Serde stops at the first error. Here an error is written down with its place, the node is
 //! marked as *spoiled*, and the text is read again with spoiled nodes left out, until nothing new

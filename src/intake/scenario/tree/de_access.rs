@@ -1,4 +1,4 @@
-//! The moving parts of the strict deserializer: items, entries and variants, one after another.
+//! The sequence, map and enum accessors of the strict deserializer.
 
 use serde::de::{self, DeserializeSeed, IntoDeserializer as _, Visitor};
 

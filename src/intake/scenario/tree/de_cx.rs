@@ -1,4 +1,4 @@
-//! What a reading of one text needs besides its tree, and what it has found.
+//! The context of one deserialization: its inputs besides the tree, and the collected diagnostics.
 
 use super::Node;
 use super::de_tell::Stop;

@@ -1,4 +1,4 @@
-//! What the strict deserializer says when a value is not what was wanted.
+//! The strict deserializer's diagnostics for unexpected values.
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! What YAML and RON texts become before anything asks what they mean: a tree with places.
+//! The syntax tree with source locations that the YAML and RON parsers produce.
 //!
 //! Both readers build the same [`Node`]s, so that one strict deserializer ([`de`]) serves manifests
 //! and scenarios, and every later message can point at the very word.

@@ -1,4 +1,4 @@
-//! The way from the root of a text to a value, for messages: `spec.containers[0].image`.
+//! The path from a document's root to a value, for messages: `spec.containers[0].image`.
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! A value that remembers where it was written.
+//! A value with its source location.
 
 use std::fmt;
 use std::marker::PhantomData;

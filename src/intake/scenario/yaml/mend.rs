@@ -1,4 +1,4 @@
-//! What `kubectl` reads and the YAML reader used here refuses, put right for it.
+//! Rewrites YAML that `kubectl` accepts but the parser used here rejects.
 //!
 //! `kubectl` reads YAML with a descendant of libyaml: inside brackets and quotes it does not look at
 //! indentation, it knows `\'`, and a comment needs no space before it. Such a place is changed in a copy of the text; every letter of

@@ -1,4 +1,4 @@
-//! From YAML events to trees: documents, anchors, duplicate keys, limits.
+//! Builds syntax trees from YAML events: documents, anchors, duplicate keys and limits.
 //!
 //! When a document breaks the rules of YAML, the reading goes on behind the next `---` line, so a
 //! file with one bad document still gets the others checked.

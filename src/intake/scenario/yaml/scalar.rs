@@ -1,4 +1,4 @@
-//! What an unquoted YAML word means to Kubernetes.
+//! Resolves plain (unquoted) YAML scalars as Kubernetes does.
 //!
 //! `kubectl` and the API server read YAML through a reader that still knows YAML 1.1, so `yes` is a
 //! boolean and `0644` is octal. Reading it any other way would hide the classic mistakes.

@@ -1,4 +1,4 @@
-//! The YAML reader's English complaints, sorted into Prova's codes.
+//! Maps the YAML parser's English error messages to Prova's diagnostic codes.
 
 use crate::texts::diagnostics::{CodeText, yaml};
 

@@ -1,4 +1,4 @@
-//! Names and explanations of the dashboard's commands, and their words on the key bar.
+//! Names, descriptions and key bar labels of the dashboard's commands.
 
 use crate::texts::Pair;
 

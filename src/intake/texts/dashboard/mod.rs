@@ -1,4 +1,4 @@
-//! What the dashboard says, by its parts.
+//! Texts of the dashboard, by component.
 
 pub mod keys;
 pub mod screen;

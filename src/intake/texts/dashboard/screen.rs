@@ -1,4 +1,4 @@
-//! What the dashboard itself says: questions, notices, hints, the list of lessons.
+//! General texts of the dashboard: prompts, notices, hints and the list of lessons.
 
 crate::texts! {
     /// The dashboard's own sentences.

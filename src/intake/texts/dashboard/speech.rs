@@ -1,4 +1,4 @@
-//! Sentences that stand for what a page shows by its form.
+//! Screen reader sentences for what a page conveys visually.
 
 crate::texts! {
     /// What a form says.

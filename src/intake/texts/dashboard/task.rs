@@ -1,4 +1,4 @@
-//! What the dashboard says about an exercise.
+//! Texts of the dashboard's exercise panel.
 
 crate::texts! {
     /// The task panel, its questions and notices.

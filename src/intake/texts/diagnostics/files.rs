@@ -1,4 +1,4 @@
-//! P00xx: texts that could not be had at all.
+//! P00xx: files that could not be read.
 
 super::codes! {
     FILE_NOT_FOUND = "P0001" {

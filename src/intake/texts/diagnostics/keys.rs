@@ -1,4 +1,4 @@
-//! P09xx: a reader's own keys of the dashboard.
+//! P09xx: the user's key bindings for the dashboard.
 
 super::codes! {
     NO_SUCH_COMMAND = "P0901" {

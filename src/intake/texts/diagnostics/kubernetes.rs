@@ -1,4 +1,4 @@
-//! P03xx: manifests that have the right shape but break Kubernetes' own rules.
+//! P03xx: manifests that match the schema but fail Kubernetes' validation.
 
 super::codes! {
     BAD_QUANTITY = "P0301" {

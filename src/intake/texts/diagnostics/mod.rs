@@ -1,4 +1,4 @@
-//! The words of every diagnostic: message, help and the page that `prova explain P0123` prints.
+//! The texts of every diagnostic: message, help and the page that `prova explain P0123` prints.
 //!
 //! One file per area, in the order in which a text is read: files, syntax, shape, Kubernetes'
 //! own rules, names, time. Numbers are never used again for another meaning.

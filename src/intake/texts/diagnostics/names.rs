@@ -1,4 +1,4 @@
-//! P04xx: names in a scenario that mean nothing, or not what is needed there.
+//! P04xx: names in a scenario that are unknown or refer to the wrong kind of thing.
 
 super::codes! {
     UNKNOWN_NODE = "P0401" {

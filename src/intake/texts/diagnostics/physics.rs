@@ -1,4 +1,4 @@
-//! P05xx: scenarios that cannot happen as they are written: moments, windows, contradictions.
+//! P05xx: impossible scenarios: invalid times and windows, and contradictions.
 
 super::codes! {
     STEP_AFTER_END = "P0501" {

@@ -1,4 +1,4 @@
-//! P01xx (second half): texts that are not RON, and words of the scenario language that have a form.
+//! P01xx (second half): RON syntax errors, and malformed values of the scenario language.
 
 super::codes! {
     RON_UNEXPECTED = "P0150" {

@@ -1,4 +1,4 @@
-//! P02xx: texts that are well formed but do not have the expected shape.
+//! P02xx: well-formed documents that do not match the expected schema.
 
 super::codes! {
     UNKNOWN_FIELD = "P0201" {

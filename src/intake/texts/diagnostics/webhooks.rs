@@ -1,4 +1,4 @@
-//! P047x: admission webhooks, and what a scenario says of them.
+//! P047x: admission webhooks and their configuration in a scenario.
 
 super::codes! {
     WEBHOOK_BELIEVED = "P0471" {

@@ -1,4 +1,4 @@
-//! P01xx (first half): texts that are not YAML.
+//! P01xx (first half): YAML syntax errors.
 
 super::codes! {
     YAML_SYNTAX = "P0101" {

@@ -1,4 +1,4 @@
-//! Words for which the type of an object has no variant: `restartPolicy: always`.
+//! Reports invalid enum values, such as `restartPolicy: always`.
 //!
 //! Such an object cannot be made, so no rule can look at it. The type says which word it is and which there
 //! are; where it stands is found by trying each place that has the word.

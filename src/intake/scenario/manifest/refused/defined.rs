@@ -1,4 +1,5 @@
-//! What a CustomResourceDefinition refuses of a custom resource, told at its place in the text.
+//! Reports a custom resource's violations of its CustomResourceDefinition at their source
+//! locations.
 //!
 //! The API server says the same when the object is applied ([`crate::api::custom`]); whoever only checks
 //! his files hears it from here. So do objects of the Gateway API, whose definitions the API server here

@@ -1,14 +1,14 @@
-//! What the API server would refuse, told at its place in the text.
+//! Reports the API server's validation errors at their source locations.
 //!
 //! The rules are the API server's own ([`crate::api::validation`]); they stand nowhere else. Here
 //! the way to a field, as Kubernetes spells it, becomes a place, and its sentence the reader's words.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `choices` | words for which a type has no variant |
-//! | `defined` | what a CustomResourceDefinition refuses |
-//! | `place` | from `spec.containers[0].name` to a node of the text |
-//! | `words` | rules that are told in words of their own |
+//! | `choices` | invalid enum values |
+//! | `defined` | violations of a CustomResourceDefinition |
+//! | `place` | resolves `spec.containers[0].name` to a node of the syntax tree |
+//! | `words` | dedicated messages for particular rules |
 
 mod choices;
 mod defined;

@@ -1,4 +1,4 @@
-//! From the way to a field, as Kubernetes spells it, to a node of the text.
+//! Resolves a Kubernetes field path to a node of the syntax tree.
 
 use crate::scenario::source::Span;
 use crate::scenario::tree::{Entry, Node, Value};

@@ -1,4 +1,4 @@
-//! Rules that are told in words of their own: a table by rule, and how each is told.
+//! Dedicated diagnostics for particular validation rules: a table by rule, and the message of each.
 
 use super::Refusal;
 use super::place::{Spot, head};

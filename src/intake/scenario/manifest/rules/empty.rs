@@ -1,5 +1,5 @@
-//! Fields that may be left out, but not left empty. Kubernetes tells the two apart; a stored object here
-//! does not, so that no rule of the API server can see it.
+//! Checks fields that may be omitted but must not be empty. Kubernetes distinguishes the two; a
+//! stored object here does not, so API validation cannot detect it.
 //!
 //! Source: the fields that are pointers in kubernetes/api:*/v1/types.go, and their validation.
 

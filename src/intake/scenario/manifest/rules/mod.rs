@@ -1,5 +1,5 @@
-//! What keeps a manifest from ever reaching the API server's rules, or is none of them: an object without a
-//! name, bytes that are no base64, a node port that its allocator refuses, a field that is written and empty.
+//! Manifest checks that precede API validation or lie outside it: a missing name, invalid base64, a
+//! node port that the allocator rejects, and a field that is present but empty.
 //!
 //! They are looked up by the name of Kubernetes' own struct (`ServicePort`). Every other rule stands in
 //! [`crate::api::validation`] alone (see `refused`).

@@ -1,4 +1,4 @@
-//! The name of an object: without one it cannot be spoken of.
+//! Checks that an object has a name.
 
 use super::{Cx, push};
 use crate::scenario::diagnostic::Diagnostic;

@@ -1,4 +1,4 @@
-//! A port that is out of reach for the cluster's machines is refused by an allocator, not by a rule.
+//! Checks the range of node ports, which an allocator enforces rather than API validation.
 
 use super::{Cx, push};
 use crate::scenario::diagnostic::Diagnostic;

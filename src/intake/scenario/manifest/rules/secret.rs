@@ -1,4 +1,4 @@
-//! Rules of Secrets.
+//! Checks the data of Secrets.
 
 use super::{Cx, push};
 use crate::scenario::diagnostic::Diagnostic;

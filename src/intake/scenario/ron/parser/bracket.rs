@@ -1,4 +1,4 @@
-//! What stands in brackets: lists, maps, values in order and values by name.
+//! Parses bracketed RON values: lists, maps, tuples and structs.
 
 use super::super::lexer::Kind;
 use super::Parser;

@@ -1,4 +1,4 @@
-//! Texts as people write them, and what is read.
+//! Tests of the YAML reader.
 
 use super::*;
 use crate::scenario::render::all_to_text;

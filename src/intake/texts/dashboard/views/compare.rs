@@ -1,4 +1,4 @@
-//! What differs between two moments or two branches.
+//! Texts of the view that compares two points in time or two branches.
 
 use crate::texts::Pair;
 

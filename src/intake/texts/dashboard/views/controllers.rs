@@ -1,4 +1,4 @@
-//! The controllers with their queues.
+//! Texts of the view of controllers and their work queues.
 
 use crate::texts::Pair;
 

@@ -1,4 +1,4 @@
-//! The ways with stations: what stands in their boxes, and the sentence above each.
+//! Texts of the flow diagrams: box labels, and the headline of each diagram.
 //!
 //! Names stand in holes and are never inflected; the suffix hangs on the noun behind them.
 

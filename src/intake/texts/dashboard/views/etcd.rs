@@ -1,4 +1,4 @@
-//! etcd: its keys, and their values as they lie on the disk.
+//! Texts of the etcd view: keys, and values as stored on disk.
 
 use crate::texts::Pair;
 

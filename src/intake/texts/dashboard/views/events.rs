@@ -1,4 +1,4 @@
-//! The log, and the page of one fact.
+//! Texts of the event log and of the detail page of a fact.
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 

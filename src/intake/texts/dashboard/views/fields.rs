@@ -1,4 +1,4 @@
-//! The names of the values of a fact.
+//! Labels of the fields of a fact.
 
 crate::texts! {
     /// The named values of a fact.

@@ -1,4 +1,4 @@
-//! The map: the cluster as boxes, and the page of a process.
+//! Texts of the cluster map's boxes and of the detail page of a process.
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 

@@ -1,4 +1,4 @@
-//! The messages between processes.
+//! Texts of the view of messages between processes.
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 

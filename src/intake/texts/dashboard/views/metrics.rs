@@ -1,4 +1,4 @@
-//! The figures, and quantities over time.
+//! Texts of the metrics view: figures and time series.
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 

@@ -1,4 +1,4 @@
-//! What the views say, one file each, beside `dashboard::views`.
+//! Texts of the dashboard's views, one file each, parallel to `dashboard::views`.
 
 pub mod compare;
 pub mod controllers;

@@ -1,4 +1,4 @@
-//! The network: Services, endpoints, rules, requests.
+//! Texts of the network view: Services, endpoints, proxy rules and requests.
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 

@@ -1,4 +1,4 @@
-//! The objects: kinds, kubectl's columns, one object.
+//! Texts of the objects view: kinds, kubectl's columns and object details.
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 

@@ -1,4 +1,4 @@
-//! The picture of the cluster: its labels, and the one sentence above it.
+//! Texts of the cluster picture: its labels and its headline.
 //!
 //! Names stand in holes and are never inflected; the suffix hangs on the noun behind them.
 

@@ -1,4 +1,4 @@
-//! Raft: etcd's members and their logs.
+//! Texts of the Raft view: etcd's members and their logs.
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 

@@ -1,4 +1,4 @@
-//! The requests to the API server, and the stages of one.
+//! Texts of the view of API requests and their stages.
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 

@@ -1,4 +1,4 @@
-//! The scheduler's decisions.
+//! Texts of the view of the scheduler's decisions.
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 

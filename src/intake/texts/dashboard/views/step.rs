@@ -1,4 +1,4 @@
-//! What one step did, in one sentence: who, what, and to whom.
+//! One-sentence descriptions of a simulation step: sender, action and receiver.
 //!
 //! `{from}` and `{to}` are who sent and who received; `{whom}` is the receiver as Turkish needs it
 //! behind "gave", "told", "asked" (`zamanlayıcıya`). Names stand in holes and are never inflected.

@@ -1,4 +1,4 @@
-//! The chain of causes.
+//! Texts of the causal chain view.
 
 use crate::texts::Pair;
 
