@@ -1,6 +1,7 @@
-//! Runs: watched (floor 5), played, judged and rewound, told in sentences, taught (floor 6).
+//! Simulation runs: observation (layer 5); execution, verdicts, rewinding, narration and the course
+//! (layer 6).
 //!
-//! The plan of all floors stands in the package `prova` (`src/lib.rs`).
+//! The layers are described in the package `prova` (`src/lib.rs`).
 
 pub mod course;
 pub mod lab;

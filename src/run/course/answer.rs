@@ -1,4 +1,4 @@
-//! The learner's answers: names with numbers, texts or lists, some of them still holes.
+//! The learner's answers: named numbers, strings or lists, some of them still blank.
 
 use crate::kernel::OrderedMap;
 use crate::scenario::Loaded;

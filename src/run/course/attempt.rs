@@ -1,4 +1,4 @@
-//! One save of the learner's file: the verdict, and the runs that it was given on.
+//! One attempt at an exercise: the verdict on a save of the learner's file, and the runs behind it.
 //!
 //! The runs can be opened in the dashboard: they have the seed and the steps of the judge's own, so
 //! the moment of a violation is the same moment there.

@@ -1,4 +1,4 @@
-//! A chapter of the book: its head, and passages tied to moments of runs.
+//! A chapter of the book: its front matter, and passages tied to points in time of runs.
 
 use serde::Deserialize;
 

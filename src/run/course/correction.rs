@@ -1,4 +1,4 @@
-//! Corrections of the notes: what they say, and what is true.
+//! Corrections of the course notes: each statement and the correct version.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! The English of an exercise: `en.ron` and `text.en.md` beside the Turkish.
+//! The English translation of an exercise: `en.ron` and `text.en.md` beside the Turkish.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! What stands in an `exercise.ron`.
+//! The schema of `exercise.ron`.
 
 use serde::Deserialize;
 

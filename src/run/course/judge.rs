@@ -1,4 +1,4 @@
-//! The learner's file against its exercise: runs, sentences, causes.
+//! Grades the learner's file against its exercise: runs, feedback and causes.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;

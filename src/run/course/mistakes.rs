@@ -1,4 +1,4 @@
-//! Errors that many make, known by what failed and what was answered.
+//! Recognizes common mistakes from the failed checks and the given answers.
 
 use crate::scenario::settings;
 use crate::scenario::values::Duration;

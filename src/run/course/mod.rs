@@ -1,16 +1,16 @@
-//! The course: chapters, exercises and quizzes as data, and the judge of what a learner wrote.
+//! The course: chapters, exercises and quizzes as data, and the grading of a learner's solutions.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `shelf` | the texts that travel with the program, and the learner's desk before them |
-//! | `read` | from RON to values, with the diagnostics of the scenario language |
-//! | `chapter`, `prose` | a chapter: its head, its passages with their moments, its plain text |
-//! | `correction` | what the notes say, and what is true |
-//! | `row` | what the notes name, and which run shows it |
+//! | `shelf` | the embedded assets, and the learner's files that override them |
+//! | `read` | deserialization from RON, with the diagnostics of the scenario language |
+//! | `chapter`, `prose` | a chapter: front matter, timed passages, plain text |
+//! | `correction` | corrections of the course notes |
+//! | `row` | course topics and the runs that demonstrate them |
 //! | `quiz` | questions with known answers |
-//! | `exercise` | what stands in an `exercise.ron` |
-//! | `english` | an exercise in English |
-//! | `scenario_texts` | what the scenarios say, in English |
+//! | `exercise` | the schema of `exercise.ron` |
+//! | `english` | the English translation of an exercise |
+//! | `scenario_texts` | English translations of the scenarios |
 //! | `answer` | the learner's answers |
 //! | `judge` | the learner's file against its exercise: runs, sentences, causes |
 //! | `attempt` | one save: its verdict, and the runs to look at |
@@ -22,7 +22,7 @@
 //! | `revision` | whether an exercise has changed since a learner began it |
 //! | `salvage` | what can still be read of a progress file that is broken |
 //!
-//! The room opens no file: the learner's texts come in through
+//! This module opens no file: the learner's texts come in through
 //! [`Sources`](crate::scenario::source::Sources).
 //!
 //! Floor: 6

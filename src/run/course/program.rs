@@ -1,4 +1,4 @@
-//! A program of the learner's that takes part in a run.
+//! A learner's program that takes part in a run.
 //!
 //! While it thinks, the cluster's clock stands. What it answers becomes steps of the scenario: the run
 //! can be played again, judged and looked at without the program.

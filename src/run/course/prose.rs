@@ -1,4 +1,4 @@
-//! Markdown as plain blocks: what a lesson panel and a screen reader show.
+//! Converts Markdown to plain blocks for the lesson panel and screen readers.
 
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 

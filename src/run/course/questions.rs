@@ -1,4 +1,4 @@
-//! Predictions beside outcomes.
+//! Compares the learner's predictions with the outcomes of runs.
 
 use std::sync::Arc;
 

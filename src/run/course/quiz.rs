@@ -1,4 +1,4 @@
-//! Questions with known answers, after a chapter.
+//! The quiz after a chapter: questions with known answers.
 
 use serde::Deserialize;
 

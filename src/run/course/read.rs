@@ -1,4 +1,4 @@
-//! From RON to the values of the course, with the diagnostics of the scenario language.
+//! Deserializes course files from RON, with the diagnostics of the scenario language.
 
 use serde::de::DeserializeOwned;
 

@@ -1,4 +1,4 @@
-//! What the notes name, and which run shows it: `book/rows.ron`.
+//! The topics of the course notes and the run that demonstrates each: `book/rows.ron`.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! What can still be read of a progress file that is broken, record by record.
+//! Recovers the readable records of a corrupt progress file.
 //!
 //! One slip in a file makes the whole of it unreadable, since nothing is guessed when it is read.
 //! Here every record is looked for by its heading, `"14-b-alarmi-kisalt": (`, and read up to the

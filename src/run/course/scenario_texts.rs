@@ -1,5 +1,5 @@
-//! What the scenarios that travel with the program say, in English: `scenarios/en/texts.ron`, and
-//! the names of their bookmarks: `scenarios/en/bookmarks.ron`.
+//! English translations of the built-in scenarios (`scenarios/en/texts.ron`) and of their bookmark
+//! names (`scenarios/en/bookmarks.ron`).
 
 use crate::kernel::OrderedMap;
 use crate::scenario::plan::Plan;

@@ -1,4 +1,4 @@
-//! The texts that travel with the program: chapters, quizzes, exercises, scenarios.
+//! The assets embedded in the program: chapters, quizzes, exercises and scenarios.
 //!
 //! A teacher's own course stands before them, under the same paths.
 

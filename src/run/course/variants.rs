@@ -1,4 +1,5 @@
-//! Near-misses: what almost solves an exercise must fail, and another good solution must pass.
+//! Variants of an exercise's solution: a near miss must fail, and another correct solution must
+//! pass.
 
 use serde::Deserialize;
 

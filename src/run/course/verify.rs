@@ -1,4 +1,4 @@
-//! What an author is told about an exercise: does it do what an exercise must?
+//! Verifies for its author that an exercise meets the requirements on exercises.
 
 use unicode_width::UnicodeWidthStr as _;
 

@@ -1,4 +1,4 @@
-//! What a person does during a run, kept apart from the plan.
+//! User actions during a run, stored separately from the plan.
 //!
 //! The list only grows, so that the checkpoints of a timeline and its branches share it. A
 //! checkpoint knows the actions that were there when it was taken; the later ones join its agenda

@@ -1,4 +1,4 @@
-//! One question, many seeds: when it held in each of them.
+//! Evaluates one predicate over many seeds and records when it held in each.
 
 use std::collections::VecDeque;
 use std::ops::RangeInclusive;

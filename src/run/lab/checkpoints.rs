@@ -1,4 +1,4 @@
-//! Checkpoints of a run, thinner the longer it gets.
+//! Checkpoints of a run, thinned out as it grows.
 
 use std::sync::Arc;
 

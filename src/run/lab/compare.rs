@@ -1,4 +1,4 @@
-//! Two moments or two futures side by side: which objects differ, in which fields, and why.
+//! Compares two points in time or two branches: the objects and fields that differ, and why.
 
 use serde_json::Value;
 

@@ -1,4 +1,5 @@
-//! What is down at the end of a run: where nobody wrote expectations, the end is the judge.
+//! Finds what is down at the end of a run, which decides the verdict when there are no
+//! expectations.
 //!
 //! Whatever is there must be up and stay up. So a program that ends again and again is down in the
 //! second in which it runs, too; and what lasts too long to be over by the end is no fault.

@@ -1,4 +1,4 @@
-//! What is down at the end of a run without Kubernetes, where nobody wrote expectations.
+//! Finds what is down at the end of a run without Kubernetes that has no expectations.
 //!
 //! There are no objects to ask. So the machines themselves are looked at, whoever knows of it, and the
 //! customers' last orders: containers can run and still find nobody behind an old address.

@@ -1,4 +1,4 @@
-//! Another future: the same run with one thing changed.
+//! Forks a run: the same run with one change.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Journeys through time in bites, for faces that must not wait.
+//! Incremental seeking in a timeline, for front ends that must not block.
 //!
 //! A journey first stands at the known state from which the way is shortest, then plays on. Where
 //! it leads says all that the next bite must know, so that a journey is not a thing to be kept: it

@@ -1,4 +1,4 @@
-//! What it took to keep a shop open, for expectations and for two runs side by side.
+//! The operating cost of a service (downtime and manual work), for expectations and comparisons.
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! Could one copy of a key have given all the answers that its clients got?
+//! Checks the client history of an etcd key for linearizability.
 //!
 //! It could if the commands can be put into one order in which each takes effect between its
 //! beginning and its end, and each read finds what was written last.

@@ -1,4 +1,4 @@
-//! Quantities of a finished run, by name: what a sweep collects.
+//! Named measurements of a finished run, which a sweep collects.
 
 use crate::api::Kind;
 use crate::api::Pod;

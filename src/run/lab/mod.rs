@@ -1,4 +1,4 @@
-//! The laboratory: runs as values that are begun, stepped, judged, recorded, replayed, swept.
+//! Runs as values: starting, stepping, judging, recording, replaying and sweeping over seeds.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -12,9 +12,9 @@
 //! | `record` | what a recording holds, and comparing two runs |
 //! | `measure` | quantities of a finished run, by name |
 //! | `timeline` `checkpoints` | a run with its past and future; its checkpoints |
-//! | `journey` | going there in bites, searching, looking at another moment |
-//! | `fork` `actions` | another future; what a person does besides the plan |
-//! | `compare` `by_seed` | two worlds side by side; one question over many seeds |
+//! | `journey` | incremental seeking, searching, and inspection of another point in time |
+//! | `fork` `actions` | forks; user actions outside the plan |
+//! | `compare` `by_seed` | comparison of two states; one predicate over many seeds |
 //! | `sweep` `threads` | many seeds on all cores, same result for any number of threads |
 //! | `former` | names from before 0.1.0 |
 //! | `shrink` | the fewest steps with which a seed still fails |

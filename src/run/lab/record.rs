@@ -1,4 +1,4 @@
-//! What a recording holds, and where two runs part.
+//! The recording of a run, and the first divergence between two runs.
 //!
 //! A run needs no recording of its events: scenario and seed are enough to play it again. A
 //! recording holds the digest at regular moments, so that a difference is found near its place.

@@ -1,4 +1,4 @@
-//! One run: the plan's agenda against the kernel's queue.
+//! One run: interleaves the plan's scheduled actions with the kernel's event queue.
 //!
 //! What the plan wants at a moment happens before any event of that moment. A run is a value: a
 //! clone is a checkpoint, with its agenda, its observation and its judge.

@@ -1,5 +1,5 @@
-//! Time goes on however little a cluster can do at once: every controller, queue and timer has more
-//! to do than it has workers and calls for.
+//! Tests that virtual time advances under saturation, when every controller, queue and timer has
+//! more work than its workers and API calls can handle.
 
 use std::fmt::Write as _;
 use std::sync::Arc;

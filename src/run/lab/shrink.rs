@@ -1,4 +1,4 @@
-//! The fewest steps with which a seed still fails as it did.
+//! Shrinks a failing run to the fewest steps that reproduce the failure with the same seed.
 //!
 //! Steps are left out, first in halves and at last one by one, for as long as the same thing fails.
 //! Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002).

@@ -1,4 +1,4 @@
-//! From a checked plan to a cluster's specification.
+//! Builds a cluster's specification from a checked plan.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Many seeds on all cores: the distribution of what chance decides.
+//! Runs many seeds on all cores and reports the distribution of the results.
 //!
 //! Each run is one thread's own; the results are put in the order of the seeds, so the number of
 //! threads changes nothing but the waiting.

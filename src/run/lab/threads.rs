@@ -1,4 +1,4 @@
-//! The same work for many, on all cores where there are threads.
+//! A parallel map over all cores, where threads are available.
 //!
 //! A browser has none: without the feature `threads` one follows the other. The results are the
 //! same either way, in the order of what was given.

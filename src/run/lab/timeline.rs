@@ -1,4 +1,4 @@
-//! Time as a value: a run that can be played, rewound and looked at from any moment.
+//! The timeline of a run, which can be played, rewound and inspected at any point in time.
 //!
 //! A timeline holds the *cursor*, where the reader stands, and the *frontier*, the furthest that
 //! was played, where that is another state. While the furthest moves it leaves clones of itself

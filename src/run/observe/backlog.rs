@@ -1,5 +1,4 @@
-//! What is not as it should be yet, kept up with every change: pods that wait or fail, Deployments
-//! between two versions.
+//! An incremental index of pending and failing pods and of Deployments in a rollout.
 //!
 //! Among 150,000 pods nobody searches at every look, and a search that ends early shows a calmer
 //! cluster than there is.

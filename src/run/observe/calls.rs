@@ -1,4 +1,4 @@
-//! Which messages begin a call and which end it: to an API server, and from there to etcd.
+//! Identifies the messages that begin and end a call to an API server, or from there to etcd.
 
 use crate::wire::Msg;
 use crate::wire::api::ApiReply;

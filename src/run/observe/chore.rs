@@ -1,4 +1,4 @@
-//! What a process reminds itself of, in a word: timers of one process differ only in that.
+//! Short names that distinguish the timers of a process.
 
 use crate::wire::Msg;
 use crate::wire::api::ClientTimer;

@@ -1,4 +1,4 @@
-//! What programs have written, by the place where it lies.
+//! The data that programs have written, by storage location.
 //!
 //! Nothing is ever deleted here: data is lost because nobody comes to its place any more. A new pod has
 //! a new `emptyDir`, a pod on another machine finds that machine's folders, and a claim that was made

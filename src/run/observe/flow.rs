@@ -1,4 +1,4 @@
-//! Requests second by second: over the whole run, and of late by machine.
+//! Request counts per second: for the whole run, and by machine for the last seconds.
 //!
 //! What is kept is small: two numbers for each second, and the machines of the last few seconds.
 

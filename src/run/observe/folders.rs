@@ -1,5 +1,5 @@
-//! etcd's keys by folder, kept up with every revision: whoever looks at the top of 700,000 keys adds
-//! up some hundred folders.
+//! Counts of etcd's keys by prefix, updated at every revision, so that summarizing 700,000 keys
+//! adds up a few hundred prefixes.
 
 use crate::api::Str;
 use crate::kernel::{OrderedMap, SortedMap};

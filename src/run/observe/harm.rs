@@ -1,4 +1,4 @@
-//! Which fault silences which process or program, and whether it is over.
+//! Tracks which fault makes which process or program unresponsive, and whether it has ended.
 //!
 //! Only faults that make somebody silent count: a crash, a freeze, a cut of the network, a program
 //! that hangs, is slow or says that it is not ready. They send no message, so no cause id leads

@@ -1,4 +1,4 @@
-//! What clients asked etcd and were told, in the order in which it began and ended.
+//! The history of etcd client operations and their results, ordered by invocation and completion.
 
 use crate::api::Str;
 use crate::wire::Note;

@@ -1,4 +1,4 @@
-//! Laws that must hold at every step, checked against a history kept outside the actors.
+//! Invariants that are checked at every step against a history kept outside the actors.
 //!
 //! Raft: at most one leader per term; a leader never cuts its own log; equal (index, term) means
 //! equal entries and equal predecessors; a new leader has every committed entry; nobody applies

@@ -1,4 +1,4 @@
-//! How much and how long: requests, availability, leaderless time, recovery.
+//! Metrics of a run: requests, availability, time without a leader, and recovery.
 //!
 //! Integers only; a percentage is made where it is shown.
 

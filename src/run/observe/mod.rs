@@ -1,4 +1,4 @@
-//! Seeing without touching: what happened, why, how much, and whether the laws held.
+//! Read-only observation of a run: facts, causes, metrics and invariants.
 //!
 //! An [`Observation`] is fed by the kernel with every delivery and every note. It changes nothing
 //! of the play, so a run with observers and one without have the same digest.

@@ -1,4 +1,4 @@
-//! The committed truth: every object at the last revision that etcd decided.
+//! The committed state: every object at etcd's last committed revision.
 //!
 //! Each etcd member notes the revisions that it applies; the first member to apply one makes it
 //! visible here, so the model never runs ahead of the cluster and never sees a revision twice.

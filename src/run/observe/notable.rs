@@ -1,4 +1,4 @@
-//! What is worth telling: a heartbeat is not.
+//! Decides which changes are worth reporting; a heartbeat is not.
 
 use crate::api::ConditionStatus;
 use crate::api::Kind;

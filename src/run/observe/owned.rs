@@ -1,4 +1,4 @@
-//! Which pods each controller has, and how many of them stand how, kept up with every change.
+//! An incremental index of each controller's pods, with counts by state.
 //!
 //! A Job of 20,000 completions keeps 20,000 pods; whoever counts them at every change is lost.
 

@@ -1,5 +1,4 @@
-//! Which EndpointSlices each Service has, kept up with every change: whoever asks for one Service
-//! does not walk those of all.
+//! An incremental index of EndpointSlices by Service, which avoids scanning all slices.
 
 use crate::api::EndpointSlice;
 use crate::api::Object;

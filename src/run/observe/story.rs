@@ -1,4 +1,4 @@
-//! What a fact says, in a word for programs and a few named values.
+//! Describes a fact as a machine-readable name and a few named fields.
 //!
 //! The trace writes these as JSON and the faces turn them into sentences, so both tell the same.
 

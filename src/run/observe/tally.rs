@@ -1,4 +1,4 @@
-//! How many pods stand how on which node, and what they ask for, kept up with every change.
+//! Incremental counts of pods by node and state, with their resource requests.
 //!
 //! With 150,000 pods nobody counts at every look; whoever wants a sum adds up nodes and states.
 

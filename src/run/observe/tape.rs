@@ -1,4 +1,4 @@
-//! The last deliveries and API calls, for who wants to look at single messages.
+//! A bounded log of the latest deliveries and API calls, for inspecting single messages.
 //!
 //! A tape keeps no message, only its name and what it is about. It forgets the oldest when it is
 //! full, and it is cheap to clone: whole chunks are shared.

@@ -1,4 +1,4 @@
-//! The terms of a log's entries, in stretches: a leader of one term writes thousands of them.
+//! The terms of a Raft log's entries, run-length encoded, since one term has thousands of entries.
 
 use crate::kernel::OrderedMap;
 

@@ -1,4 +1,4 @@
-//! Entries of the audit trail in the form in which the real API server writes them into its file.
+//! Formats audit events as the real API server writes them to its audit log.
 //!
 //! Simplified: a patch of a component is shown as far as people know its form; an entry has no source
 //! address and no user agent.

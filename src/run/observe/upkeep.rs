@@ -1,4 +1,4 @@
-//! What it took to keep a shop open: commands that people typed, and how long it was closed.
+//! Measures the operating cost of a service: manual commands and downtime.
 //!
 //! The same rules for a world with Kubernetes and one without, so that the two can stand side by side.
 

@@ -1,5 +1,5 @@
-//! The whole way of a request: what each machine did with it, and how it ended. Of every client the last
-//! request that was served and the last that was lost are kept, and how often each pod answered.
+//! The network path of a request: each machine's handling of it, and its outcome. Keeps each
+//! client's last served and last lost request, and the number of responses per pod.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Which fact caused which: the edges between facts, cheap to clone.
+//! The causal graph of facts, cheap to clone.
 //!
 //! Every edge lies in two chains, that of its cause and that of its consequence, as in
 //! `petgraph`'s adjacency lists; but the lists are shared between clones.

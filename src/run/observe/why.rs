@@ -1,4 +1,4 @@
-//! Why is this so? Chains of causes, from a fact back to what began it.
+//! Builds causal chains from a fact back to its root cause.
 
 use crate::api::Kind;
 use crate::api::Object;

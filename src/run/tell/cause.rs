@@ -1,4 +1,4 @@
-//! What most likely stands behind a broken expectation.
+//! Finds the most likely cause of a failed expectation.
 
 use crate::api::Kind;
 use crate::api::Object;

@@ -1,4 +1,4 @@
-//! An expectation as a sentence: what was demanded.
+//! Describes an expectation in a sentence.
 
 use crate::kernel::Span;
 use crate::scenario::expect::count::Events;

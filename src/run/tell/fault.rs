@@ -1,4 +1,4 @@
-//! What a fault strikes, in words: `node("n2")` is "n2 adlı düğüm".
+//! Describes a fault's target in words: `node("n2")` is "n2 adlı düğüm".
 
 use crate::observe::ETCD_FULL;
 use crate::scenario::steps::telling;

@@ -1,4 +1,4 @@
-//! Times and numbers as a language writes them.
+//! Formats times and numbers for each language.
 
 use crate::kernel::SimTime;
 use crate::kernel::Span;

@@ -1,4 +1,4 @@
-//! etcd's keys as a tree: what begins alike up to a slash stands together.
+//! Arranges etcd's keys as a tree of slash-separated prefixes.
 
 use std::sync::Arc;
 

@@ -1,22 +1,22 @@
-//! Words for what happened: facts, states, expectations and outcomes as sentences.
+//! Describes facts, states, expectations and outcomes in sentences.
 //!
-//! Every face (command line, dashboard, lessons, book) tells the same fact in the same words, so
-//! the way from a fact to its sentence stands once, here, below all of them. The words themselves
-//! stand in [`texts`](mod@crate::texts).
+//! Every front end (command line, dashboard, lessons, book) tells the same fact in the same words,
+//! so the way from a fact to its sentence stands once, here, below all of them. The words
+//! themselves stand in [`texts`](mod@crate::texts).
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `tone` | the mood of a line: sign, word |
+//! | `tone` | the severity of a line: symbol and label |
 //! | `sentence` | one fact as one sentence |
-//! | `fault` | what a fault strikes, in words |
-//! | `restored` | what a restored etcd does not know |
-//! | `state` | how an object stands |
-//! | `storage` | what a pod's storage waits for |
+//! | `fault` | the target of a fault |
+//! | `restored` | the data lost by an etcd restore |
+//! | `state` | the state of an object |
+//! | `storage` | the reason why a pod is waiting for storage |
 //! | `demands` | an expectation as a sentence |
 //! | `verdict` | a verdict, its reasons and assumptions |
 //! | `drain` | drains that wait or have failed |
-//! | `cause` | what most likely stands behind a broken expectation |
-//! | `sights` | what was seen instead, as a sentence |
+//! | `cause` | the most likely cause of a failed expectation |
+//! | `sights` | the observed values of a finding |
 //! | `keys` | etcd's keys as a tree |
 //! | `way` | a request's whole way: name, rule, pod, answer |
 //! | `shorten` | folds repeats and bounds the length of lines |

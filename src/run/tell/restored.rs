@@ -1,4 +1,4 @@
-//! What a restored etcd does not know, in one sentence.
+//! Describes the data lost by an etcd restore in one sentence.
 
 use crate::kernel::SimTime;
 use crate::observe::Told;

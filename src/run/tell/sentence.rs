@@ -1,4 +1,4 @@
-//! One fact as one sentence.
+//! Describes one fact in one sentence.
 
 use crate::api::Kind;
 use crate::api::ObjectKey;

@@ -1,4 +1,4 @@
-//! What the laboratory saw, in the reader's language.
+//! Describes the observed values of a finding in the user's language.
 //!
 //! A finding says what was seen in a few English words (`ready 2/3`), the same in every language
 //! and in JSON. Here they become a sentence; words that are not known stay as they are.

@@ -1,4 +1,4 @@
-//! The present state of an object, in a few lines.
+//! Describes the current state of an object in a few lines.
 
 use crate::api::ConditionStatus;
 use crate::api::Event;

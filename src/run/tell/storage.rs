@@ -1,5 +1,4 @@
-//! What a pod waits for when it waits for its storage: the missing link between pod, claim, volume and
-//! machine.
+//! Explains why a pod is waiting for storage: the missing link between pod, claim, volume and node.
 
 use crate::api::pod::NodeSelector;
 use crate::api::{

@@ -1,4 +1,4 @@
-//! The mood of a line: it gives sign, word and colour.
+//! The severity of a line, which determines its symbol, label and colour.
 
 use crate::texts::Key as _;
 use crate::texts::Lang;

@@ -1,4 +1,4 @@
-//! A request's whole way in words: name, rule, pod, answer; and which pod answered how often.
+//! Describes a request's path (DNS name, proxy rule, pod, response) and the responses per pod.
 
 use crate::kernel::Span;
 use crate::observe::{ClientWays, Observation, Way, lost_name};

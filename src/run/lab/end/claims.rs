@@ -1,4 +1,4 @@
-//! Claims that get no volume and that no pod tells of.
+//! Finds unbound PersistentVolumeClaims that are not already reported through a pod.
 
 use crate::api::storage_class::DEFAULT_STORAGE_CLASS;
 use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Resource as _, StorageClass, Str};

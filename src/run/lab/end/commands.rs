@@ -1,4 +1,4 @@
-//! Commands that did not do what they were given for.
+//! Finds the commands of a run that failed.
 
 use crate::api::{Kind, Object};
 use crate::kernel::OrderedSet;

@@ -1,4 +1,4 @@
-//! Ingresses and routes of the Gateway API that lead nowhere.
+//! Finds Ingresses and Gateway API routes that have no backend.
 //!
 //! Whoever comes that way gets an error, with any controller. So it is a fault, as a Service without pods is.
 //! Only a file with nothing but the way in gets a word instead: what stands behind it comes with another.

@@ -1,4 +1,4 @@
-//! What is down while its status says otherwise: nobody has noticed yet, or nobody can write it down.
+//! Finds what is down despite its status: the failure is not detected yet, or cannot be recorded.
 
 use crate::api::pod::RestartPolicy;
 use crate::api::reasons::NS_KUBE_SYSTEM;

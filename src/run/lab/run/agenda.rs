@@ -1,4 +1,4 @@
-//! What a run does at which moment, beside its messages: manifests, steps, bookmarks, what ends.
+//! The scheduled actions of a run: manifests, steps, bookmarks and the ends of faults.
 
 use crate::kernel::SimTime;
 use crate::scenario::hands::Later;

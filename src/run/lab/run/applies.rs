@@ -1,5 +1,5 @@
-//! The `kubectl apply`s with which a plan begins: one person types them one after the other, and waits in
-//! between, as installation pages ask.
+//! The initial `kubectl apply` commands of a plan, run in sequence with the waits that installation
+//! guides prescribe.
 
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{EndpointSlice, Kind, Object, ObjectKey, Resource as _};

@@ -1,4 +1,4 @@
-//! Where the cause of a fact lies, when the event in which it happened does not tell it.
+//! Finds the cause of a fact when the event in which it occurred does not identify it.
 
 use crate::api::service::dns_service;
 use crate::api::{Kind, Object, ObjectKey};

@@ -1,4 +1,4 @@
-//! The truth after etcd was restored from a snapshot.
+//! Updates the committed state after etcd is restored from a snapshot.
 
 use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::{OrderedMap, SharedMap, SimTime};

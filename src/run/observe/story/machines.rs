@@ -1,4 +1,4 @@
-//! Machines that come from a cloud, and go again.
+//! The fields of facts about cloud machines that are added and removed.
 
 use crate::api::{Kind, ObjectKey};
 use crate::wire::cloud::{MachineDid, MachineNote};

@@ -1,4 +1,4 @@
-//! What the notes of components say, as named values.
+//! The fields of facts that come from the notes of components.
 
 use crate::api::{Kind, Str};
 use crate::cluster::Directory;

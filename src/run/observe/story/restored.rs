@@ -1,4 +1,4 @@
-//! What a restored etcd does not know, as named values.
+//! The fields that describe the data lost by an etcd restore.
 
 use crate::wire::restored::{Lost, Restored};
 

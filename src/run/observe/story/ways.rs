@@ -1,4 +1,4 @@
-//! Which rules of the network a request or a program met on its way.
+//! The fields that name the network rules that a request or a program encountered.
 
 use crate::api::Kind;
 use crate::api::network_policy::Direction;
