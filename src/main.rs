@@ -1,4 +1,4 @@
-//! The program: everything it does lives in the library's `cli` room.
+//! The `prova` binary; all its logic is in the library's `cli` module.
 
 use std::process::ExitCode;
 

@@ -1,4 +1,4 @@
-//! What a person said on the command line, read into wishes; `tree` knows the words.
+//! Parses command-line arguments into options; `tree` defines the commands.
 
 use clap::ArgMatches;
 use clap_complete::Shell;

@@ -1,5 +1,4 @@
-//! `prova explain FILE "audit delete deployments -n shop"`: who did what, as the API servers have written
-//! it down.
+//! `prova explain FILE "audit delete deployments -n shop"`: queries the API servers' audit log.
 //!
 //! What the words leave open does not matter: `audit` alone shows the whole trail.
 

@@ -1,4 +1,4 @@
-//! `prova book`: proves, builds and serves the book of the project's folder.
+//! `prova book`: checks, builds and serves the book in the project's directory.
 
 use std::path::Path;
 

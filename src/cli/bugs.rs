@@ -1,4 +1,4 @@
-//! `--bug`: faults that are put in on purpose, for whoever wants to see a check find one.
+//! `--bug`: deliberately injected bugs, which demonstrate that a check finds them.
 //!
 //! Simplified: a bug is a safeguard that is switched off by its real flag; no component's code is
 //! made wrong.

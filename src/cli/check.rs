@@ -1,4 +1,4 @@
-//! `prova check`: reads and checks, plays nothing.
+//! `prova check`: loads and validates files without running them.
 
 use serde_json::json;
 

@@ -1,4 +1,4 @@
-//! `prova compare`: two scenarios side by side in one table, so that one can see what a world costs.
+//! `prova compare`: runs two scenarios and compares their costs in one table.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! clap's complaints in our words, in the reader's language.
+//! Rewrites clap's usage errors in the user's language.
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 

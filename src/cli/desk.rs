@@ -1,5 +1,4 @@
-//! The learner's files: working copies, which are never overwritten, the progress, and keys of their
-//! own.
+//! The learner's workspace: working copies, which are never overwritten, progress and key bindings.
 
 use std::io::ErrorKind;
 use std::path::Path;

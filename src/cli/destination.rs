@@ -1,4 +1,4 @@
-//! Where `--trace` and `--record` may write, and how the bytes get there.
+//! Checks and writes the output files of `--trace` and `--record`.
 //!
 //! Invariant: the only files that are replaced are empty ones and recordings of a known format
 //! version, and never an input of the same run.

@@ -1,4 +1,4 @@
-//! The learner's own editor, for the file of an exercise.
+//! Opens an exercise file in the learner's editor.
 
 use std::path::Path;
 use std::process::Command;

@@ -1,4 +1,5 @@
-//! Carries out what the dashboard asks of its host: files to write, to watch and to edit.
+//! Executes the effects that the dashboard requests of its host: writing, watching and editing
+//! files.
 
 use std::collections::BTreeMap;
 use std::io::ErrorKind;

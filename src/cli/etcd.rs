@@ -1,4 +1,4 @@
-//! `prova explain FILE /registry/…`: etcd's keys as a tree, and a value as it lies on the disk.
+//! `prova explain FILE /registry/…`: shows etcd's keys as a tree, and a value as stored on disk.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The exit codes: the whole list, once.
+//! The list of all exit codes.
 
 use std::process::ExitCode;
 

@@ -1,5 +1,5 @@
-//! `prova explain`: how an object stands at a moment, and the chain of causes behind it; or what
-//! stands under a key of etcd; or who may do something, and who did; or which way a request takes.
+//! `prova explain`: shows an object's state at a given time and its causal chain, the value of an
+//! etcd key, permissions, the audit log, or the path of a request.
 
 use serde_json::{Value, json};
 

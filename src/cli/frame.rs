@@ -1,5 +1,5 @@
-//! `prova frame`: a screen of the dashboard without a terminal, as text, with colours, as SVG, or as
-//! sentences.
+//! `prova frame`: renders a dashboard screen without a terminal, as plain text, coloured text, SVG
+//! or sentences.
 
 use crate::dashboard::app::App;
 use crate::dashboard::frame::{ansi, cells, svg, text};

@@ -1,4 +1,4 @@
-//! `prova learn --once --json`: a grade for the files on a learner's desk.
+//! `prova learn --once --json`: grades the files in a learner's workspace.
 //!
 //! A grade believes nothing that the learner could have written but the solutions: not the progress,
 //! not a manifest in the place of the exercise's own, not the scenario that a program is said to have

@@ -1,5 +1,5 @@
-//! `prova learn`: the exercises. On a terminal they open in the dashboard; here stand what is asked
-//! in one word (list, hint, reset …) and the verdict in lines, which the line mode shows as well.
+//! `prova learn`: the exercises. On a terminal they open in the dashboard; this file has the
+//! one-word subcommands (list, hint, reset …) and the text verdict, which the line mode also shows.
 
 use std::io::IsTerminal as _;
 

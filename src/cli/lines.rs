@@ -1,5 +1,5 @@
-//! The line mode of `prova learn`: every save is judged, and a letter or a word and Enter do the
-//! rest. For plain terminals, screen readers and pipes.
+//! The line mode of `prova learn`, for plain terminals, screen readers and pipes: every save is
+//! graded, and commands are a letter or a word followed by Enter.
 //!
 //! What can be typed stands in one table; the help and the answer to anything else come from it.
 

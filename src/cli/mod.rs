@@ -1,16 +1,17 @@
-//! The command line: words in, a story, a verdict and an exit code out.
+//! The command-line interface: takes arguments and produces a narration, a verdict and an exit
+//! code.
 //!
-//! The only room that knows a terminal, files and the environment. Results go to stdout, talk to
-//! stderr; nothing here decides anything of a run.
+//! The only module that accesses the terminal, files and the environment. Results go to stdout,
+//! talk to stderr; nothing here decides anything of a run.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `tree` `args` | the commands and options, with their Turkish names; what was said |
-//! | `wishes` | what the commands are asked for |
-//! | `complain` | clap's complaints in our words |
+//! | `tree` `args` | the commands and options with their Turkish aliases; argument parsing |
+//! | `wishes` | the parsed options of each command |
+//! | `complain` | localized usage errors |
 //! | `exit` | the exit codes |
 //! | `screen` | stdout and stderr: colour, width, closed pipes |
-//! | `refusal` | why the system refused something, in words |
+//! | `refusal` | localized operating system errors |
 //! | `sources` | files, stdin, folders, the built-in scenarios |
 //! | `text_file` | reads a file or pipe as text: encodings, the limit of size |
 //! | `stage` | loading a plan and beginning its run |
@@ -29,7 +30,7 @@
 //! | `lines` `repair` | the exercises line by line; the progress put together again |
 //! | `dashboard` `terminal` `plain` | the dashboard's loop; its terminal; its sentences |
 //! | `effects` `session` `signals` | the files that it writes; its sessions; the signals that end it |
-//! | `frame` `new` | one screen of it as a picture; a scenario to begin with |
+//! | `frame` `new` | export of one screen; creation of a scenario |
 //! | `quiz` | the questions of a chapter |
 //! | `run` `replay` `sweep` `compare` `explain` `check` `settings` `book` | the commands |
 //!

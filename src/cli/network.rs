@@ -1,5 +1,5 @@
-//! `prova explain FILE "request customers"`: the whole way of a client's last requests, and which pods
-//! answered him. `prova explain FILE "dns shop/db"`: the records of a Service.
+//! `prova explain FILE "request customers"`: the path of a client's last requests, and the pods
+//! that answered. `prova explain FILE "dns shop/db"`: the DNS records of a Service.
 
 use serde_json::json;
 

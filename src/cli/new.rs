@@ -1,5 +1,5 @@
-//! `prova new`: a commented scenario to begin with, a built-in one with its manifests, the last session
-//! as a scenario, or one that begins with a cluster as it was dumped.
+//! `prova new`: creates a scenario from a commented template, a built-in scenario with its
+//! manifests, the last session, or a cluster dump.
 
 use std::io::ErrorKind;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! `--course FOLDER`: a teacher's own lessons and exercises, beside those that travel with the program.
+//! `--course FOLDER`: a teacher's own lessons and exercises, in addition to the built-in ones.
 
 use std::path::Path;
 

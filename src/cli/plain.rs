@@ -1,4 +1,4 @@
-//! The dashboard in numbered sentences: for screen readers, pipes and logs.
+//! The dashboard's plain mode: numbered sentences for screen readers, pipes and logs.
 //!
 //! The same product with another renderer: the screen is said, a line is read, the screen is said
 //! again. A line holds keys (`⇧→` is `shift+right`), a command of the palette after `:`, or

@@ -1,4 +1,4 @@
-//! Plays a run mark by mark and lets readers look at every new fact.
+//! Advances a run from mark to mark and passes every new fact to its readers.
 
 use crate::kernel::SimTime;
 use crate::lab::{CHECKPOINT_EVERY, Checkpoint, Run, checkpoint};

@@ -1,4 +1,4 @@
-//! A program of the learner's: laid out, compiled, and asked during a run.
+//! Sets up and compiles a learner's program, and queries it during a run.
 
 #![expect(clippy::disallowed_methods, reason = "whoever waits for a program needs a thread")]
 

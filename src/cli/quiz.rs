@@ -1,4 +1,4 @@
-//! `prova quiz`: the questions of a chapter, one after the other, in plain lines.
+//! `prova quiz`: asks a chapter's questions one by one in plain text.
 //!
 //! One line is one answer, so that the command works in a pipe as well. An empty line passes a
 //! question over.

@@ -1,4 +1,4 @@
-//! Why the operating system refused something, in the reader's language.
+//! Describes operating system errors in the user's language.
 //!
 //! Its own words stand in for the rare reasons that have none here.
 

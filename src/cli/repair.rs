@@ -1,4 +1,4 @@
-//! `prova learn --repair`: the progress, put together again from what can still be read.
+//! `prova learn --repair`: rebuilds the progress file from what is still readable.
 //!
 //! Three places are asked, in this order: the progress as it is, the files that were set aside,
 //! and the learner's own exercises. A record is taken only where it says more than the one that is

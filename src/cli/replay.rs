@@ -1,4 +1,4 @@
-//! `prova replay`: plays a recorded run again and points at the first difference.
+//! `prova replay`: replays a recorded run and reports the first difference.
 
 use std::collections::VecDeque;
 

@@ -1,4 +1,4 @@
-//! The end of a run, in numbers: what both the verdict and `--json` are made from.
+//! The final figures of a run, from which both the verdict and `--json` are produced.
 
 use serde_json::{Value, json};
 

@@ -1,5 +1,5 @@
-//! `prova explain FILE "who-can delete pods -n shop"`: who may do something at a moment, and by which
-//! binding. `"can-i delete pods -n shop --as ayse"` asks the same for one person.
+//! `prova explain FILE "who-can delete pods -n shop"`: lists who has a permission at a given time,
+//! and through which binding. `"can-i delete pods -n shop --as ayse"` checks one user.
 
 use serde_json::json;
 

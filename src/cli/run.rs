@@ -1,4 +1,4 @@
-//! `prova run`: plays a scenario or manifests and judges.
+//! `prova run`: runs a scenario or manifests and gives the verdict.
 
 #![expect(
     clippy::disallowed_types,

@@ -1,4 +1,4 @@
-//! Where texts come from: files, stdin, folders, and the scenarios that travel with the program.
+//! Input sources: files, stdin, directories and the built-in scenarios.
 //!
 //! Every text that a load reads is kept, so that a recording can carry it along and be replayed
 //! where the files are not.

@@ -1,4 +1,4 @@
-//! From names on the command line to a plan, and from a plan to a run that has begun.
+//! Loads a plan from the files named on the command line and starts its run.
 
 use std::path::Path;
 use std::sync::Arc;

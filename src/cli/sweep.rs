@@ -1,4 +1,4 @@
-//! `prova sweep`: many seeds, one distribution.
+//! `prova sweep`: runs many seeds and reports the distribution of the results.
 
 use std::io::IsTerminal as _;
 use std::mem::discriminant;

@@ -1,4 +1,4 @@
-//! The terminal of the dashboard: entered, left, and left in good order whatever happens.
+//! Sets up the terminal for the dashboard and restores it on every exit path.
 //!
 //! Raw mode, the alternate screen, the mouse and pasted text are switched on together and off
 //! together: at the end, on a panic (before its words are printed), on a signal, and while the

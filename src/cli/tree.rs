@@ -1,4 +1,5 @@
-//! The commands and options: English verbs with Turkish names beside them, help in both languages.
+//! The definition of commands and options: English verbs with Turkish aliases, and help in both
+//! languages.
 
 use clap::{Arg, ArgAction, value_parser};
 use clap_complete::Shell;

@@ -1,4 +1,4 @@
-//! The end of a run for people: what held, what did not and why, what it cost.
+//! Prints the verdict of a run: which expectations held, which failed and why, and the run's cost.
 
 use unicode_width::UnicodeWidthStr as _;
 

@@ -1,4 +1,5 @@
-//! The learner's file while an exercise is open: laid out, watched, judged away from the screen.
+//! Sets up and watches the learner's file while an exercise is open, and grades it in the
+//! background.
 //!
 //! A save is judged on a thread of its own, then the further seeds are played there, one news each;
 //! a newer save makes the older work stop at its next seed. The screen never waits for any of it.

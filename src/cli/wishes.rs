@@ -1,4 +1,4 @@
-//! What a person wants of the program: the commands with everything that was said to them.
+//! The parsed commands and their options.
 
 use clap_complete::Shell;
 

@@ -1,4 +1,4 @@
-//! Facts that belong together become one line.
+//! Aggregates related facts into one line.
 //!
 //! Each group (the pods of a workload that became ready, the nodes whose rules were written) grows
 //! until nothing was added for a moment, or for too long altogether; then it is told as one line

@@ -1,4 +1,4 @@
-//! Groups of facts that grow, and the one line that each becomes.
+//! Growing groups of facts, and the summary line of each.
 
 use crate::kernel::Span;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime};

@@ -1,4 +1,4 @@
-//! Lost requests as stories with a beginning and an end.
+//! Narrates lost requests as episodes with a start and an end.
 
 use crate::kernel::Span;
 use crate::kernel::{OrderedMap, SimTime};

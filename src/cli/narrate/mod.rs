@@ -1,4 +1,4 @@
-//! The narrator: facts become a timeline for people.
+//! The narrator: prints the facts of a run as a human-readable timeline.
 //!
 //! Without `--verbose`, routine is folded (three pods of one Deployment that become ready within
 //! a moment are one line) and what only repeats another line is left out. With it, every fact is

@@ -1,4 +1,4 @@
-//! Lines in the order of time, though some are still growing.
+//! A buffer that keeps lines in time order while some are still incomplete.
 //!
 //! A folded line bears the moment at which it began, and later lines must not overtake it: the
 //! page gives lines away only up to the first one that is not finished.
