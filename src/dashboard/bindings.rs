@@ -1,5 +1,5 @@
-//! What the keys do: one table, from which the key bar, the help, the palette and the test come.
-//! A reader may give commands other keys ([`super::keymap`]); the table stays as it is.
+//! The default key bindings: one table, which drives the key bar, the help, the palette and the
+//! test. A user may rebind commands ([`super::keymap`]); the table itself does not change.
 //!
 //! On a Turkish keyboard `[ ] { } \ | ~ # @` need AltGr: nothing stands on them alone. A key means
 //! the same in every view.

@@ -1,5 +1,5 @@
-//! A way with stations, from left to right: a call through the guards, a request from name to answer,
-//! a name through a controller's queue.
+//! The model of a left-to-right flow diagram: an API call through its access checks, a request from
+//! DNS name to response, or a key through a controller's work queue.
 //!
 //! It keeps the laws of the map: quiet when well, and colour only where the way ends.
 

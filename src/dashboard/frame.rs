@@ -1,4 +1,4 @@
-//! A screen as a picture: plain text, text with ANSI colours, or SVG with a text equivalent.
+//! Exports a screen as plain text, text with ANSI colours, or SVG with a text equivalent.
 
 use std::fmt::Write as _;
 

@@ -1,4 +1,4 @@
-//! The colours of the picture: few, and each with one meaning.
+//! The colour palette of the picture: few colours, each with one meaning.
 //!
 //! Blue works, orange waits or is closed, red is lost for good; whatever is well stays grey. Every
 //! colour is told by a sign, a gap or a weight, too.

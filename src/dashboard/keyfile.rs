@@ -1,5 +1,5 @@
-//! A reader's own keys, as a file says them. With one error in it none of its keys hold: half of
-//! them would be a keyboard that nobody has in mind.
+//! Parses the user's key bindings file. One error rejects the whole file, since a partly applied
+//! keymap is one that nobody intended.
 //!
 //! ```text
 //! ( version: 1, keys: { "sonraki olay": ["ö"], "play": ["p", "Space"], "neden?": ["F"] } )

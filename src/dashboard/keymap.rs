@@ -1,4 +1,4 @@
-//! The keys as they are now: those of the table, or others that a reader gave to commands.
+//! The effective keymap: the default bindings with the user's overrides.
 //!
 //! Whatever shows a key asks here. A text that names one has a hole for it, `{key_why}`, called
 //! after the command's English name; only [`Words`] fills such a hole.

@@ -1,4 +1,4 @@
-//! Keys as the dashboard knows them: no terminal's and no browser's.
+//! Key presses, independent of terminal and browser.
 //!
 //! On a Turkish keyboard `i` and `ı` are two keys, and Shift gives `İ` and `I`. Nobody shall have
 //! to think of that: the four are one key here. What a person types into a line stays as typed.

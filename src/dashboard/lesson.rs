@@ -1,4 +1,4 @@
-//! The lesson beside the run: its passages, the one that speaks of the moment marked.
+//! The lesson panel beside the run: its passages, with the one for the current time highlighted.
 
 use crate::course::Chapter;
 use crate::course::chapter::{Head, Passage as Told, ProseBlock};

@@ -1,4 +1,5 @@
-//! The dashboard: a run beside its lesson, to play, rewind, branch and ask "why?".
+//! The dashboard: shows a run beside its lesson, with playback, rewinding, branching and causal
+//! explanations.
 //!
 //! Every screen begins as a *page*: what is to be said, with meaning and without looks
 //! ([`model`]). A view is a pure function from a [`scene`] (the world at the cursor) to a page,
@@ -6,7 +7,7 @@
 //! [`screen`] of pages; renderers read the same screen, so all say the same: [`cells`] draws it
 //! for a terminal, [`speak`] and [`plain`] make sentences, [`frame`] makes pictures.
 //!
-//! The room knows no terminal, thread, clock or file: keys come in as [`keys::Press`], time as
+//! This module uses no terminal, thread, clock or file: keys come in as [`keys::Press`], time as
 //! spans, and what is to be written goes out as an effect. So the same dashboard can run in a
 //! terminal, in a test, in a picture of the book, and later in a browser.
 //!
@@ -14,18 +15,18 @@
 //! |---|---|
 //! | `model` `stops` | pages: text with roles, tables, maps, lanes, chains, series; their lines |
 //! | `picture` | the cluster, or an election, as a picture |
-//! | `diagram` | a way with stations: a call, a request, a queue |
-//! | `notable` | which facts matter |
-//! | `scene` | what a view may look at |
-//! | `views` | one view a file, and their list |
+//! | `diagram` | flow diagrams: an API call, a request, a work queue |
+//! | `notable` | selection of important facts |
+//! | `scene` | the input of a view |
+//! | `views` | the views, one file each, and their list |
 //! | `lesson` | the lesson's passages at a moment |
 //! | `task` | an exercise: its task, the verdict on the last save, the hints so far |
-//! | `keys` `bindings` | keys without a terminal; what they do, in one table |
-//! | `keymap` `keyfile` | the keys as they are now; other keys, as a reader's file says them |
-//! | `app` | the state, and what keys and time do to it |
-//! | `screen` | a whole screen in meaning |
-//! | `theme` `inks` | what roles look like; the colours of the picture |
-//! | `cells` | a screen as cells |
+//! | `keys` `bindings` | terminal-independent key presses; the table of default bindings |
+//! | `keymap` `keyfile` | the effective keymap; the user's key bindings file |
+//! | `app` | the state, and its updates on key presses and elapsed time |
+//! | `screen` | the semantic model of a whole screen |
+//! | `theme` `inks` | the styles of text roles; the colours of the picture |
+//! | `cells` | renders a screen into terminal cells |
 //! | `speak` `plain` | a page, and a screen, as sentences |
 //! | `frame` | a screen as text, with ANSI colours, as SVG |
 //!

@@ -1,4 +1,4 @@
-//! Pages: what a screen says, with meaning and without looks.
+//! The page model: the semantic content of a screen, independent of presentation.
 //!
 //! A view builds a [`Page`]; renderers turn it into cells or sentences. So nothing here knows a
 //! colour, a width or a border, and whatever is shown can also be spoken.

@@ -1,4 +1,4 @@
-//! Which facts somebody wants to be told who wants to be told what matters.
+//! Selects the facts that are important enough to show.
 
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::observe::{FactId, Observation, Told, tell};

@@ -1,4 +1,4 @@
-//! A screen as numbered sentences: for screen readers, pipes and logs.
+//! Renders a screen as numbered sentences, for screen readers, pipes and logs.
 //!
 //! It is the same screen: every page that is seen is said, whole. A number chooses what its
 //! sentence speaks of.

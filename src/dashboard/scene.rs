@@ -1,4 +1,4 @@
-//! What a view may look at: the world at the cursor, and what the reader chose.
+//! The input of a view: the world at the cursor, and the user's selection.
 
 use crate::lab::Run;
 use crate::observe::{Fact, Observation, What};

@@ -1,4 +1,5 @@
-//! A whole screen in meaning: top line, tabs, panels, timeline strip, key bar, overlay.
+//! The semantic model of a whole screen: top line, tabs, panels, timeline strip, key bar and
+//! overlay.
 //!
 //! Cells, sentences and pictures are drawn from it, so all of them say the same.
 

@@ -1,4 +1,4 @@
-//! A page as sentences: for screen readers, pipes, and the text beside a picture.
+//! Renders a page as sentences, for screen readers, pipes and the text equivalent of a picture.
 //!
 //! Whatever a page shows is said: every column of every size of screen, every bar's words, every
 //! arrow. State signs are left out, since their word stands beside them.

@@ -1,4 +1,4 @@
-//! The lines of a page that the reader can stand on, from top to bottom.
+//! The selectable lines of a page, from top to bottom.
 //!
 //! A line that shows an object, a fact or a process is remembered by that target, so that the choice
 //! survives when lines come and go; a line of running text is remembered by its place.

@@ -1,4 +1,4 @@
-//! The task panel of an exercise: what is to be done, what became of the last save, the hints so far.
+//! The task panel of an exercise: instructions, the result of the last save, and the hints so far.
 //!
 //! A line of the verdict stands for a moment: Enter goes there. What stands behind a line is known
 //! to [`app`](super::app) by the names that [`Place`] reads.

@@ -1,4 +1,4 @@
-//! Themes: what each role looks like.
+//! Themes: the style of each text role.
 //!
 //! A theme gives a role a colour and weight; the sign and the word that go with every state stand
 //! in the text already, so that the monochrome theme loses nothing. The colours are those of the

@@ -1,4 +1,4 @@
-//! What is done with what was asked.
+//! Acts on the user's answer to a prompt.
 
 use crate::api::Kind;
 use crate::dashboard::bindings::Command;

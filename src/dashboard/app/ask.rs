@@ -1,4 +1,4 @@
-//! The overlay: a line of input and a list to choose from, or a text to read.
+//! The prompt overlay: an input line with a list of choices, or a text to read.
 //!
 //! What is typed narrows the list; Enter takes the chosen line, or what was typed where the
 //! question wants a text of its own.

@@ -1,4 +1,4 @@
-//! The key bar: what can be pressed here, the most important first.
+//! The key bar: the currently available keys, most important first.
 
 use crate::dashboard::bindings::{BINDINGS, Command, binding_of};
 use crate::dashboard::screen::Hint;

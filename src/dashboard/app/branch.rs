@@ -1,4 +1,4 @@
-//! Forks and comparisons: other futures beside this one, and what differs.
+//! Forks a run into branches and compares them.
 
 use crate::dashboard::model::{Page, Role, Text};
 use crate::dashboard::views::futures_page;

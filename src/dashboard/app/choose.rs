@@ -1,4 +1,4 @@
-//! Moving on a page: up and down, in and out, and what is chosen.
+//! Navigation and selection within a page: up, down, in and out.
 
 use crate::dashboard::model::{Page, Role, Target};
 use crate::dashboard::scene::Filter;

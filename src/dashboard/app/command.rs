@@ -1,4 +1,4 @@
-//! What every command does.
+//! Executes each dashboard command.
 
 use crate::dashboard::bindings::Command;
 use crate::dashboard::model::Role;

@@ -1,5 +1,4 @@
-//! What an exercise offers besides answering it: hints, the list, the start again, the solution, the
-//! editor.
+//! Exercise commands other than answering: hints, the exercise list, reset, solution and editor.
 
 use crate::course::exercise::spoken;
 use crate::course::{State, shelf};

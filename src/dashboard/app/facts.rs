@@ -1,4 +1,4 @@
-//! Ways to facts: the next interesting one, and those that a filter lets through.
+//! Seeks to facts: the next notable one, and those that match a filter.
 
 use crate::dashboard::model::{Role, Target};
 use crate::dashboard::notable::{interesting, matters};

@@ -1,4 +1,4 @@
-//! A place in time in a person's words: `12,5s`, `2m`, `610`, `adım 4711`, a bookmark,
+//! Parses a typed position in time: `12,5s`, `2m`, `610`, `adım 4711`, a bookmark,
 //! `ilk Ready=False`.
 
 use crate::dashboard::model::Target;

@@ -1,4 +1,4 @@
-//! What stands around the panels: where the run is, its title, the views, the timeline.
+//! The elements around the panels: run position, title, view tabs and timeline.
 
 use crate::dashboard::model::{Role, Text};
 use crate::dashboard::screen::{Strip, StripMark, Tab};

@@ -1,4 +1,4 @@
-//! The list of lessons and scenarios: where Prova opens.
+//! The home page: the list of lessons and scenarios.
 
 use std::sync::{Arc, LazyLock};
 

@@ -1,4 +1,4 @@
-//! What is being gone to, in bites: a place in time, a fact, a condition, a bookmark.
+//! Incremental seeking to a time, a fact, a condition or a bookmark.
 //!
 //! A key sets out and takes the first bite at once, which in a small cluster is the whole way;
 //! passing time takes the others. Esc and Space leave a journey wherever it is: the reader stands

@@ -1,4 +1,4 @@
-//! How the screen shall look.
+//! The display options of the dashboard.
 
 use crate::dashboard::theme::{THEMES, Theme};
 use crate::texts::Lang;

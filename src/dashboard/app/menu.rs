@@ -1,4 +1,4 @@
-//! What can be done to what is chosen: every step says for itself what it offers.
+//! The action menu of the selected item, to which each step contributes its own entries.
 
 use crate::api::Node;
 use crate::api::Resource as _;

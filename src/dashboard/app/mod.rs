@@ -1,4 +1,4 @@
-//! The dashboard's state, and what keys and time do to it.
+//! The dashboard's state, and its updates on key presses and elapsed time.
 //!
 //! The host (a terminal loop, a test, a line reader) gives presses and passing time, asks for a
 //! [`Screen`](super::screen::Screen) when something changed, and carries out the [`Effect`]s. The
@@ -7,25 +7,25 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `stage` | one scenario that is open: branches, panes, panels |
-//! | `command` | what every command does |
-//! | `travel` | moving in time: playing, stepping |
-//! | `journey` `facts` | what is being gone to, in bites; facts among it |
-//! | `choose` | moving on a page, in and out |
-//! | `ask` | the overlay: one line of input and a list to choose from |
-//! | `answer` | what is done with what was asked |
-//! | `palette` | the lists of commands: palette and help; the keys that hold |
-//! | `goto` | a place in time in a person's words |
+//! | `stage` | an open scenario: branches, panes, panels |
+//! | `command` | execution of commands |
+//! | `travel` | playback: playing, stepping |
+//! | `journey` `facts` | incremental seeking; seeking to facts |
+//! | `choose` | navigation and selection within a page |
+//! | `ask` | the prompt overlay: an input line and a list of choices |
+//! | `answer` | actions on the answer to a prompt |
+//! | `palette` | the command palette and the help; the effective keys |
+//! | `goto` | parsing of a typed position in time |
 //! | `branch` | forks and comparisons |
-//! | `votes` | an election while a run plays |
-//! | `motion` | what moves on the picture while a run plays |
-//! | `look` | how the screen shall look |
+//! | `votes` | playback of a Raft election |
+//! | `motion` | animation of the picture during playback |
+//! | `look` | display options |
 //! | `reading` | a chapter beside the run |
-//! | `menu` | what can be done to what is chosen |
+//! | `menu` | the action menu of the selected item |
 //! | `home` | the list of lessons and scenarios |
-//! | `sitting` `questions` `violation` `desk` | an exercise at work; its answers; from its verdict to the run; its other keys |
-//! | `spare` | what stands in the room that a page leaves |
-//! | `view` `head` `bar` | from the state to a screen; what stands around the panels; its keys |
+//! | `sitting` `questions` `violation` `desk` | an exercise: state, answers, violations, commands |
+//! | `spare` | previews in the space that a page leaves |
+//! | `view` `head` `bar` | builds the screen; the header; the key bar |
 
 mod answer;
 mod ask;

@@ -1,4 +1,4 @@
-//! What moves on the picture: requests climb, and every heartbeat travels on its wire.
+//! Animates requests and heartbeats in the cluster picture.
 //!
 //! A message takes as long on the screen as an eye needs, whatever its latency. Motion is counted in
 //! frames of the time that is played, so the same ticks draw the same frames; nothing is told by

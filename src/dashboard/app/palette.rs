@@ -1,5 +1,4 @@
-//! The lists of commands: the palette, and the help that is the table of keys itself, with the keys
-//! that a reader gave to commands.
+//! The command palette and the help, which lists the key bindings, including the user's own.
 
 use crate::dashboard::bindings::{BINDINGS, Command};
 use crate::dashboard::keymap::{Keymap, Words};

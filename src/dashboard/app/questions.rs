@@ -1,4 +1,4 @@
-//! Questions of an exercise, answered in a line of input; the answer goes into the learner's file.
+//! Prompts for the answers to an exercise's questions and writes them into the learner's file.
 
 use crate::course::exercise::{Question, Truth};
 use crate::course::questions::offered;

@@ -1,5 +1,5 @@
-//! A chapter read beside the run: it opens on its text, asks before a moment comes, and keeps what
-//! would answer to itself until then.
+//! Shows a chapter beside the run: opens on its text, asks a question before an event occurs, and
+//! hides the answer until then.
 
 use crate::course::chapter::Moment;
 use crate::course::shelf;

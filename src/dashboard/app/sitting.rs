@@ -1,4 +1,4 @@
-//! An exercise at work: what the host tells of the learner's file, and the keys that belong to it.
+//! The open exercise: the host's updates about the learner's file, and the exercise's keys.
 //!
 //! The host watches the file, judges it away from the screen and tells the [`News`]; the runs that
 //! the verdict speaks of open as branches of one stage, so that every key of a scenario works on

@@ -1,4 +1,4 @@
-//! What stands in the room that a page leaves: what the chosen line would open, and what happened last.
+//! Fills the space that a page leaves with a preview of the selected line and the latest events.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! One scenario that is open: its branches, its panes and which panels are seen.
+//! The state of an open scenario: its branches, panes and visible panels.
 
 use std::sync::Arc;
 

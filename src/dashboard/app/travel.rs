@@ -1,4 +1,4 @@
-//! Moving in time: playing, stepping, and where the keys lead.
+//! Playback controls: playing, stepping and jumping in time.
 //!
 //! Every way is gone in bites (see `journey`), so that the screen and the keys live on while a big
 //! cluster runs; between keys the rest of a small scenario is played ahead, which makes every later

@@ -1,4 +1,4 @@
-//! From the state to a screen.
+//! Builds a screen from the dashboard's state.
 
 use std::sync::Arc;
 

@@ -1,5 +1,5 @@
-//! From a verdict to the run: a violation is a moment to go to, to ask about, and to hold against a
-//! seed that passes.
+//! Navigates from a verdict to the run: jumps to a violation, explains it, and compares it with a
+//! passing seed.
 
 use crate::api::{Kind, ObjectKey};
 use crate::course::attempt::FIRST_SEED;

@@ -1,5 +1,5 @@
-//! An election while a run plays: the picture of Raft opens by itself, time runs so slowly that votes
-//! are seen on their way, and the new leader is looked at for a moment.
+//! Plays a Raft election: opens the Raft picture automatically, slows time so that votes are
+//! visible in flight, and pauses briefly on the new leader.
 
 use crate::cluster::Role as Seat;
 use crate::kernel::{ActorState, SimTime, Slot, Span};

@@ -1,4 +1,4 @@
-//! The same screen in letters of ASCII, for terminals and code pages that know no others.
+//! Converts a screen to ASCII, for terminals and code pages without other characters.
 
 use ratatui::buffer::Buffer;
 

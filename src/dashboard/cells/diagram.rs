@@ -1,4 +1,4 @@
-//! A way with stations: a box each, arrows between them, and a gap where the way ends.
+//! Draws a flow diagram: a box per stage, arrows between them, and a gap where the flow stops.
 
 use crate::dashboard::diagram::{Diagram, Passing, Station};
 use crate::dashboard::model::{Role, Text, Tier};

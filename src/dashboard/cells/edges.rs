@@ -1,4 +1,4 @@
-//! What lies around the panels or on them: a question, a notice, the timeline, the keys.
+//! Draws the elements around and over the panels: prompt, notice, timeline and key bar.
 
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::style::Modifier;

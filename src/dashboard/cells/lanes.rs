@@ -1,4 +1,4 @@
-//! The space-time diagram: a lane an actor, time from top to bottom, an arrow a line.
+//! Draws the space-time diagram: one lane per actor, time running down, and one arrow per line.
 
 use crate::dashboard::model::{Arrow, Lanes, Role};
 use crate::dashboard::stops::Stop;

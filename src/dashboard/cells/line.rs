@@ -1,4 +1,4 @@
-//! Lines of pieces, each with a role and with what it stands for; wrapping, padding, cutting.
+//! Lines of styled spans, each with a role and a target; wrapping, padding and truncation.
 
 use unicode_width::UnicodeWidthStr as _;
 

@@ -1,4 +1,4 @@
-//! The map: machines with their bars, and what runs there as cells that flow.
+//! Draws the cluster map: machines with their resource bars, and their contents as wrapping cells.
 
 use crate::dashboard::model::{Bar, Cell, Machine, Map, Role};
 use crate::dashboard::stops::Stop;

@@ -1,4 +1,4 @@
-//! A screen as cells of a terminal.
+//! Renders a screen into terminal cells.
 //!
 //! Nothing is decided here but places: what is said stands in the [`Screen`], what it looks like in
 //! the [`Theme`]. A page becomes lines, each knowing what it stands for; the chosen line is drawn the
@@ -6,12 +6,12 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `line` | lines of pieces; wrapping and cutting |
+//! | `line` | lines of styled spans; wrapping and truncation |
 //! | `page` `table` `map` `lanes` `diagram` | blocks as lines |
 //! | `picture` | the cluster, or an election, as a picture |
-//! | `strip` `edges` | the timeline; it and what else lies around the panels or on them |
-//! | `spare` | the room that a page leaves |
-//! | `ascii` | the same in letters of ASCII |
+//! | `strip` `edges` | the timeline; all elements around and over the panels |
+//! | `spare` | layout of the space that a page leaves |
+//! | `ascii` | conversion to ASCII |
 
 mod ascii;
 mod diagram;

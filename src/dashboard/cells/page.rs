@@ -1,4 +1,4 @@
-//! A page as lines of a width.
+//! Lays out a page as lines of a given width.
 
 use crate::dashboard::model::{Block, Link, Page, Passage, Role, Series, Text, Tier};
 use crate::dashboard::stops::{Stop, paragraph};

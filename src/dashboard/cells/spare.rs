@@ -1,4 +1,4 @@
-//! The room that a page leaves, beside it or below it, and the pages that stand there to be looked at.
+//! Lays out read-only pages in the space beside or below the main page.
 
 use std::sync::Arc;
 

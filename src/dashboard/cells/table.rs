@@ -1,4 +1,4 @@
-//! Tables: columns find their widths, the last one may break its lines.
+//! Lays out tables: computes column widths, and may wrap the last column.
 
 use crate::dashboard::model::{Column, Role, Row, Table, Target, Text};
 use crate::dashboard::stops::Stop;

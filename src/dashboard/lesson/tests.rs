@@ -1,4 +1,4 @@
-//! What a chapter says beside a run, and when.
+//! Tests of the text that the lesson panel shows, and when.
 
 use super::*;
 use crate::course::chapter;

@@ -1,4 +1,4 @@
-//! An election: etcd's members, their patience, their votes and their logs.
+//! The model of a Raft election: etcd's members with their election timeouts, votes and logs.
 
 use crate::api::Str;
 use crate::dashboard::model::Target;

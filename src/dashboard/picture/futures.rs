@@ -1,5 +1,5 @@
-//! Two futures of one beginning, side by side: who was missing, from when to when, and which
-//! requests were lost.
+//! The model of two branches of one run side by side: which pods were missing, for how long, and
+//! which requests were lost.
 
 use crate::kernel::{SimTime, Span};
 use crate::observe::Answers;

@@ -1,4 +1,5 @@
-//! The picture of the cluster: what is believed, what is true, and the way between them.
+//! The model of the cluster picture: the reported state, the actual state, and the connections
+//! between them.
 //!
 //! Like every page it has meaning and no looks: [`cells`](super::cells) draws it at every size,
 //! [`said`] makes sentences of it. Every number in it was read from the run.
@@ -6,11 +7,11 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `ballot` | etcd's members in an election |
-//! | `futures` | two branches by what came out |
-//! | `person` | who looks after machines without Kubernetes |
-//! | `pods` | pods, those that are missing, and who makes them |
-//! | `zone` | machines that stand together, each in its place |
-//! | `said` | the same in sentences |
+//! | `futures` | the outcomes of two branches |
+//! | `person` | the administrator of machines without Kubernetes |
+//! | `pods` | pods, missing pods, and their controllers |
+//! | `zone` | groups of machines at fixed positions |
+//! | `said` | the picture described in sentences |
 
 mod ballot;
 mod futures;

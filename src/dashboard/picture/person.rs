@@ -1,4 +1,4 @@
-//! Whoever looks after machines without Kubernetes: what this person does, and believes.
+//! The model of the administrator of machines without Kubernetes: activity and knowledge.
 
 /// The person, where there is no Kubernetes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -1,4 +1,4 @@
-//! The control plane on the picture: the members of etcd, and what keeps it from its work.
+//! The model of the control plane in the picture: etcd's members, and what impairs it.
 
 use crate::api::Str;
 use crate::dashboard::model::Target;

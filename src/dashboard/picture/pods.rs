@@ -1,4 +1,5 @@
-//! Pods on the picture: how they stand, which are missing and why, and who makes more or others.
+//! The model of pods in the picture: their states, which are missing and why, and the controllers
+//! that scale or replace them.
 
 use crate::api::Str;
 use crate::dashboard::model::Target;

@@ -1,4 +1,4 @@
-//! The picture in sentences: whatever it shows is said, belief beside truth.
+//! Describes the whole picture in sentences, with the reported state beside the actual state.
 
 use crate::dashboard::model::Target;
 use crate::kernel::OrderedMap;

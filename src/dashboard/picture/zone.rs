@@ -1,4 +1,4 @@
-//! Machines that stand together, each in a place that it never leaves.
+//! The model of a zone: a group of machines, each at a fixed position.
 
 use crate::api::Str;
 use crate::dashboard::model::Target;

@@ -1,4 +1,4 @@
-//! An error with its piece of the file, for a panel that breaks long lines.
+//! Formats an error with its source excerpt, for a panel that wraps long lines.
 
 use crate::dashboard::model::{Role, Text};
 

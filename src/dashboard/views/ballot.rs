@@ -1,4 +1,4 @@
-//! Raft as a picture: patience, votes, logs, and the messages on their way.
+//! The Raft view as a picture: election timeouts, votes, logs and messages in flight.
 
 use crate::cluster::Role as Seating;
 use crate::dashboard::model::{Block, Page, Target, Text};

@@ -1,4 +1,4 @@
-//! What pods ask for against what nodes have, as bars.
+//! Bars of pod resource requests against node capacity.
 
 use crate::api::Node;
 use crate::api::Quantity;

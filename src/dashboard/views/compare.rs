@@ -1,4 +1,5 @@
-//! Fark: what differs between two moments or two branches, and why.
+//! The comparison view (Fark): the differences between two points in time or two branches, and
+//! their causes.
 
 use crate::api::Time;
 use crate::dashboard::model::{Block, Page, Role, Row, Table, Target, Text, Tier};

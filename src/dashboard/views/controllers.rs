@@ -1,4 +1,4 @@
-//! Denetleyici: every controller with its queue and the last thing it did.
+//! The controllers view (Denetleyici): every controller with its work queue and its last action.
 //!
 //! A controller does nothing all day but take a name from its queue, compare what is wanted with what
 //! is, and make up for the difference.

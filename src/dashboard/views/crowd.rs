@@ -1,4 +1,4 @@
-//! The list with more nodes than fit as boxes: a box for each zone, with counts by state.
+//! The node list of a large cluster: one box per zone, with counts by state.
 //!
 //! It adds up nodes, never pods, however many there are: a key must be answered within a frame.
 

@@ -1,4 +1,4 @@
-//! One object: state, labels, owner, conditions, what it owns, its Events, and itself as YAML.
+//! The detail page of an object: state, labels, owner, conditions, dependents, Events and YAML.
 
 use crate::api::ConditionStatus;
 use crate::api::Event;

@@ -1,4 +1,4 @@
-//! etcd: its keys as a tree with their revisions, and every value as it lies on the disk.
+//! The etcd view: keys as a tree with their revisions, and every value as stored on disk.
 //!
 //! This is all that a cluster remembers. Who can read the disk reads it, too, unless it is encrypted.
 

@@ -1,4 +1,4 @@
-//! Olay: what happened up to the cursor, the newest last; and the page of one fact.
+//! The event log view (Olay): facts up to the cursor, newest last, and the detail page of a fact.
 
 use crate::dashboard::model::{Block, Link, Page, Role, Row, Table, Target, Text, Tier};
 use crate::dashboard::scene::Scene;

@@ -1,4 +1,4 @@
-//! The named values of a fact, in words.
+//! Formats the named fields of a fact.
 
 use crate::observe::Told;
 use crate::tell::sentence;

@@ -1,4 +1,5 @@
-//! A call as a way: who asks, the three guards, etcd; where it was turned away, and what was changed.
+//! The flow diagram of an API call: caller, authentication, authorization, admission and etcd,
+//! showing where it was rejected and what was mutated.
 
 use crate::dashboard::diagram::{Diagram, Passing, Station};
 use crate::dashboard::model::{Role, Text};

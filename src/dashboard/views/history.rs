@@ -1,4 +1,4 @@
-//! Quantities over time, in even buckets from the beginning to the cursor, from the facts alone.
+//! Time series in equal buckets from the start to the cursor, computed from facts alone.
 
 use crate::api::Deployment;
 use crate::api::HorizontalPodAutoscaler;

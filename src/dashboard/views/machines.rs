@@ -1,4 +1,4 @@
-//! The map as a list: control plane, nodes by zone, pods as cells.
+//! The cluster map as a list: control plane, nodes by zone, and pods as cells.
 //!
 //! What stands here is what the cluster believes (the committed truth), with one exception: a
 //! machine that is off says so, since the reader knows more than Kubernetes does.

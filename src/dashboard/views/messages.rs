@@ -1,4 +1,5 @@
-//! İleti: the last messages as a space-time diagram, a lane per process; and one message.
+//! The messages view (İleti): the latest messages as a space-time diagram with one lane per
+//! process, and the detail page of a message.
 
 use crate::dashboard::model::{Arrow, Block, Lanes, Link, Page, Role, Row, Table, Target};
 use crate::dashboard::model::{Text, Tier};

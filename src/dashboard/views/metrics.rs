@@ -1,5 +1,5 @@
-//! Metrik: desired against actual, availability, latencies, leaderless time, refused calls; and
-//! what became of them over time, derived from the facts.
+//! The metrics view (Metrik): desired against actual state, availability, latencies, time without a
+//! leader and rejected calls, with time series derived from the facts.
 
 use crate::api::reasons::NS_KUBE_SYSTEM;
 use crate::api::{Kind, Object, Progress};

@@ -7,7 +7,7 @@
 //! |---|---|
 //! | `map` | Harita: the cluster as a picture |
 //! | `machines` | the same as a list: every machine with all that runs there |
-//! | `crowd` | the map of more nodes than fit as boxes |
+//! | `crowd` | the summary by zone of a large cluster |
 //! | `bars` | requests against capacities |
 //! | `process` | a process as a cell, and its page |
 //! | `objects` | Nesne: kinds, and the objects of a kind |
@@ -20,16 +20,16 @@
 //! | `net` | Ağ: Services, endpoints, rules, requests |
 //! | `request` | İstek: calls, and the stages of one |
 //! | `guards` `path` `queue` | the diagrams of a call, of a client's request, of a controller |
-//! | `way` | a client's requests from name to answer; records of DNS; an object before and after |
-//! | `etcd` | etcd: its keys as a tree, and values as they lie on the disk |
+//! | `way` | a client's request paths; DNS records; an object before and after a call |
+//! | `etcd` | etcd: its keys as a tree, and values as stored on disk |
 //! | `controllers` | Denetleyici: each controller with its queue |
 //! | `verdict` | Sonuç: the verdict with its reasons and assumptions |
 //! | `metrics` | Metrik: figures, and quantities over time |
 //! | `history` | quantities over time, from the facts |
 //! | `why` | Neden?: the chain of causes |
-//! | `compare` | Fark: what differs between two moments or branches, field by field |
-//! | `futures` | the same of two branches by what came out |
-//! | `parts` | what several views need |
+//! | `compare` | Fark: field differences between two points in time or branches |
+//! | `futures` | the outcomes of two branches |
+//! | `parts` | helpers shared by views |
 
 mod ballot;
 mod bars;

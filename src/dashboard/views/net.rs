@@ -1,4 +1,5 @@
-//! Ağ: from a Service over its endpoints and the nodes' rules to its pods; requests won and lost.
+//! The network view (Ağ): Services, their endpoints, the nodes' proxy rules and pods, with served
+//! and lost requests.
 
 use crate::api::Kind;
 use crate::api::Object;

@@ -1,4 +1,5 @@
-//! Nesne: kinds with counts, the objects of a kind as kubectl lists them, one object in detail.
+//! The objects view (Nesne): kinds with counts, a kind's objects as kubectl lists them, and object
+//! details.
 
 use std::str::FromStr as _;
 

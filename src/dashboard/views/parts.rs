@@ -1,4 +1,4 @@
-//! What several views need: names, states of pods and nodes, rows, sentences of facts.
+//! Helpers shared by views: names, pod and node states, rows, and sentences for facts.
 
 use crate::api::ConditionStatus;
 use crate::api::Kind;

@@ -1,4 +1,5 @@
-//! A client's request as a way: name or door, rule, pod, answer; and the link that broke.
+//! The flow diagram of a client request: DNS name or entry point, proxy rule, pod and response,
+//! with the link that failed.
 
 use crate::dashboard::diagram::{Diagram, Passing, Station};
 use crate::dashboard::model::{Role, Text};

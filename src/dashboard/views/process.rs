@@ -1,4 +1,4 @@
-//! A process of the simulation: as a cell of the map, and its own page.
+//! Shows a simulated process as a cell of the map and as a detail page.
 
 use crate::cluster::Group;
 use crate::cluster::Role as Seat;

@@ -1,5 +1,5 @@
-//! A controller as a way: changes come, names wait in its queue, workers take them; and which object a
-//! name in a queue stands for.
+//! The flow diagram of a controller: watch events, keys in its work queue, and workers. Also
+//! resolves a queued key to its object.
 
 use crate::api::{Kind, ObjectKey};
 use crate::controllers::Desk;

@@ -1,4 +1,5 @@
-//! Raft in numbers: the members of etcd, their logs, what the leader knows, a candidate's votes.
+//! The Raft view in numbers: etcd's members, their logs, the leader's view of them, and a
+//! candidate's votes.
 
 use std::ops::RangeInclusive;
 

@@ -1,4 +1,4 @@
-//! İstek: the last calls to the API servers, and the stages of one of them.
+//! The API requests view (İstek): the latest calls to the API servers, and the stages of one call.
 
 use crate::api::Kind;
 use crate::api::reasons::NS_KUBE_SYSTEM;

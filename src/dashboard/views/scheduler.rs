@@ -1,4 +1,4 @@
-//! Zamanlayıcı: the scheduler's last decisions, and the table behind one of them.
+//! The scheduler view (Zamanlayıcı): the latest scheduling decisions, and the table behind one.
 
 use std::cmp::Reverse;
 

@@ -1,5 +1,5 @@
-//! What the views Ağ and İstek show of one client, one name or one call: the whole way of a request, the
-//! records of a Service, an object before and after.
+//! Detail pages of the network (Ağ) and API requests (İstek) views: a request's path, a Service's
+//! DNS records, and an object before and after a call.
 
 use crate::api::{Kind, ObjectKey};
 use crate::dashboard::diagram::Diagram;

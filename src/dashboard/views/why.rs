@@ -1,4 +1,4 @@
-//! Neden?: the chain of causes behind an object, a fact, a process or a message.
+//! The causal chain view (Neden?): the causes of an object's state, a fact, a process or a message.
 
 use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Resource as _, reasons};
 use crate::dashboard::model::{Block, Link, Page, Role, Target, Text};

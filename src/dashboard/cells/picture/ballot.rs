@@ -1,4 +1,4 @@
-//! An election: members with their patience running out, votes on their way, logs cell by cell.
+//! Draws a Raft election: members with their election timeouts, votes in flight, and log entries.
 
 use crate::dashboard::cells::line::{cut, width};
 use crate::dashboard::inks::Tint;

@@ -1,4 +1,4 @@
-//! What Kubernetes believes: one place for each node, right above its machine.
+//! Draws the status that Kubernetes reports for each node, directly above its machine.
 
 use crate::dashboard::cells::line::{cut, width};
 use crate::dashboard::inks::Tint;

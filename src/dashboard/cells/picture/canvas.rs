@@ -1,4 +1,4 @@
-//! Cells to draw a picture into: a place, letters, what they mean and what lies behind them.
+//! The canvas of a picture: a grid of characters, each with a meaning and a background.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;

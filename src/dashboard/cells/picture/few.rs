@@ -1,4 +1,4 @@
-//! One to six machines: every pod has its name.
+//! The layout for one to six machines, which names every pod.
 
 use crate::dashboard::inks::Tint;
 use crate::dashboard::picture::{Cluster, Fault, Lack, Member, Shut, Standing};

@@ -1,4 +1,4 @@
-//! What came of two futures, in numbers beside each other: back at 154 s instead of 424 s.
+//! Draws the results of two branches as numbers side by side: recovered at 154 s instead of 424 s.
 
 use crate::dashboard::cells::line::width;
 use crate::dashboard::inks::Tint;

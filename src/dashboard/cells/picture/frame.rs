@@ -1,4 +1,5 @@
-//! What stands around every picture: the sentences above it, time and the last events below it.
+//! Draws the frame of every picture: the headline above it, and time and the latest events below
+//! it.
 
 use crate::dashboard::cells::line::{cut, width};
 use crate::dashboard::cells::{Hit, What};

@@ -1,4 +1,4 @@
-//! Two futures under each other on one axis of time: a bar is a workload without all its pods.
+//! Draws two branches on one time axis: a bar marks a workload that lacks some of its pods.
 
 use crate::dashboard::cells::line::{cut, width, wrap};
 use crate::dashboard::cells::strip::{Track, place};

@@ -1,5 +1,5 @@
-//! The axis of time under the picture: answered requests stand on it, lost ones hang from it, and to
-//! its right lies what nobody has seen.
+//! Draws the time axis below the picture: answered requests above it, lost ones below it, and the
+//! unplayed future to the right.
 
 use crate::dashboard::cells::strip::{self, Track, place};
 use crate::dashboard::inks::Tint;

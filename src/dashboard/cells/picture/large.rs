@@ -1,4 +1,4 @@
-//! Words that are read from the last row of a hall: letters of three by five half cells.
+//! A large font of three by five half cells, for words that must be legible in a lecture hall.
 
 use crate::dashboard::inks::Tint;
 use crate::dashboard::picture::{Belief, Fault, Node, PodLook};

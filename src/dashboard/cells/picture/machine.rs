@@ -1,4 +1,4 @@
-//! A machine with its pods, as it is in truth.
+//! Draws the actual state of a machine and its pods.
 
 use crate::dashboard::cells::line::{cut, width};
 use crate::dashboard::inks::Tint;

@@ -1,5 +1,5 @@
-//! More than sixty machines: a zone is an area, a machine half a cell of it, or a dot where there is
-//! no room.
+//! The layout for more than sixty machines: a zone is an area, and a machine is half a cell, or a
+//! dot when space is short.
 
 use crate::dashboard::cells::line::width;
 use crate::dashboard::inks::Tint;

@@ -1,19 +1,19 @@
-//! The picture as cells: every layer has its own hand.
+//! Renders the picture into terminal cells, with one module per layer.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `canvas` | letters with a meaning and a ground; closed ways |
-//! | `frame` | what stands around: sentences, events, other views |
-//! | `history` | the axis of time with answered and lost requests |
+//! | `canvas` | characters with a meaning and a background; cut connections |
+//! | `frame` | the surrounding headline, events and other views |
+//! | `history` | the time axis with answered and lost requests |
 //! | `few` `some` `many` `small` | layouts by the number of machines and the size of the screen |
-//! | `band` | what Kubernetes believes |
-//! | `person` | what a person knows instead |
-//! | `ways` | heartbeats, closed ways, pods that find no room |
-//! | `large` | words for the last row of a hall |
-//! | `machine` `room` | machines with their pods, by name or by what they ask for |
+//! | `band` | the node status that Kubernetes reports |
+//! | `person` | the administrator's knowledge, without Kubernetes |
+//! | `ways` | heartbeats, cut connections, unschedulable pods |
+//! | `large` | a large font for lecture halls |
+//! | `machine` `room` | machines with their pods, by name or by resource requests |
 //! | `rain` | requests |
 //! | `ballot` | an election |
-//! | `futures` `figures` | two branches by what came out; the same in numbers |
+//! | `futures` `figures` | the outcomes of two branches; the same in numbers |
 
 mod ballot;
 mod band;

@@ -1,4 +1,4 @@
-//! What a person knows of machines without Kubernetes, in the place of what Kubernetes believes.
+//! Draws the administrator's knowledge of machines without Kubernetes, in place of the node status.
 
 use crate::dashboard::cells::line::{cut, width};
 use crate::dashboard::inks::Tint;

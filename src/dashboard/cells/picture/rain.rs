@@ -1,4 +1,4 @@
-//! Requests that climb from the customers to a machine.
+//! Draws requests moving from the clients to a machine.
 
 use crate::dashboard::inks::Tint;
 use crate::observe::Answers;

@@ -1,5 +1,5 @@
-//! A machine as the scheduler sees it: a row is a part of its processors, a pod is as wide as what
-//! it asks for, and what is left is narrower than what waits.
+//! Draws a machine's capacity as the scheduler sees it: a row is a share of its CPU and a pod is as
+//! wide as its request, so the free space is narrower than a pending pod.
 
 use crate::dashboard::cells::line::{cut, width};
 use crate::dashboard::inks::Tint;

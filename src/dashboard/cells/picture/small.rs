@@ -1,4 +1,4 @@
-//! A screen that is too small for the picture: the sentence, what is believed, and time.
+//! The fallback for a screen too small for the picture: headline, reported status and time.
 
 use crate::dashboard::cells::line::width;
 use crate::dashboard::inks::Tint;

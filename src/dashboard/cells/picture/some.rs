@@ -1,5 +1,5 @@
-//! Seven to sixty machines: each is a card, a pod is a square; where there is no room for cards, a
-//! machine is a square and those in trouble have names.
+//! The layout for seven to sixty machines: each is a card and a pod is a square. Without space for
+//! cards, a machine is a square and only unhealthy ones are named.
 
 use crate::dashboard::cells::line::{cut, width};
 use crate::dashboard::inks::Tint;

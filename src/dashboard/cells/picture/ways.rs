@@ -1,4 +1,4 @@
-//! The ways between a machine and the API server: heartbeats climb them, and some are closed.
+//! Draws the connections between machines and the API server, with their heartbeats and cuts.
 
 use crate::dashboard::inks::Tint;
 use crate::dashboard::picture::{Cluster, Fault, Lack, Node, Waiting};

@@ -1,4 +1,4 @@
-//! What became of every workload in a run: when fewer of its pods worked than were wanted.
+//! The availability of each workload in a run: the periods with fewer working pods than desired.
 //!
 //! A pod counts while it is Ready and its machine runs. Kubernetes learns of a dead machine much
 //! later than its customers do, and it is their loss that is told here.

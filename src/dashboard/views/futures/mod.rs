@@ -1,9 +1,10 @@
-//! Two branches by what came out: who was missing for how long, what was lost, and why.
+//! Compares the outcomes of two branches: which pods were missing for how long, what was lost, and
+//! why.
 //!
 //! | file | what lives there |
 //! |---|---|
 //! | `fate` | when each workload was short of pods |
-//! | `turn` | what the branches have different at their beginning |
+//! | `turn` | the initial difference between the branches |
 //! | `verdict` | the difference in a sentence |
 
 mod fate;

@@ -1,4 +1,4 @@
-//! What two futures of one beginning have different: a flag, a step, a deed, chance.
+//! The initial difference between two branches: a flag, a step, a user action or the random seed.
 
 use crate::kernel::OrderedSet;
 use crate::lab::Run;

@@ -1,4 +1,4 @@
-//! What came out differently in one sentence, and why as many requests were lost.
+//! Summarizes the difference in outcome in one sentence, and explains the number of lost requests.
 
 use crate::api::ConditionStatus;
 use crate::api::Object;

@@ -1,4 +1,4 @@
-//! Machines without Kubernetes as tables: what of each runs, and the addresses that it knows.
+//! Tables of machines without Kubernetes: what runs on each, and the addresses that it knows.
 
 use crate::api::{Kind, ObjectKey};
 use crate::dashboard::diagram::{Diagram, Passing, Station};

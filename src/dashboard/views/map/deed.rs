@@ -1,4 +1,4 @@
-//! Which sentence tells a message or a timer, by its name on the tape.
+//! Selects the sentence that describes a message or a timer, by its name in the message log.
 
 use crate::api::Kind;
 use crate::cluster::{Directory, Role as Seat};

@@ -1,4 +1,4 @@
-//! The members of etcd, and whether anything can be written.
+//! Collects the state of etcd's members, and whether writes are possible.
 
 use crate::cluster::{Group, Role as Seat};
 use crate::dashboard::model::Target;

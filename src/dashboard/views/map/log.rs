@@ -1,4 +1,4 @@
-//! The last things that happened, in a plain line each: who, what, to whom.
+//! The latest events, one plain line each: actor, action and target.
 
 use crate::api::Kind;
 use crate::api::ObjectKey;

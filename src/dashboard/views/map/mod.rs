@@ -1,20 +1,20 @@
-//! The map: a picture of the cluster, gathered from the run.
+//! The cluster map view: builds the picture of the cluster from the run.
 //!
 //! Above stands what Kubernetes believes, below what is true; both are read, neither is guessed.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `nodes` | belief and truth of every machine |
-//! | `pods` | what runs on a machine, and what waits for one |
-//! | `rollout` | Deployments between two versions, and the autoscaler |
-//! | `short` | pods that are wanted and refused, drains that are held |
-//! | `etcd` | the members, and whether anything can be written |
-//! | `strain` | what weakens the control plane without stopping it |
-//! | `situation` | the one thing to know, in a sentence |
-//! | `step` `deed` | what the last step did, in a sentence |
-//! | `shop` | machines without Kubernetes, and who looks after them |
-//! | `by_hand` | the same as a table; one machine, and why it stands as it does |
-//! | `log` | the last things that happened |
+//! | `nodes` | the reported and the actual state of every machine |
+//! | `pods` | running and pending pods |
+//! | `rollout` | Deployment rollouts and the autoscaler |
+//! | `short` | pods whose creation is rejected, and blocked drains |
+//! | `etcd` | the members, and whether writes are possible |
+//! | `strain` | degradation of the control plane |
+//! | `situation` | the headline |
+//! | `step` `deed` | a sentence that describes the last step |
+//! | `shop` | machines without Kubernetes, and their administrator |
+//! | `by_hand` | the same as a table; the state of one machine and its causes |
+//! | `log` | the latest events |
 
 mod by_hand;
 mod deed;

@@ -1,4 +1,4 @@
-//! Every machine: what Kubernetes believes of it, and what is true.
+//! Collects the reported and the actual state of every machine.
 
 use crate::api::ConditionStatus;
 use crate::api::KeyRef;

@@ -1,4 +1,4 @@
-//! What runs on a machine in truth, and what waits for a machine.
+//! Collects the pods that actually run on a machine, and the pending ones.
 
 use crate::api::Condition;
 use crate::api::ObjectKey;

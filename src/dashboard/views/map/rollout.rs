@@ -1,4 +1,4 @@
-//! Deployments between two versions, and the autoscaler.
+//! Collects the state of Deployment rollouts and of the autoscaler.
 
 use crate::api::Deployment;
 use crate::api::HorizontalPodAutoscaler;

@@ -1,4 +1,4 @@
-//! Machines without Kubernetes as a picture: what the person on duty knows, and what is true.
+//! The picture of machines without Kubernetes: the administrator's knowledge and the actual state.
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::dashboard::model::Target;

@@ -1,4 +1,4 @@
-//! Pods that should be there and are not, and whom a disruption budget holds.
+//! Collects missing pods, and the evictions that a disruption budget blocks.
 
 use crate::api::{Event, Kind, Object, PodPhase, monitoring, reasons};
 use crate::controllers::prometheus_operator::{operator_in, set_of, stateful_set};

@@ -1,4 +1,4 @@
-//! The one thing to know at a moment, and what follows from it: the worst comes first.
+//! The headline of the map: the most severe current condition and its consequence.
 
 use crate::dashboard::picture::{
     Belief, Cluster, Fault, Headline, Lack, Member, Node, Office, PodLook, Shut, Standing,

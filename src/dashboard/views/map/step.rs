@@ -1,4 +1,4 @@
-//! What the last step did, in one sentence: who, what, and to whom.
+//! Describes the last simulation step in one sentence: sender, action and receiver.
 
 use crate::cluster::Role as Seat;
 use crate::dashboard::notable::matters;

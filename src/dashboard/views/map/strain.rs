@@ -1,4 +1,5 @@
-//! What weakens the control plane without stopping it: servers that are down, slow disks, refusals.
+//! Collects what degrades the control plane without stopping it: servers that are down, slow disks
+//! and rejected requests.
 
 use crate::api::Kind;
 use crate::cluster::Role as Seat;
