@@ -1,4 +1,4 @@
-//! mdBook's own library at work, with our chapters, our frame and our search.
+//! Builds the book with the mdBook library, using Prova's chapters, theme and search.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! A claim of the book against a run of its scenario.
+//! Verifies a claim of the book against a run of its scenario.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Which rows of the course the pages teach, and which a run shows.
+//! Coverage of the course's topics: which the pages teach, and which a run demonstrates.
 
 use std::collections::{BTreeMap, BTreeSet};
 

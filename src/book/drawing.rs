@@ -1,4 +1,4 @@
-//! A picture that stands: one moment of a run, drawn for the page in its own letters and colours.
+//! Draws a static picture of one point in time of a run, in the page's own fonts and colours.
 //!
 //! It is HTML, so it follows the width of a phone and is its own text for a screen reader.
 

@@ -1,4 +1,4 @@
-//! Tables of a view of the dashboard at one moment, as tables of the page: the same words, no screen.
+//! Renders the tables of a dashboard view at one point in time as page tables with the same text.
 
 use std::fmt::Write as _;
 use std::sync::Arc;

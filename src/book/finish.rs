@@ -1,4 +1,5 @@
-//! The last strokes on pages that mdBook has written: headings for the list and the search, voices.
+//! Post-processes mdBook's pages: headings for the table of contents and the search, and language
+//! markup for screen readers.
 
 use std::fmt::Write as _;
 

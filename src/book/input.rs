@@ -1,4 +1,4 @@
-//! Numbers that a run is given: its settings, and what its scenario says. Nothing is played for them.
+//! Reads a run's input values from its settings and its scenario, without running it.
 
 use serde::Deserialize;
 

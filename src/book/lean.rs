@@ -1,4 +1,4 @@
-//! Pages without what a browser does not need: a phone in a classroom gets them over a bad network.
+//! Minifies HTML pages, for phones on slow classroom networks.
 
 /// Elements around which a line break means nothing.
 const BLOCKS: &[&str] = &[

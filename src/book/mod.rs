@@ -1,4 +1,4 @@
-//! The book that proves itself: chapters with directives become pages whose claims were checked.
+//! The book generator: turns chapters with directives into pages whose claims are verified by runs.
 //!
 //! A chapter is Markdown with directives. `{{#iddia node-failure: EXPECTATION}}…{{/iddia}}` is a
 //! sentence that stands only as long as the expectation holds in that scenario: the build plays
@@ -8,21 +8,21 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `directive` | where a directive stands and what it says |
-//! | `coverage` `model` | which rows of the course the pages teach; what makes a chapter finished |
-//! | `claim` | a claim against a run of its scenario |
-//! | `stage` | what a chapter plays: numbers, stages, dials (`book/stages/NN.ron`) |
-//! | `play` `scene` `sight` `playbill` | plays them, each scenario as seldom as can be |
-//! | `input` `typed` | numbers that a run is given; quantities that come from no run |
-//! | `number` `show` | numbers as prose writes them; stages, bets and dials as HTML |
-//! | `drawing` `talk` `figure` | pictures that stand: machines and keys; messages; tables of the dashboard |
-//! | `sheet` | sheets to print |
-//! | `question` | a question that answers to what was chosen |
-//! | `finish` `lean` | headings for the list and the search, English words for screen readers; fewer bytes |
-//! | `page` | directives become HTML with a text that stands without it |
-//! | `shelf` | the folder of the book, read once |
+//! | `directive` | parsing of directives and their locations |
+//! | `coverage` `model` | coverage of the course's topics; the required structure of a chapter |
+//! | `claim` | verifies a claim against a run of its scenario |
+//! | `stage` | a chapter's numbers, animations and sliders (`book/stages/NN.ron`) |
+//! | `play` `scene` `sight` `playbill` | computes them with as few runs as possible |
+//! | `input` `typed` | a run's input values; hard-coded quantities |
+//! | `number` `show` | number formatting; animations, predictions and sliders as HTML |
+//! | `drawing` `talk` `figure` | static pictures; sequence diagrams; dashboard tables |
+//! | `sheet` | printable worksheets |
+//! | `question` | interactive quiz questions |
+//! | `finish` `lean` | headings and language markup for screen readers; minification |
+//! | `page` | expands directives to HTML with a text fallback |
+//! | `shelf` | the book's source directory, read once |
 //! | `search` | the index for Turkish search |
-//! | `build` `serve` | mdBook's library at work; a server for this machine (feature `book`) |
+//! | `build` `serve` | the mdBook build; a localhost server (feature `book`) |
 //!
 //! Proving needs no mdBook: `tests/book.rs` and `prova book check` do it in any build.
 //!

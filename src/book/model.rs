@@ -1,4 +1,5 @@
-//! What makes a chapter finished: the steps of the model in their order, and an idea that is short.
+//! Checks that a chapter is complete: it has the template's sections in order, and its main idea is
+//! short.
 
 use super::directive::{Part, parts};
 

@@ -1,4 +1,4 @@
-//! Numbers as Turkish prose writes them: `48,7`, `4.480`, `on beş saniye`.
+//! Formats numbers for Turkish prose: `48,7`, `4.480`, `on beş saniye`.
 
 use super::play::WHOLE;
 

@@ -1,4 +1,4 @@
-//! Directives become HTML; the text stands without scripts and for screen readers.
+//! Expands directives to HTML that is readable without scripts and by screen readers.
 
 use std::fmt::Write as _;
 

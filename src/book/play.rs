@@ -1,4 +1,4 @@
-//! Plays scenarios for the book: what its numbers are, and what its stages show.
+//! Runs scenarios for the book, to compute its numbers and the contents of its animations.
 //!
 //! Every value is a whole number of thousandths, so that the prose rounds it and nothing else does.
 

@@ -1,4 +1,5 @@
-//! Everything that the chapters play, played once: the numbers, the stages, the dials, the drawings.
+//! Runs everything that the chapters need once and caches the results: numbers, animations, sliders
+//! and drawings.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! A question of the quizzes as HTML: whoever chooses an answer reads the note of that answer.
+//! Renders a quiz question as HTML: choosing an answer reveals its explanation.
 
 use std::fmt::Write as _;
 

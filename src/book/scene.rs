@@ -1,4 +1,4 @@
-//! A stage as it was played: what each lane showed at each look.
+//! A recorded animation: the state of each lane at each sample.
 
 use crate::kernel::{SimTime, Span};
 use crate::lab::Run;

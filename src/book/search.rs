@@ -1,4 +1,4 @@
-//! The search of the book: Turkish words, typed with or without their dots and tails.
+//! The book's search, which matches Turkish words typed with or without diacritics.
 //!
 //! The index holds each page's title, headings and words in small letters, and the pairs of the
 //! glossary. Words that begin alike or differ in their tails only fit, so `kümenin` finds `küme`,

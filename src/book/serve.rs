@@ -1,4 +1,4 @@
-//! A small server of the built book, for this machine only.
+//! A small HTTP server for the built book, on localhost only.
 
 use std::path::{Component, Path, PathBuf};
 

@@ -1,4 +1,4 @@
-//! A sheet to print for each chapter: its bet and its questions, without the answers.
+//! A printable worksheet for each chapter: its prediction and its questions, without the answers.
 
 use std::fmt::Write as _;
 

@@ -1,4 +1,4 @@
-//! The folder of the book, read once, and everything that can be wrong in it.
+//! Reads the book's source directory once and reports all errors in it.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};

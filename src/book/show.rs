@@ -1,4 +1,5 @@
-//! Stages, bets and dials as HTML that is whole without scripts; `theme/sahne.js` moves them.
+//! Renders animations, predictions and sliders as HTML that is complete without scripts;
+//! `theme/sahne.js` animates them.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

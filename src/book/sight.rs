@@ -1,4 +1,4 @@
-//! What the lanes of a stage can show, read off the run at one moment.
+//! Reads the state of an animation's lanes from a run at one point in time.
 
 use crate::api::{EndpointSlice, Kind, Object, ObjectKey};
 use crate::cluster::Role as Seat;

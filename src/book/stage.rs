@@ -1,4 +1,4 @@
-//! What a chapter plays for its reader, as `book/stages/NN.ron` says it: numbers, stages, dials, drawings.
+//! The schema of `book/stages/NN.ron`: a chapter's numbers, animations, sliders and drawings.
 
 use serde::Deserialize;
 

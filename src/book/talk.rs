@@ -1,4 +1,4 @@
-//! Who said what to whom: the author names the messages, and the run must have them in that order.
+//! Sequence diagrams: the author names the messages, and the run must contain them in that order.
 
 use std::fmt::Write as _;
 

@@ -1,4 +1,4 @@
-//! Quantities that were typed into the prose: each must come from a run, or say why it does not.
+//! Finds hard-coded quantities in the prose: each must come from a run or state why it does not.
 //!
 //! A quantity is a number, in digits or in words, before a unit of time or size, before a thing that
 //! runs count, or behind `yüzde`. Years, versions, ports and status codes have no such word beside them.
