@@ -1,45 +1,46 @@
-//! Prova rehearses a Kubernetes cluster on one virtual clock.
+//! Prova simulates a Kubernetes cluster on one virtual clock.
 //!
 //! Every component is an actor of one deterministic discrete-event engine: nodes, pods, scheduler,
 //! controllers, API servers, and an etcd on Raft. A run is a value: it can be replayed bit for
 //! bit, cloned, stepped, judged and explained.
 //!
-//! # The house
+//! # Architecture
 //!
-//! Rooms stand on floors; a room imports only lower floors (`tests/architecture.rs` holds every
-//! room's `Imports:` line against the code).
+//! Modules are arranged in layers; a module imports only lower layers (`tests/architecture.rs`
+//! checks every module's `Imports:` line against the code).
 //!
-//! The floors are packages, so that the compiler guards them and a change high up does not compile
-//! what lies below: `engine` (floors 0 to 4; in it `kernel` and `api` are packages of their own), `intake`
-//! (scenario files, manifests, texts), `run` (floors 5 and 6; in it `observe` is one of its own), and this one. Two more are only for tests:
-//! the engine's unit tests (`cargo test -p prova-engine-tests`) and the table of Kubernetes' types
+//! The layers are packages, so that the compiler guards them and a change high up does not compile
+//! what lies below: `engine` (layers 0 to 4; in it `kernel` and `api` are packages of their own),
+//! `intake` (scenario files, manifests, texts), `run` (layers 5 and 6; in it `observe` is one of
+//! its own), and this one. Two more are only for tests: the engine's unit tests
+//! (`cargo test -p prova-engine-tests`) and the table of Kubernetes' types
 //! (`cargo test -p prova-shapes`).
 //!
 //! ```text
-//! floor 7  cli  dashboard  book                      faces: real time, threads, terminal, files
-//! floor 6  lab  tell  course                         runs, time travel · words · lessons, exercises
-//! floor 5  scenario  observe                         what should happen · what did happen
-//! floor 4  cluster                                   knows every component; routes messages
-//! floor 3  apiserver etcd scheduler controllers metrics kubelet runtime proxy traffic kubectl hosts
-//!          autoscaler
-//! floor 2  client                                    informers, work queues, leader election
-//! floor 1  wire  api                                 messages · Kubernetes objects
-//! floor 0  kernel  raft  texts                       engine · consensus · words for people
+//! layer 7  cli  dashboard  book                      front ends: clock, threads, terminal, files
+//! layer 6  lab  tell  course                         runs, time travel · narration · exercises
+//! layer 5  scenario  observe                         what should happen · what did happen
+//! layer 4  cluster                                   knows every component; routes messages
+//! layer 3  apiserver etcd scheduler controllers metrics kubelet runtime proxy traffic kubectl
+//!          hosts autoscaler
+//! layer 2  client                                    informers, work queues, leader election
+//! layer 1  wire  api                                 messages · Kubernetes objects
+//! layer 0  kernel  raft  texts                       engine · consensus · words for people
 //! ```
 //!
 //! Without the feature `terminal` the library has neither `cli` nor `book`, and nothing of it needs
 //! a terminal, files or threads: that much runs in a browser.
 //!
-//! Where the house departs from its first plan, and why:
+//! Where the architecture departs from its first plan, and why:
 //! - an object is `Object`, an enum of `Arc`s two words wide, instead of `Arc<Object>`: every kind
 //!   takes only the memory it needs, and typed caches hold `Arc<Pod>` without unpacking;
-//! - `metrics` (the metrics server) and `kubectl` (who types commands) are rooms of their own,
+//! - `metrics` (the metrics server) and `kubectl` (who types commands) are separate modules,
 //!   since they are processes of their own;
-//! - `texts` stands on the ground floor: diagnostics of floor 5 and narration of floor 7 draw from
+//! - `texts` is in the lowest layer: diagnostics of layer 5 and narration of layer 7 draw from
 //!   the one table of Turkish and English;
-//! - `tell` turns facts into sentences below every face, so that the command line, the dashboard,
-//!   the lessons and the book tell the same fact in the same words;
-//! - on floor 6 `course` imports `lab` and `tell` (an exercise is judged by a run); on floor 7 the
+//! - `tell` turns facts into sentences below every front end, so that the command line, the
+//!   dashboard, the lessons and the book tell the same fact in the same words;
+//! - in layer 6 `course` imports `lab` and `tell` (an exercise is judged by a run); in layer 7 the
 //!   program (`cli`) opens `dashboard` and `book`, which never name it;
 //! - a fault carries itself out on the kernel (lives, links), not by an actor: no component can see
 //!   it coming, and it still has a number and a place in the digest.
