@@ -164,14 +164,15 @@ fn every_room_is_listed_and_says_what_it_imports() {
         rooms.remove(source.room.as_str());
     }
     for (room, uses) in used {
-        if room == "lib" || room == "main" {
+        if ["lib", "main", "aliases"].contains(&room) {
             continue;
         }
         let Some(floor) = floor_of(room) else {
             wrong.push(format!("src/{room}: not in the plan of the house"));
             continue;
         };
-        let header = sources.iter().find(|source| source.path == format!("{room}/mod.rs"));
+        let roots = ["mod", "lib"].map(|name| format!("{room}/{name}.rs"));
+        let header = sources.iter().find(|source| roots.contains(&source.path));
         let Some(header) = header else {
             wrong.push(format!("src/{room}/mod.rs is missing"));
             continue;
