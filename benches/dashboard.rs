@@ -10,9 +10,9 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use prova::course::Progress;
-use prova::course::shelf::Shelf;
+use prova::course::assets::Shelf;
 use prova::dashboard::app::{App, Look, Opened};
-use prova::dashboard::frame::cells;
+use prova::dashboard::export::cells;
 use prova::dashboard::keys::{Press, line_of_keys};
 use prova::dashboard::views::VIEWS;
 use prova::kernel::Span;

@@ -51,6 +51,7 @@
 //! message. [`wire`] is the whole vocabulary. Then follow one pod: [`apiserver`], [`etcd`],
 //! [`scheduler`], [`kubelet`], [`runtime`].
 
+mod aliases;
 #[cfg(feature = "terminal")]
 pub mod book;
 #[cfg(feature = "terminal")]

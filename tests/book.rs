@@ -6,8 +6,8 @@ use std::sync::LazyLock;
 
 use prova::book::directive::{directives, words};
 use prova::book::drawing::draw;
-use prova::book::play::plan;
-use prova::book::shelf::{Disk, Shelf, scenario_file};
+use prova::book::measurements::plan;
+use prova::book::sources::{Disk, Shelf, scenario_file};
 use prova::course::quiz::QuizKind;
 
 fn root() -> &'static Path {

@@ -30,8 +30,8 @@ mod stage;
 mod telling;
 
 use prova::dashboard::app::{App, Effect, Look};
-use prova::dashboard::bindings::{BINDINGS, Binding, Command};
-use prova::dashboard::frame::{ansi, cells, svg, text};
+use prova::dashboard::export::{ansi, cells, svg, text};
+use prova::dashboard::key_bindings::{BINDINGS, Binding, Command};
 use prova::dashboard::keymap::Keymap;
 use prova::dashboard::keys::{Key, Press};
 use prova::dashboard::plain::sentences;

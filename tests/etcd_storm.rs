@@ -15,7 +15,7 @@ use prova::wire::etcd::{
     EtcdRequest, EtcdResponse, KeyRange, LeaseGrantRequest, PutRequest, RangeRequest, Revision,
     WatchCreate, WatchRequest,
 };
-use prova::wire::note::{RaftNote, RaftRole};
+use prova::wire::observer_notes::{RaftNote, RaftRole};
 
 use etcd_stage::Stage;
 

@@ -3,7 +3,7 @@
 
 mod side_by_side;
 
-use prova::course::{chapter, quiz, read, shelf, verify};
+use prova::course::{assets, chapter, deserialize, quiz, verify};
 use prova::texts::Lang;
 
 /// Seeds of every solution.
@@ -11,7 +11,7 @@ const SEEDS: u64 = 3;
 
 #[test]
 fn every_exercise_does_what_an_exercise_must() {
-    let ids = shelf::exercise_ids();
+    let ids = assets::exercise_ids();
     assert!(!ids.is_empty());
     // That no two ask the same is for `prova learn --verify` to see.
     let wrong = side_by_side::each(&ids, |id| verify::verify(&[id], SEEDS, Lang::Tr)).concat();
@@ -21,13 +21,13 @@ fn every_exercise_does_what_an_exercise_must() {
 #[test]
 fn every_chapter_and_quiz_can_be_read() {
     let mut wrong = String::new();
-    for path in shelf::chapters() {
-        let text = shelf::text(&path).unwrap_or_default();
-        wrong.push_str(&read::errors(&chapter::parse(&path, text), Lang::Tr));
+    for path in assets::chapters() {
+        let text = assets::text(&path).unwrap_or_default();
+        wrong.push_str(&deserialize::errors(&chapter::parse(&path, text), Lang::Tr));
     }
-    for path in shelf::quizzes() {
-        let text = shelf::text(&path).unwrap_or_default();
-        wrong.push_str(&read::errors(&quiz::parse(&path, text), Lang::Tr));
+    for path in assets::quizzes() {
+        let text = assets::text(&path).unwrap_or_default();
+        wrong.push_str(&deserialize::errors(&quiz::parse(&path, text), Lang::Tr));
     }
     assert!(wrong.trim().is_empty(), "\n{wrong}");
 }

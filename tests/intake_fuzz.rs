@@ -10,8 +10,8 @@ use proptest::prelude::*;
 
 use prova::scenario::diagnostic::Diagnostics;
 use prova::scenario::source::{Files, ReadError, Texts};
-use prova::scenario::tree::Node;
-use prova::scenario::{self, Overrides, render, ron};
+use prova::scenario::syntax_tree::Node;
+use prova::scenario::{self, Overrides, render_diagnostics, ron};
 use prova::texts::Lang;
 
 /// Texts that mutations start from: every valid scenario and manifest.
@@ -40,11 +40,11 @@ fn swallow(name: &str, text: &str) {
     let sources = Texts::new().with(name, text);
     let loaded = scenario::load(&[name], &Overrides::default(), &sources);
     for lang in [Lang::Tr, Lang::En] {
-        let shown = render::all_to_text(&loaded.diagnostics, &loaded.files, lang);
+        let shown = render_diagnostics::all_to_text(&loaded.diagnostics, &loaded.files, lang);
         assert!(!shown.chars().any(|letter| letter.is_control() && letter != '\n'), "{shown:?}");
     }
     for found in &loaded.diagnostics {
-        let value = render::to_json(found, &loaded.files, Lang::En);
+        let value = render_diagnostics::to_json(found, &loaded.files, Lang::En);
         assert!(value["code"].is_string());
     }
     assert!(loaded.value.is_some() || loaded.has_errors(), "no plan, and nobody says why");

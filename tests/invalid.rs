@@ -10,7 +10,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use prova::scenario::source::ReadError;
-use prova::scenario::{self, Overrides, render};
+use prova::scenario::{self, Overrides, render_diagnostics};
 use prova::texts::Lang;
 
 /// Fewer broken texts than this would mean that some were lost.
@@ -42,7 +42,7 @@ fn every_broken_text_gives_its_golden_findings() {
     let mut differences = String::new();
     for name in names {
         let loaded = scenario::load(&[&name], &Overrides::default(), &read);
-        let shown = render::all_to_text(&loaded.diagnostics, &loaded.files, Lang::Tr);
+        let shown = render_diagnostics::all_to_text(&loaded.diagnostics, &loaded.files, Lang::Tr);
         let golden = folder().join(format!("{name}.expected"));
         if rewrite {
             fs::write(&golden, &shown).unwrap();
@@ -60,7 +60,7 @@ fn every_broken_text_has_a_finding_and_every_finding_speaks_both_languages() {
         assert!(!loaded.diagnostics.is_empty(), "{name} is not broken");
         for found in &loaded.diagnostics {
             for lang in [Lang::Tr, Lang::En] {
-                let text = render::to_text(found, &loaded.files, lang);
+                let text = render_diagnostics::to_text(found, &loaded.files, lang);
                 let holes = prova::texts::holes(&text);
                 let inside: Vec<_> =
                     holes.iter().filter(|hole| text.contains(&format!("{{{hole}}}"))).collect();
@@ -70,7 +70,7 @@ fn every_broken_text_has_a_finding_and_every_finding_speaks_both_languages() {
                     .any(|file| inside.iter().any(|hole| file.text.contains(**hole)));
                 assert!(inside.is_empty() || known, "{name}: an unfilled hole in\n{text}");
             }
-            let json = render::to_json(found, &loaded.files, Lang::En);
+            let json = render_diagnostics::to_json(found, &loaded.files, Lang::En);
             assert!(json["line"].as_u64() >= Some(1) && json["code"].is_string(), "{name}: {json}");
         }
     }

@@ -3,8 +3,8 @@
 mod common;
 
 use prova::api::{Kind, ObjectKey};
-use prova::dashboard::model::{Block, Cell, Machine, Page, Role, Target, Text, Tier};
-use prova::dashboard::scene::{Filter, Scene};
+use prova::dashboard::page_model::{Block, Cell, Machine, Page, Role, Target, Text, Tier};
+use prova::dashboard::view_context::{Filter, Scene};
 use prova::dashboard::views::{VIEWS, compare_page, why};
 use prova::kernel::SimTime;
 use prova::lab::{Options, Run, compare};

@@ -7,8 +7,8 @@ mod stage;
 use std::collections::BTreeSet;
 
 use prova::api::{Kind, ObjectKey};
-use prova::dashboard::model::{Arrow, Page, Row, Target, Tier};
-use prova::dashboard::scene::{Filter, Scene};
+use prova::dashboard::page_model::{Arrow, Page, Row, Target, Tier};
+use prova::dashboard::view_context::{Filter, Scene};
 use prova::dashboard::views::VIEWS;
 use prova::kernel::{Detail, EventId};
 use prova::lab::{Options, Run};

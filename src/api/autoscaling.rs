@@ -5,13 +5,13 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::autoscaling_targets;
 use super::columns::Column;
 use super::conditions::Conditions;
 use super::defaulting;
-use super::describe::{Describe, status_with_conditions};
-use super::facts::{Facts, facts};
+use super::hpa_columns;
 use super::kind::Kind;
+use super::kind_behavior::{Describe, status_with_conditions};
+use super::kind_info::{Facts, facts};
 use super::meta::{ObjectMeta, Str, Time};
 use super::quantity::Quantity;
 use super::validation::{self, FieldError};
@@ -272,7 +272,7 @@ impl Describe for HorizontalPodAutoscaler {
         Column::new("Reference", |it, _| {
             format!("{}/{}", it.spec.scale_target_ref.kind, it.spec.scale_target_ref.name)
         }),
-        Column::new("Targets", autoscaling_targets::targets),
+        Column::new("Targets", hpa_columns::targets),
         Column::new("MinPods", |it, _| it.spec.min_replicas.to_string()),
         Column::new("MaxPods", |it, _| it.spec.max_replicas.to_string()),
         Column::new("Replicas", |it, _| it.status.current_replicas.to_string()),

@@ -11,7 +11,7 @@ use super::labels::{LabelSelector, Labels, Operator};
 use super::meta::{OwnerReference, Str, Time};
 use super::object::Resource;
 use super::pod::{Container, PodSpec};
-use super::rest::Rest;
+use super::unsimulated_fields::Rest;
 use crate::kernel::{OrderedSet, Span};
 
 /// What stands for a field that nobody wrote and nobody fills in.

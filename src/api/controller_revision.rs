@@ -6,11 +6,11 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::columns::{self, Column};
-use super::describe::Describe;
-use super::facts::{Facts, facts};
+use super::kind_behavior::Describe;
+use super::kind_info::{Facts, facts};
 use super::meta::ObjectMeta;
 use super::pod::PodTemplateSpec;
-use super::rest::{self, Rest};
+use super::unsimulated_fields::{self, Rest};
 use super::validation::FieldError;
 
 /// One state of a workload's template.
@@ -45,7 +45,8 @@ impl ControllerRevision {
     #[must_use]
     pub fn kept_template(&self) -> Option<PodTemplateSpec> {
         let json = self.data.pointer("/spec/template")?;
-        let (mut template, mut left): (PodTemplateSpec, _) = rest::read(json, &mut |_| {}).ok()?;
+        let (mut template, mut left): (PodTemplateSpec, _) =
+            unsimulated_fields::read(json, &mut |_| {}).ok()?;
         if let Some(Value::Object(fields)) = left.remove("spec") {
             template.spec.rest = Rest::from(fields);
         }

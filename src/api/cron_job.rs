@@ -7,13 +7,13 @@ use serde::{Deserialize, Serialize};
 use super::ObjectReference;
 use super::columns::{self, Column};
 use super::conditions::Conditions;
-use super::describe::Describe;
-use super::facts::{Facts, facts};
+use super::cron_schedule::Schedule;
 use super::job::JobSpec;
+use super::kind_behavior::Describe;
+use super::kind_info::{Facts, facts};
 use super::labels::Labels;
 use super::meta::{ObjectMeta, Str, Time};
 use super::pod::{PodSpec, PodTemplateSpec};
-use super::schedule::Schedule;
 use super::time_zone::Zone;
 use super::validation::{FieldError, job, not_negative};
 

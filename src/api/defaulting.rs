@@ -17,11 +17,11 @@ use super::autoscaling::{
     Behavior, HorizontalPodAutoscalerSpec, MetricSpec, MetricTarget, ResourceMetric, ScalingPolicy,
     ScalingRules,
 };
+use super::deployment::{RollingUpdate, StrategyType};
 use super::pod::Probe;
 use super::reasons::CPU;
-use super::rest::Rest;
 use super::service::{ServicePort, ServiceType};
-use super::workload::{RollingUpdate, StrategyType};
+use super::unsimulated_fields::Rest;
 use super::{
     Container, Deployment, EndpointSlice, HorizontalPodAutoscaler, IntOrString, Labels, Namespace,
     Pod, PodSpec, ReplicaSet, Secret, Service, Str,

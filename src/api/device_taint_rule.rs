@@ -5,11 +5,11 @@
 use serde::{Deserialize, Serialize};
 
 use super::columns::Column;
-use super::describe::Describe;
-use super::devices::DeviceId;
-use super::facts::{Facts, facts};
+use super::kind_behavior::Describe;
+use super::kind_info::{Facts, facts};
 use super::meta::{ObjectMeta, Str, Time};
 use super::names::{is_label_value, label_key_faults};
+use super::resource_claims::DeviceId;
 use super::validation::{FieldError, meta::LABEL_VALUE};
 
 /// What a taint of a device can do.

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::device_taint_rule::DeviceTaint;
-use super::devices::DeviceId;
+use super::resource_claims::DeviceId;
 use super::{DeviceTaintRule, Object, Str, json};
 
 /// The effect that ends the pods which have the device.

@@ -1,6 +1,6 @@
 //! Resolves a container's environment variables from ConfigMaps and Secrets.
 
-use super::pod_sources::{EnvFromSource, EnvVar, EnvVarSource, KeySelector};
+use super::pod_env_and_volumes::{EnvFromSource, EnvVar, EnvVarSource, KeySelector};
 use super::{Container, Kind, Object, PodSpec, Secret, Str};
 
 /// The text under a key of a ConfigMap or Secret.

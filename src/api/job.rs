@@ -6,9 +6,9 @@ use serde::{Deserialize, Serialize};
 
 use super::columns::Column;
 use super::defaulting;
-use super::describe::{Describe, status_with_conditions};
-use super::facts::{Facts, facts};
 use super::job_policy::{PodFailurePolicy, SuccessPolicy};
+use super::kind_behavior::{Describe, status_with_conditions};
+use super::kind_info::{Facts, facts};
 use super::labels::{LabelSelector, Labels};
 use super::meta::{ObjectMeta, Str};
 use super::pod::{PodSpec, PodTemplateSpec};

@@ -16,11 +16,11 @@ use std::str::FromStr;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::columns::{self, Heading};
-use super::describe::Describe;
-use super::facts::{Effect, Facts, facts};
 use super::gateway;
+use super::kind_behavior::Describe;
+use super::kind_info::{Effect, Facts, facts};
 use super::meta::Str;
-use super::stored_columns;
+use super::unstructured_columns;
 
 /// Calls `$macro` with these arguments and the two lists.
 macro_rules! each_kind {
@@ -120,7 +120,7 @@ macro_rules! kind {
             pub fn columns(self) -> Vec<Heading> {
                 match self {
                     $(Kind::$typed => columns::headings::<crate::api::$typed>(),)*
-                    $(Kind::$stored)|* | Kind::Custom(_) => stored_columns::headings(self),
+                    $(Kind::$stored)|* | Kind::Custom(_) => unstructured_columns::headings(self),
                 }
             }
 

@@ -7,13 +7,13 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `kind` | [`Kind`]: the list of all kinds |
-//! | `facts` `describe` `columns` | per-kind names, defaults, validation and table columns |
-//! | `pod_columns` `autoscaling_targets` `stored_columns` | the longer `kubectl get` tables |
+//! | `kind_info` `kind_behavior` `columns` | per-kind names, defaults, validation and table columns |
+//! | `pod_columns` `hpa_columns` `unstructured_columns` | the longer `kubectl get` tables |
 //! | `object` | [`Object`], [`Resource`]: any object, and the common interface |
 //! | `cel` | the language of admission policies |
 //! | `json` `omitted` | reads typed values from JSON · numbers that JSON omits while they are zero |
-//! | `rest` `stored` | what was written and is not simulated: fields, and whole objects |
-//! | `custom` | what a CustomResourceDefinition asks of the objects of its kind |
+//! | `unsimulated_fields` `unstructured` | what was written and is not simulated: fields, and whole objects |
+//! | `custom_resources` | what a CustomResourceDefinition asks of the objects of its kind |
 //! | `defaulting` `service_defaults` `validation` | what the API server fills in, and what it refuses |
 //! | `meta` | names, uids, versions, owners, time |
 //! | `labels` | label sets and selectors in manifests |
@@ -22,17 +22,17 @@
 //! | `quantity` | `100m`, `64Mi` |
 //! | `intstr` | "25%" or 3 |
 //! | `conditions` | status conditions |
-//! | `pod` `pod_status` `node` `workload` `stateful_set` `daemon_set` `job` `job_status` `job_policy` `cron_job` `replication_controller` `controller_revision` `pod_disruption_budget` `limit_range` `resource_quota` `service` `persistent_volume` `persistent_volume_claim` `storage_class` `volume_attachment` `autoscaling` `misc` | the kinds |
-//! | `limit_range_rules` `quota` `pod_resources` | LimitRanger · quota usage · pod totals |
+//! | `pod` `pod_status` `node` `deployment` `stateful_set` `daemon_set` `job` `job_status` `job_policy` `cron_job` `replication_controller` `controller_revision` `pod_disruption_budget` `limit_range` `resource_quota` `service` `persistent_volume` `persistent_volume_claim` `storage_class` `volume_attachment` `autoscaling` `small_kinds` | the kinds |
+//! | `limit_ranger` `quota_usage` `pod_resources` | LimitRanger · quota usage · pod totals |
 //! | `pod_resize` | in-place pod resize |
 //! | `pod_security` | the Pod Security Standards |
 //! | `api_references` | a pod's references to API objects |
-//! | `pod_sources` `environment` `pod_handlers` `pod_placement` | volumes, env, probes, affinity |
+//! | `pod_env_and_volumes` `environment` `pod_probes` `pod_scheduling` | volumes, env, probes, affinity |
 //! | `volume_source` `storage_capacity` | volume sources · CSI storage capacity |
 //! | `node_selector` `toleration` `declared_features` `device_taints` | node and device matching |
 //! | `certificates` | CertificateSigningRequests |
 //! | `network_policy` `ingress` `gateway` | NetworkPolicy · Ingress · the Gateway API |
-//! | `schedule` `time_zone` | cron schedules and time zones |
+//! | `cron_schedule` `time_zone` | cron schedules and time zones |
 //! | `reasons` | well-known reasons, conditions, taints and labels |
 //!
 //! Floor: 1
@@ -42,40 +42,40 @@
 extern crate self as api;
 use prova_kernel as kernel;
 
+mod aliases;
 mod api_references;
 pub mod autoscaling;
-mod autoscaling_targets;
 pub mod cel;
 pub mod certificates;
 pub mod columns;
 pub mod conditions;
 pub mod controller_revision;
 pub mod cron_job;
-pub mod custom;
+pub mod cron_schedule;
+pub mod custom_resources;
 pub mod daemon_set;
 pub mod declared_features;
 mod defaulting;
-mod describe;
+pub mod deployment;
 pub mod device_taint_rule;
 pub mod device_taints;
-pub mod devices;
 mod environment;
-pub mod facts;
 pub mod gateway;
+mod hpa_columns;
 pub mod ingress;
 pub mod intstr;
 pub mod job;
 pub mod job_policy;
 mod job_status;
 pub mod json;
-mod key;
+mod key_ref;
 pub mod kind;
+mod kind_behavior;
+pub mod kind_info;
 pub mod labels;
 pub mod limit_range;
-mod limit_range_rules;
+mod limit_ranger;
 pub mod meta;
-pub mod misc;
-pub mod monitoring;
 pub mod names;
 pub mod network_policy;
 pub mod node;
@@ -89,55 +89,59 @@ pub mod pod;
 pub mod pod_affinity;
 mod pod_columns;
 pub mod pod_disruption_budget;
-pub mod pod_handlers;
-pub mod pod_placement;
+pub mod pod_env_and_volumes;
+pub mod pod_probes;
 pub mod pod_resize;
 pub mod pod_resources;
+pub mod pod_scheduling;
 pub mod pod_security;
-pub mod pod_sources;
 pub mod pod_status;
 pub mod priority_class;
+pub mod prometheus_operator;
 pub mod quantity;
-pub mod quota;
+pub mod quota_usage;
 pub mod rbac;
 pub mod reasons;
 pub mod replication_controller;
+pub mod resource_claims;
 pub mod resource_quota;
-mod rest;
-pub mod schedule;
 pub mod selector;
 pub mod service;
 pub mod service_account;
 mod service_defaults;
-pub mod service_reach;
+pub mod service_traffic;
+pub mod small_kinds;
 pub mod stateful_set;
 pub mod storage_capacity;
 pub mod storage_class;
-mod stored;
-mod stored_columns;
 pub mod time_zone;
 pub mod toleration;
+mod unsimulated_fields;
+mod unstructured;
+mod unstructured_columns;
 pub mod validation;
 pub mod volume_attachment;
 pub mod volume_source;
-pub mod workload;
+
+#[doc(hidden)]
+pub use crate::aliases::root::*;
 
 pub use autoscaling::HorizontalPodAutoscaler;
 pub use conditions::{Condition, ConditionStatus, Conditions};
 pub use controller_revision::ControllerRevision;
 pub use cron_job::CronJob;
 pub use daemon_set::DaemonSet;
-pub use describe::{Describe, Progress};
+pub use deployment::{Deployment, ReplicaSet};
 pub use device_taint_rule::DeviceTaintRule;
-pub use facts::{Effect, Facts};
 pub use intstr::IntOrString;
 pub use job::Job;
-pub use key::KeyRef;
+pub use key_ref::KeyRef;
 pub use kind::{CustomKind, Kind};
+pub use kind_behavior::{Describe, Progress};
+pub use kind_info::{Effect, Facts};
 pub use labels::{LabelSelector, Labels, Operator, Requirement};
 pub use limit_range::LimitRange;
 pub use meta::{ObjectKey, ObjectMeta, OwnerReference, Str, Time, Uid};
-pub use misc::{ConfigMap, Event, EventType, Lease, Namespace, ObjectReference, Secret};
 pub use node::{Node, Taint, TaintEffect};
 pub use object::{Object, Resource};
 pub use persistent_volume::PersistentVolume;
@@ -148,11 +152,11 @@ pub use priority_class::PriorityClass;
 pub use quantity::{Quantity, ResourceList};
 pub use replication_controller::ReplicationController;
 pub use resource_quota::ResourceQuota;
-pub use rest::Rest;
 pub use service::{EndpointSlice, Service};
 pub use service_account::ServiceAccount;
+pub use small_kinds::{ConfigMap, Event, EventType, Lease, Namespace, ObjectReference, Secret};
 pub use stateful_set::StatefulSet;
 pub use storage_class::StorageClass;
-pub use stored::{Definition, Stored};
+pub use unsimulated_fields::Rest;
+pub use unstructured::{Definition, Stored};
 pub use volume_attachment::{CSINode, VolumeAttachment};
-pub use workload::{Deployment, ReplicaSet};

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::columns::Column;
-use super::describe::Describe;
-use super::facts::{Facts, facts};
+use super::kind_behavior::Describe;
+use super::kind_info::{Facts, facts};
 use super::meta::{ObjectMeta, Str, Time};
 use super::names::label_key_faults;
 use super::quantity::{Quantity, ResourceList};

@@ -10,7 +10,7 @@ use crate::kernel::{Few, SimTime};
 
 use super::kind::Kind;
 use super::labels::Labels;
-use super::rest::Rest;
+use super::unsimulated_fields::Rest;
 
 /// A short shared text: cloning copies a pointer, a literal costs nothing.
 pub type Str = arcstr::ArcStr;

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use super::columns::{self, Column};
 use super::conditions::{ConditionStatus, Conditions};
-use super::describe::{Describe, status_with_conditions};
-use super::facts::{Facts, facts};
+use super::kind_behavior::{Describe, status_with_conditions};
+use super::kind_info::{Facts, facts};
 use super::meta::{ObjectMeta, Str, Time};
 use super::quantity::ResourceList;
 use super::reasons;

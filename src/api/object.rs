@@ -10,13 +10,13 @@ use serde_json::{Map, Value};
 
 use super::columns;
 use super::conditions::Conditions;
-use super::describe::{Describe, Progress};
 use super::kind::{Kind, each_kind};
+use super::kind_behavior::{Describe, Progress};
 use super::meta::{ObjectKey, ObjectMeta, Time};
 use super::pod::{PodSpec, PodTemplateSpec};
-use super::rest::{self, Rest};
-use super::stored::Stored;
-use super::stored_columns;
+use super::unsimulated_fields::{self, Rest};
+use super::unstructured::Stored;
+use super::unstructured_columns;
 use super::validation::FieldError;
 
 /// What all kinds with a type of their own have in common.
@@ -163,7 +163,7 @@ fn read_typed<R: Resource>(
     note: &mut dyn FnMut(&str),
 ) -> Result<Object, serde_json::Error> {
     strip(&mut json);
-    let (mut object, mut left): (R, _) = rest::read(&json, note)?;
+    let (mut object, mut left): (R, _) = unsimulated_fields::read(&json, note)?;
     let place = object.pod_spec().map(|(place, _)| place);
     if let Some(fields) = place.and_then(|place| take(&mut left, place))
         && let Some(spec) = object.pod_spec_mut()
@@ -178,7 +178,7 @@ fn read_stored(kind: Kind, mut json: Value) -> Result<Object, serde_json::Error>
     strip(&mut json);
     let nothing = Value::Object(Map::new());
     let written = json.get("metadata").unwrap_or(&nothing);
-    let (mut metadata, left): (ObjectMeta, _) = rest::read(written, &mut |_| {})?;
+    let (mut metadata, left): (ObjectMeta, _) = unsimulated_fields::read(written, &mut |_| {})?;
     if let Value::Object(mut fields) = json {
         fields.remove("metadata");
         if !left.is_empty() {
@@ -279,7 +279,7 @@ impl Object {
         each!(
             self,
             it => columns::cells(it.as_ref(), now),
-            it => stored_columns::cells(it, now)
+            it => unstructured_columns::cells(it, now)
         )
     }
 
@@ -387,7 +387,7 @@ impl Object {
 
     /// Finds everything that is wrong with its content.
     pub(super) fn check(&self, errors: &mut Vec<FieldError>) {
-        each!(self, it => it.check(errors), it => super::validation::stored::check(it, errors));
+        each!(self, it => it.check(errors), it => super::validation::unstructured::check(it, errors));
     }
 
     /// Finds everything that is wrong with its content as a change of `stored`.
@@ -395,7 +395,7 @@ impl Object {
         both!(
             (self, stored),
             (it, stored) => it.check_update(stored, errors),
-            (it, stored) => super::validation::stored::check_update(it, stored, errors),
+            (it, stored) => super::validation::unstructured::check_update(it, stored, errors),
             {}
         );
     }

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::columns::{self, Column};
-use super::describe::Describe;
-use super::facts::{Facts, facts};
+use super::kind_behavior::Describe;
+use super::kind_info::{Facts, facts};
 use super::labels::{LabelSelector, Labels};
 use super::meta::{ObjectKey, ObjectMeta, Str, Uid};
 use super::persistent_volume_claim::{OLD_CLASS, PersistentVolumeClaim};

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::columns::{self, Column};
-use super::describe::Describe;
-use super::facts::{Facts, facts};
+use super::kind_behavior::Describe;
+use super::kind_info::{Facts, facts};
 use super::labels::LabelSelector;
 use super::meta::{ObjectMeta, Str};
 use super::persistent_volume::{BOUND, PENDING};

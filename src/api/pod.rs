@@ -9,24 +9,24 @@ use crate::kernel::Shared;
 use super::columns::Column;
 use super::conditions::Condition;
 use super::defaulting;
-use super::describe::{Describe, status_with_conditions};
-use super::facts::{Facts, facts};
 use super::intstr::IntOrString;
+use super::kind_behavior::{Describe, status_with_conditions};
+use super::kind_info::{Facts, facts};
 use super::labels::Labels;
 use super::meta::{ObjectMeta, Str};
-use super::pod_handlers::Lifecycle;
-pub use super::pod_handlers::Probe;
-pub use super::pod_placement::{
+use super::pod_env_and_volumes::{EnvFromSource, EnvVar, Volume, VolumeMount};
+use super::pod_probes::Lifecycle;
+pub use super::pod_probes::Probe;
+pub use super::pod_scheduling::{
     Affinity, NodeAffinity, NodeSelector, NodeSelectorTerm, PodSchedulingGate,
     PreferredSchedulingTerm, Toleration, TopologySpreadConstraint,
 };
-use super::pod_sources::{EnvFromSource, EnvVar, Volume, VolumeMount};
 pub use super::pod_status::{
     ContainerState, ContainerStateRunning, ContainerStateTerminated, ContainerStateWaiting,
     ContainerStatus, PodPhase, PodStatus, QosClass,
 };
 use super::quantity::ResourceList;
-use super::rest::Rest;
+use super::unsimulated_fields::Rest;
 use super::validation::{self, FieldError};
 
 /// Containers that are placed together, share an address, and end together.

@@ -8,9 +8,9 @@ use serde::{Deserialize, Serialize};
 
 use super::columns::Column;
 use super::conditions::Condition;
-use super::describe::{Describe, status_with_conditions};
-use super::facts::{Facts, facts};
 use super::intstr::IntOrString;
+use super::kind_behavior::{Describe, status_with_conditions};
+use super::kind_info::{Facts, facts};
 use super::labels::LabelSelector;
 use super::meta::{ObjectMeta, Str, Time};
 use super::validation::{FieldError, workload};

@@ -6,13 +6,13 @@ use serde::{Deserialize, Serialize};
 
 use super::columns::{self, Column};
 use super::defaulting;
-use super::describe::{Describe, Progress, replicas_of_a_template, status_with_conditions};
-use super::facts::{Facts, facts};
+use super::deployment::ReplicaSetStatus;
+use super::kind_behavior::{Describe, Progress, replicas_of_a_template, status_with_conditions};
+use super::kind_info::{Facts, facts};
 use super::labels::{LabelSelector, Labels};
 use super::meta::ObjectMeta;
 use super::pod::PodTemplateSpec;
 use super::validation::{FieldError, not_negative, workload};
-use super::workload::ReplicaSetStatus;
 
 /// Keeps a number of equal pods.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -7,15 +7,15 @@ use serde_json::Value;
 
 use super::columns::{self, Column};
 use super::defaulting;
-use super::describe::Describe;
-use super::facts::{Facts, facts};
 use super::intstr::IntOrString;
+use super::kind_behavior::Describe;
+use super::kind_info::{Facts, facts};
 use super::labels::Labels;
 use super::meta::{ObjectKey, ObjectMeta, Str, Time};
-use super::misc::ObjectReference;
 use super::reasons;
 use super::service_defaults;
-use super::service_reach::Hints;
+use super::service_traffic::Hints;
+use super::small_kinds::ObjectReference;
 use super::validation::{self, FieldError};
 
 /// A stable name and address for changing pods.
@@ -32,7 +32,7 @@ pub struct Service {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ServiceSpec {
-    /// Who can reach it; what more is said of its traffic stands in [`super::service_reach`].
+    /// Who can reach it; what more is said of its traffic stands in [`super::service_traffic`].
     #[serde(rename = "type")]
     pub kind: ServiceType,
     /// Which pods stand behind it; empty means somebody else writes the endpoints.

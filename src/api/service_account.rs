@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::describe::Describe;
-use super::facts::{Facts, facts};
+use super::kind_behavior::Describe;
+use super::kind_info::{Facts, facts};
 use super::meta::{ObjectMeta, Str};
 
 /// The account of pods that name none.

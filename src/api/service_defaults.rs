@@ -9,7 +9,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use super::service::{Service, ServiceType};
-use super::service_reach::AFFINITY;
+use super::service_traffic::AFFINITY;
 
 const CLUSTER_IPS: &str = "clusterIPs";
 

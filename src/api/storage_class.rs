@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use super::columns::Column;
-use super::describe::Describe;
-use super::facts::{Facts, facts};
+use super::kind_behavior::Describe;
+use super::kind_info::{Facts, facts};
 use super::labels::Labels;
 use super::meta::{ObjectMeta, Str};
 use super::validation::FieldError;

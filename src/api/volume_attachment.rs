@@ -4,8 +4,8 @@
 use serde::{Deserialize, Serialize};
 
 use super::columns::Column;
-use super::describe::Describe;
-use super::facts::{Facts, facts};
+use super::kind_behavior::Describe;
+use super::kind_info::{Facts, facts};
 use super::meta::{ObjectMeta, Str};
 use super::validation::FieldError;
 

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use crate::lab::{Options, Outcome, Run};
 use crate::scenario::Overrides;
+use crate::scenario::insert_entry::with_entries;
 use crate::scenario::load;
-use crate::scenario::render;
+use crate::scenario::render_diagnostics;
 use crate::scenario::source::{ReadError, Sources};
-use crate::scenario::splice::with_entries;
-use crate::tell::{form, sights, verdict};
+use crate::tell::{number_format, observed_values, verdict};
 use crate::texts::Lang;
 
 /// What became of a claim.
@@ -60,7 +60,7 @@ pub fn prove_all(file: &str, claims: &[&str], sources: &dyn Sources, lang: Lang)
             // One of them spoils the scenario for the others.
             return claims.iter().map(|claim| prove(file, claim, sources, lang)).collect();
         }
-        return all(render::all_to_text(&loaded.diagnostics, &loaded.files, lang));
+        return all(render_diagnostics::all_to_text(&loaded.diagnostics, &loaded.files, lang));
     };
     let mut run = match Run::new(Arc::new(plan), Options::default()) {
         Ok(run) => run,
@@ -72,8 +72,8 @@ pub fn prove_all(file: &str, claims: &[&str], sources: &dyn Sources, lang: Lang)
             return Proof::Fails(why);
         }
         let Outcome::Broken(finding) = outcome else { return Proof::Holds };
-        let seen = sights::sentence(&finding.seen, lang);
-        Proof::Fails(format!("{}: {seen}", form::moment(lang, finding.at)))
+        let seen = observed_values::sentence(&finding.seen, lang);
+        Proof::Fails(format!("{}: {seen}", number_format::moment(lang, finding.at)))
     };
     let ours = report.outcomes.len().saturating_sub(claims.len());
     report.outcomes.iter().enumerate().skip(ours).map(proof).collect()

@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::course::row::Row;
+use crate::course::topics::Row;
 use crate::scenario::expect::Demand as _;
 use crate::scenario::source::Sources;
 use crate::scenario::{Overrides, load};
 
 use super::directive::{directives, words};
 use super::search::read;
-use super::shelf::{Shelf, scenario_file};
+use super::sources::{Shelf, scenario_file};
 
 /// How many rows the tables of the course have: A names what the notes name, B what they get
 /// wrong.
@@ -88,7 +88,7 @@ pub fn uncovered(shelf: &Shelf) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::book::shelf::Appendix;
+    use crate::book::sources::Appendix;
 
     fn row(id: &str, scenario: &str, shows: &str) -> Row {
         Row {
@@ -121,7 +121,7 @@ mod tests {
             row("A2", "no-such-scenario", "Pod yirmi saniyede hazır olur"),
             row("A4", "", ""),
         ];
-        let wrong = unshown(&rows, &crate::course::shelf::Shelf);
+        let wrong = unshown(&rows, &crate::course::assets::Shelf);
         let of = |id: &str| wrong.iter().filter(|(row, _)| row == id).count();
         assert_eq!([of("A1"), of("A2"), of("A3"), of("A4")], [0, 3, 1, 0], "{wrong:?}");
     }

@@ -14,11 +14,11 @@ use crate::observe::is_of_system;
 use crate::scenario::plan::Plan;
 use crate::scenario::values::Duration;
 
-use super::figure::{View, tables};
+use super::measurements::{begin, eventually, moment};
 use super::page::escape;
-use super::play::{begin, eventually, moment};
-use super::show::figure;
-use super::talk::{Talk, talk};
+use super::sequence_diagram::{Talk, talk};
+use super::view_tables::{View, tables};
+use super::widgets::figure;
 
 /// A picture of one moment.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

@@ -9,18 +9,18 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `directive` | parsing of directives and their locations |
-//! | `coverage` `model` | coverage of the course's topics; the required structure of a chapter |
+//! | `coverage` `chapter_structure` | coverage of the course's topics; the required structure of a chapter |
 //! | `claim` | verifies a claim against a run of its scenario |
-//! | `stage` | a chapter's numbers, animations and sliders (`book/stages/NN.ron`) |
-//! | `play` `scene` `sight` `playbill` | computes them with as few runs as possible |
-//! | `input` `typed` | a run's input values; hard-coded quantities |
-//! | `number` `show` | number formatting; animations, predictions and sliders as HTML |
-//! | `drawing` `talk` `figure` | static pictures; sequence diagrams; dashboard tables |
-//! | `sheet` | printable worksheets |
-//! | `question` | interactive quiz questions |
-//! | `finish` `lean` | headings and language markup for screen readers; minification |
+//! | `chapter_spec` | a chapter's numbers, animations and sliders (`book/stages/NN.ron`) |
+//! | `measurements` `animation` `lane_state` `run_cache` | computes them with as few runs as possible |
+//! | `run_inputs` `hardcoded_numbers` | a run's input values; hard-coded quantities |
+//! | `turkish_numbers` `widgets` | number formatting; animations, predictions and sliders as HTML |
+//! | `drawing` `sequence_diagram` `view_tables` | static pictures; sequence diagrams; dashboard tables |
+//! | `worksheet` | printable worksheets |
+//! | `quiz_html` | interactive quiz questions |
+//! | `postprocess` `minify` | headings and language markup for screen readers; minification |
 //! | `page` | expands directives to HTML with a text fallback |
-//! | `shelf` | the book's source directory, read once |
+//! | `sources` | the book's source directory, read once |
 //! | `search` | the index for Turkish search |
 //! | `build` `serve` | the mdBook build; a localhost server (feature `book`) |
 //!
@@ -29,33 +29,36 @@
 //! Floor: 7
 //! Imports: api, cluster, course, dashboard, kernel, lab, observe, raft, scenario, tell, texts, wire
 
+pub mod animation;
 #[cfg(feature = "book")]
 pub mod build;
+pub mod chapter_spec;
+pub mod chapter_structure;
 pub mod claim;
 pub mod coverage;
 pub mod directive;
 pub mod drawing;
-pub mod figure;
-pub mod finish;
-pub mod input;
-pub mod lean;
-pub mod model;
-pub mod number;
+pub mod hardcoded_numbers;
+mod lane_state;
+pub mod measurements;
+pub mod minify;
 pub mod page;
-pub mod play;
-pub mod playbill;
-pub mod question;
-pub mod scene;
+pub mod postprocess;
+pub mod quiz_html;
+pub mod run_cache;
+pub mod run_inputs;
 pub mod search;
+pub mod sequence_diagram;
 #[cfg(feature = "book")]
 pub mod serve;
-pub mod sheet;
-pub mod shelf;
-pub mod show;
-mod sight;
-pub mod stage;
-pub mod talk;
-pub mod typed;
+pub mod sources;
+pub mod turkish_numbers;
+pub mod view_tables;
+pub mod widgets;
+pub mod worksheet;
+
+#[doc(hidden)]
+pub use crate::aliases::book::*;
 
 /// Something wrong in the book, with its place.
 #[derive(Clone, Debug, PartialEq, Eq)]

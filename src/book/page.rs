@@ -4,15 +4,15 @@ use std::fmt::Write as _;
 
 use crate::course::correction::{Correction, Verdict};
 use crate::course::exercise::parse;
-use crate::dashboard::bindings::BINDINGS;
+use crate::dashboard::key_bindings::BINDINGS;
 use crate::dashboard::views::VIEWS;
 use crate::texts::{Lang, fold};
 
 use super::directive::{Directive, Part, parts, words};
-use super::question::question;
-use super::sheet::sheets;
-use super::shelf::{Chapter, Shelf};
-use super::show;
+use super::quiz_html::question;
+use super::sources::{Chapter, Shelf};
+use super::widgets;
+use super::worksheet::sheets;
 
 /// A chapter as Markdown that mdBook understands.
 #[must_use]
@@ -68,7 +68,7 @@ fn directive_html(directive: &Directive<'_>, shelf: &Shelf) -> String {
             renewed.unwrap_or_else(|| written.to_owned())
         }
         "elle" => carried_out(directive.body.unwrap_or_default(), shelf),
-        "tahmin" => show::bet(first, &carried_out(directive.body.unwrap_or_default(), shelf)),
+        "tahmin" => widgets::bet(first, &carried_out(directive.body.unwrap_or_default(), shelf)),
         "sahne" => {
             // Other pages lead here, also where nothing was played.
             let place = || format!("<span id=\"sahne-{}\"></span>", escape(first));

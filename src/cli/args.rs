@@ -11,11 +11,11 @@ use crate::texts::Lang;
 use crate::texts::cli::Talk;
 
 use super::book::Task;
-use super::complain::complain;
+use super::command::tree;
+use super::console::{Colour, Look, Screen};
 use super::exit::Exit;
-use super::screen::{Colour, Look, Screen};
-use super::tree::tree;
-use super::wishes::*;
+use super::options::*;
+use super::usage_errors::complain;
 use super::{bugs, grade, sources};
 
 /// The words of the command line; what is not UTF-8 is shown with replacement letters.
@@ -171,7 +171,7 @@ fn frame_wishes(own: &ArgMatches, lang: Lang) -> Result<FrameWishes, Exit> {
     if let Some(word) = text(own, "size") {
         let size = size_of(&word).ok_or_else(|| {
             let text = Talk::BadSize.fill(lang, &[("word", word.as_str())]);
-            super::screen::whisper(&format!("{}: {text}", Talk::Error.text(lang)));
+            super::console::whisper(&format!("{}: {text}", Talk::Error.text(lang)));
             Exit::Usage
         })?;
         open.size = Some(size);
@@ -189,7 +189,7 @@ fn frame_wishes(own: &ArgMatches, lang: Lang) -> Result<FrameWishes, Exit> {
             let args = [("option", "--view".to_owned()), ("word", view.clone())];
             let more = Talk::DidYouMean.fill(lang, &[("names", names.join(", "))]);
             let text = format!("{}\n  {more}", Talk::BadValue.fill(lang, &args));
-            super::screen::whisper(&format!("{}: {text}", Talk::Error.text(lang)));
+            super::console::whisper(&format!("{}: {text}", Talk::Error.text(lang)));
             Exit::Usage
         })?;
         keys = format!("{} {keys}", VIEWS[place].keys());

@@ -10,9 +10,9 @@ use crate::texts::Key as _;
 use crate::texts::cli::Trail;
 use crate::wire::audit::AuditEvent;
 
+use super::console::{Paint, Screen};
 use super::exit::Exit;
-use super::form;
-use super::screen::{Paint, Screen};
+use super::number_format;
 
 /// How the question begins.
 const AUDIT: &str = "audit";
@@ -74,8 +74,8 @@ impl Audit {
         }
         let lang = screen.lang;
         let args = [
-            ("at", form::moment(lang, run.now())),
-            ("count", form::count(lang, found.len() as u64)),
+            ("at", number_format::moment(lang, run.now())),
+            ("count", number_format::count(lang, found.len() as u64)),
         ];
         screen.line(&screen.painted(&Trail::Title.fill(lang, &args), Paint::Bold));
         if found.is_empty() {
@@ -98,7 +98,7 @@ fn line((at, event): (SimTime, &AuditEvent), width: usize, screen: &mut Screen) 
     let part = if event.part.is_empty() { String::new() } else { format!("/{}", event.part) };
     let namespace = &event.key.namespace;
     let place = if namespace.is_empty() { String::new() } else { format!("{namespace}/") };
-    let stamp = screen.painted(&form::stamp(screen.lang, at), Paint::Dim);
+    let stamp = screen.painted(&number_format::stamp(screen.lang, at), Paint::Dim);
     let code = if event.code == 0 { String::new() } else { event.code.to_string() };
     let head = format!(
         "  {stamp} {:width$}  {:6} {}{part} {place}{}  {code}",

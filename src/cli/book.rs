@@ -3,14 +3,14 @@
 use std::path::Path;
 
 use crate::book::coverage::{ROWS, carried};
-use crate::book::shelf::{Findings, Shelf};
+use crate::book::sources::{Findings, Shelf};
 use crate::texts::Key as _;
 use crate::texts::book::BookTalk;
 
+use super::console::{Paint, Screen};
 use super::exit::Exit;
-use super::form;
-use super::screen::{Paint, Screen};
-use super::wishes::BookWishes;
+use super::number_format;
+use super::options::BookWishes;
 
 /// What is to be done with the book.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,7 +63,8 @@ fn tell(shelf: &Shelf, found: &Findings, screen: &mut Screen) {
     for fault in &found.faults {
         screen.complain(&fault.to_string());
     }
-    let count = |number: usize| form::count(lang, u64::try_from(number).unwrap_or(u64::MAX));
+    let count =
+        |number: usize| number_format::count(lang, u64::try_from(number).unwrap_or(u64::MAX));
     let args = [
         ("chapters", count(shelf.chapters.len())),
         ("claims", count(found.proven)),
@@ -113,7 +114,7 @@ fn build(root: &Path, shelf: &Shelf, screen: &mut Screen) -> Exit {
         built
     });
     if let Err(why) = built {
-        return super::desk::trouble(OUT)(why).told(screen);
+        return super::workspace::trouble(OUT)(why).told(screen);
     }
     screen.line(&BookTalk::Built.fill(screen.lang, &[("folder", OUT)]));
     Exit::Fine

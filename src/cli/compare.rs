@@ -13,11 +13,11 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::{Compares, Results};
 
+use super::console::{Paint, Screen};
 use super::exit::Exit;
-use super::screen::{Paint, Screen};
-use super::stage::{Staged, begin, load_given};
-use super::wishes::CompareWishes;
-use super::{form, report};
+use super::options::CompareWishes;
+use super::prepare::{Staged, begin, load_given};
+use super::{number_format, report};
 
 /// A scenario that has been played to its end.
 struct Side {
@@ -83,7 +83,8 @@ fn differing(one: &Plan, two: &Plan) -> Vec<Compares> {
 
 fn table((one, two): (&Side, &Side), screen: &mut Screen) {
     let lang = screen.lang;
-    let number = |of: fn(&Kept) -> u64| [one, two].map(|side| form::count(lang, of(&side.kept)));
+    let number =
+        |of: fn(&Kept) -> u64| [one, two].map(|side| number_format::count(lang, of(&side.kept)));
     let mut rows = vec![
         (Compares::Downtime, [one, two].map(|side| long(lang, side.kept.downtime))),
         (Compares::Lost, number(|kept| kept.lost)),
@@ -150,7 +151,7 @@ fn told(differing: &[Compares], is_managed_differently: bool, screen: &mut Scree
 
 /// The machines that work, and those that only command.
 fn machines(lang: Lang, plan: &Plan) -> String {
-    let nodes = form::count(lang, plan.cluster.nodes.len() as u64);
+    let nodes = number_format::count(lang, plan.cluster.nodes.len() as u64);
     match plan.cluster.control_planes {
         0 => nodes,
         planes => format!("{nodes} + {planes}"),

@@ -15,28 +15,28 @@ use ratatui::Terminal;
 use ratatui_crossterm::CrosstermBackend;
 
 use crate::dashboard::app::{App, Look as Looks, Opened};
-use crate::dashboard::bindings::Command;
 use crate::dashboard::cells::{Hit, What, draw};
+use crate::dashboard::key_bindings::Command;
 use crate::dashboard::keys::{Key, Press};
-use crate::dashboard::model::Role;
+use crate::dashboard::page_model::Role;
 use crate::dashboard::theme::{THEMES, Theme};
 use crate::kernel::Span;
-use crate::scenario::written::written;
+use crate::scenario::generate::written;
 use crate::texts::Key as _;
 use crate::texts::cli::Talk;
 
-use super::desk;
+use super::console::{Colour, Screen, no_colour};
 use super::editor::edit;
 use super::effects::{Host, Next};
 use super::exit::Exit;
-use super::plain;
-use super::refusal::reason;
-use super::screen::{Colour, Screen, no_colour};
+use super::io_errors::reason;
+use super::options::DashboardWishes;
+use super::plain_dashboard;
+use super::prepare::{Staged, load_given};
 use super::signals::Ending;
-use super::stage::{Staged, load_given};
 use super::terminal::{Held, press};
 use super::watch::Watch;
-use super::wishes::DashboardWishes;
+use super::workspace;
 
 /// Two frames have at least this between them.
 const FRAME: Duration = Duration::from_millis(33);
@@ -77,7 +77,7 @@ pub(super) fn learn(
 }
 
 fn show(mut app: App, mouse: bool, screen: &mut Screen) -> Exit {
-    let (keys, wrong) = desk::keys(screen);
+    let (keys, wrong) = workspace::keys(screen);
     app.set_keys(keys);
     if let Some(wrong) = wrong {
         // What is said of the progress is not talked over.
@@ -86,7 +86,7 @@ fn show(mut app: App, mouse: bool, screen: &mut Screen) -> Exit {
     }
     let terminal = stdout().is_terminal() && std::io::stdin().is_terminal();
     if screen.look.plain || !terminal {
-        return plain::converse(&mut app, screen);
+        return plain_dashboard::converse(&mut app, screen);
     }
     screen.flush();
     let (mut host, ending) = (Host::new(), Ending::catch());
@@ -131,7 +131,7 @@ pub(super) fn begin(wishes: &DashboardWishes, screen: &mut Screen) -> Result<App
         theme,
         size,
     };
-    let (progress, warning) = super::later::progress_or_warning(screen)?;
+    let (progress, warning) = super::later_formats::progress_or_warning(screen)?;
     let mut app = App::new(look, progress);
     if let Some(warning) = warning {
         app.tell(Role::Warning, warning);

@@ -15,12 +15,12 @@ use crate::texts::cli::Talk;
 use crate::texts::output::Output;
 
 use super::atomic;
-use super::desk::trouble;
+use super::console::Screen;
 use super::exit::Exit;
+use super::options::RunWishes;
+use super::prepare::Staged;
 use super::recording::{Header, VERSION, Writer};
-use super::screen::Screen;
-use super::stage::Staged;
-use super::wishes::RunWishes;
+use super::workspace::trouble;
 
 /// Names of open file descriptors: their owner reads the open file, not one that took its name.
 const DESCRIPTORS: [&str; 3] = ["/dev/fd", "/dev/stderr", "/proc"];

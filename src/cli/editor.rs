@@ -4,12 +4,12 @@ use std::path::Path;
 use std::process::Command;
 
 use crate::dashboard::app::App;
-use crate::dashboard::model::Role;
+use crate::dashboard::page_model::Role;
 use crate::texts::Key as _;
 use crate::texts::cli::Refusal;
 use crate::texts::dashboard::task::Task;
 
-use super::refusal::reason;
+use super::io_errors::reason;
 use super::terminal::Held;
 
 /// What a shell answers when it does not find a program, or may not start it.

@@ -6,20 +6,20 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use crate::dashboard::app::{App, Effect};
-use crate::dashboard::model::Role;
-use crate::scenario::splice::{reads, with_field};
+use crate::dashboard::page_model::Role;
+use crate::scenario::insert_entry::{reads, with_field};
 use crate::texts::Key as _;
 use crate::texts::cli::Talk;
 use crate::texts::compatibility::Compatibility;
 use crate::texts::dashboard::task::Task;
 use crate::texts::output::Output;
 
-use super::desk::{self, Trouble, trouble};
+use super::console::Screen;
 use super::exit::Exit;
-use super::screen::Screen;
 use super::session::{SESSION, Session};
 use super::sources::Shelf;
 use super::watch::Watch;
+use super::workspace::{self, Trouble, trouble};
 use super::{atomic, new};
 
 /// What the host goes on with.
@@ -75,7 +75,7 @@ impl Host {
                 Effect::Edit(file) if next == Next::On => next = Next::Edit(file),
                 Effect::Edit(_) => {}
                 Effect::Progress(id) => {
-                    let written = desk::save_one(app.progress(), &id);
+                    let written = workspace::save_one(app.progress(), &id);
                     self.note(app, Purpose::Progress(id), written);
                 }
                 Effect::Apply(words) => app.apply(&words, &Shelf::new(app.look().lang)),
@@ -157,7 +157,7 @@ impl Host {
 
     /// The learner's file gets another text, and is judged like any save.
     fn write(&mut self, app: &mut App, file: &str, text: &str) {
-        let written = desk::put(file, text).map_err(trouble(file));
+        let written = workspace::put(file, text).map_err(trouble(file));
         if self.note(app, Purpose::Work(file.to_owned()), written) {
             self.watch.look(app);
         }

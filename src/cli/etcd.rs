@@ -5,14 +5,14 @@ use std::sync::Arc;
 use serde_json::json;
 
 use crate::lab::Run;
-use crate::tell::keys::{self, Leaf};
+use crate::tell::etcd_keys::{self, Leaf};
 use crate::texts::Key as _;
 use crate::texts::cli::Keys;
 use crate::wire::etcd::{KeyValue, NO_LEASE, stored_bytes};
 
+use super::console::{Paint, Screen};
 use super::exit::Exit;
-use super::form;
-use super::screen::{Paint, Screen};
+use super::number_format;
 
 /// A folder with more keys than this is one line, unless it is the one that was asked for.
 const SHOWN: usize = 12;
@@ -20,37 +20,37 @@ const SHOWN: usize = 12;
 /// Shows what stands under a key or below a prefix.
 pub(super) fn show(run: &Run, prefix: &str, as_json: bool, screen: &mut Screen) -> Exit {
     let folder = prefix.trim_end_matches('/');
-    let pairs = keys::inside(run.sim().world().stored_pairs(folder), folder);
+    let pairs = etcd_keys::inside(run.sim().world().stored_pairs(folder), folder);
     if as_json {
         screen.line(&to_json(&pairs, run).to_string());
         return Exit::Fine;
     }
     let lang = screen.lang;
-    let at = ("at", form::moment(lang, run.now()));
+    let at = ("at", number_format::moment(lang, run.now()));
     if pairs.is_empty() {
         let text = Keys::Nothing.fill(lang, &[at, ("key", prefix.to_owned())]);
         screen.line(&text);
         return Exit::Fine;
     }
-    let count = ("count", form::count(lang, pairs.len() as u64));
+    let count = ("count", number_format::count(lang, pairs.len() as u64));
     let title = Keys::Title.fill(lang, &[at, count, ("key", prefix.to_owned())]);
     screen.line(&screen.painted(&title, Paint::Bold));
     if let [only] = pairs.as_slice() {
         value(only, screen);
     } else {
-        keys::tree(&pairs, folder, SHOWN).iter().for_each(|one| line(one, screen));
+        etcd_keys::tree(&pairs, folder, SHOWN).iter().for_each(|one| line(one, screen));
     }
     Exit::Fine
 }
 
 /// A folder, or a key with its revision.
-fn line(line: &keys::Line<'_>, screen: &mut Screen) {
+fn line(line: &etcd_keys::Line<'_>, screen: &mut Screen) {
     let lang = screen.lang;
     let (indent, name) = ("  ".repeat(line.depth + 1), line.name);
     let more = match line.what {
         Leaf::Folder { is_open: true, .. } => return screen.line(&format!("{indent}{name}/")),
         Leaf::Folder { pairs, .. } => {
-            Keys::Count.fill(lang, &[("count", form::count(lang, pairs.len() as u64))])
+            Keys::Count.fill(lang, &[("count", number_format::count(lang, pairs.len() as u64))])
         }
         Leaf::Key(pair) => Keys::Revision.fill(lang, &numbers(pair)),
     };

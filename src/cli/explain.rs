@@ -18,15 +18,15 @@ use crate::texts::diagnostics;
 use crate::texts::verdict::Explains;
 
 use super::audit::Audit;
+use super::console::{Paint, Screen};
 use super::etcd;
 use super::exit::Exit;
 use super::network::Network;
-use super::play::play;
-use super::rights::WhoCan;
-use super::screen::{Paint, Screen};
-use super::stage::{begin, load_given};
-use super::wishes::ExplainWishes;
-use super::{form, report, state};
+use super::options::ExplainWishes;
+use super::playback::play;
+use super::prepare::{begin, load_given};
+use super::who_can::WhoCan;
+use super::{number_format, object_state, report};
 
 /// Columns of the labels.
 const LABEL: usize = 14;
@@ -55,7 +55,8 @@ pub(super) fn explain(wishes: &ExplainWishes, screen: &mut Screen) -> Exit {
     let at = question.at.unwrap_or(staged.plan.until);
     if at > staged.plan.until {
         let (lang, end) = (screen.lang, staged.plan.until);
-        let args = [("end", form::moment(lang, end)), ("at", form::moment(lang, at))];
+        let args =
+            [("end", number_format::moment(lang, end)), ("at", number_format::moment(lang, at))];
         return refuse(&Talk::AfterEnd.fill(lang, &args), screen);
     }
     let mut run = match begin(&staged, screen) {
@@ -147,7 +148,8 @@ fn answer(run: &Run, question: &Question, as_json: bool, screen: &mut Screen) ->
     let Some(seen) = run.seen() else { return Exit::Fine };
     let found = candidates(&question.object, seen);
     let Some(key) = found.first().cloned() else {
-        let args = [("at", form::moment(lang, run.now())), ("word", question.word.clone())];
+        let args =
+            [("at", number_format::moment(lang, run.now())), ("word", question.word.clone())];
         let mut text = Talk::UnknownObject.fill(lang, &args);
         let near = neighbours(&question.object, seen);
         if !near.is_empty() {
@@ -226,13 +228,13 @@ fn told(
     screen: &mut Screen,
 ) {
     let lang = screen.lang;
-    let args = [("object", state::name(kind, key)), ("at", form::moment(lang, at))];
+    let args = [("object", object_state::name(kind, key)), ("at", number_format::moment(lang, at))];
     let title = Explains::State.fill(lang, &args);
     screen.line(&screen.painted(&title, Paint::Bold));
     match seen.model.get(kind, key) {
         None => screen.line(&format!("  {}", Explains::Gone.text(lang))),
         Some(object) => {
-            for (label, text) in state::rows(object, &seen.model, lang) {
+            for (label, text) in object_state::rows(object, &seen.model, lang) {
                 screen.wrapped(&format!("  {label:LABEL$} "), &text, Paint::Plain, LABEL + 3);
             }
         }
@@ -251,9 +253,9 @@ fn told(
             Some(_) => Explains::Because.text(lang),
         };
         depth = Some(reason.depth);
-        let stamp = screen.painted(&form::stamp(lang, when), Paint::Dim);
+        let stamp = screen.painted(&number_format::stamp(lang, when), Paint::Dim);
         let head = format!("  {stamp} {word:<8} ");
-        let hang = 2 + form::stamp(lang, when).chars().count() + 10;
+        let hang = 2 + number_format::stamp(lang, when).chars().count() + 10;
         screen.wrapped(&head, &text, Paint::Plain, hang);
     }
 }
@@ -291,13 +293,13 @@ fn to_json(
         .collect();
     let object = seen.model.get(kind, key);
     let state: Vec<Value> = object
-        .map(|object| state::rows(object, &seen.model, Lang::En))
+        .map(|object| object_state::rows(object, &seen.model, Lang::En))
         .unwrap_or_default()
         .into_iter()
         .map(|(label, text)| json!([label, text]))
         .collect();
     json!({
-        "schema": "prova.explain/1", "object": state::name(kind, key), "at_ns": at.as_nanos(),
+        "schema": "prova.explain/1", "object": object_state::name(kind, key), "at_ns": at.as_nanos(),
         "exists": object.is_some(), "state": state, "because": chain,
     })
 }

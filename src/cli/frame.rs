@@ -2,16 +2,16 @@
 //! or sentences.
 
 use crate::dashboard::app::App;
-use crate::dashboard::frame::{ansi, cells, svg, text};
+use crate::dashboard::export::{ansi, cells, svg, text};
 use crate::dashboard::keys::line_of_keys;
 use crate::dashboard::plain::numbered;
 use crate::kernel::Span;
 
+use super::console::{Colour, Screen};
 use super::dashboard::{Depth, begin, depth};
-use super::desk::keys;
 use super::exit::Exit;
-use super::screen::{Colour, Screen};
-use super::wishes::{FrameWishes, Picture};
+use super::options::{FrameWishes, Picture};
+use super::workspace::keys;
 
 /// Draws one frame.
 pub(super) fn frame(wishes: &FrameWishes, screen: &mut Screen) -> Exit {

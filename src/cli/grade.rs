@@ -8,18 +8,18 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 
+use crate::course::assets::{self, Desk};
 use crate::course::attempt::{MORE_SEEDS, class_seeds, first_seed};
 use crate::course::revision::Revision;
-use crate::course::shelf::{self, Desk};
-use crate::course::{Exercise, Work, judge, more_seeds, read, work};
+use crate::course::{Exercise, Work, deserialize, judge, more_seeds, work};
 use crate::scenario::source::{ReadError, Sources};
 use crate::texts::compatibility::Compatibility;
 use crate::texts::{Key as _, Lang};
 
+use super::console::Screen;
 use super::exit::Exit;
-use super::screen::Screen;
 use super::sources::Shelf;
-use super::{learn, program, revision};
+use super::{learn, learner_program, revision};
 
 /// The variable with the word of a class.
 pub(super) const CLASS: &str = "PROVA_CLASS";
@@ -106,16 +106,16 @@ fn checked(
 /// Errors: the grade of what is not there, or cannot be read.
 fn handed_in(exercise: &Exercise, lang: Lang) -> Result<Work, Value> {
     let invalid = |why: String| json!({"result": "invalid", "why": why});
-    let program = exercise.program.as_ref().map(|_| program::source(exercise));
+    let program = exercise.program.as_ref().map(|_| learner_program::source(exercise));
     if !Path::new(&program.unwrap_or_else(|| exercise.desk_file())).exists() {
         return Err(json!({"result": "missing"}));
     }
     if let Some(part) = &exercise.program {
-        program::perform(exercise, part, lang).map_err(|(why, _)| invalid(why))?;
+        learner_program::perform(exercise, part, lang).map_err(|(why, _)| invalid(why))?;
     }
-    let folder = format!("{}/{}/", shelf::DESK, exercise.id);
+    let folder = format!("{}/{}/", assets::DESK, exercise.id);
     let disk = OwnFolder { folder, disk: Shelf::new(lang) };
     let loaded = work(exercise, &exercise.desk_file(), &Desk { disk: &disk });
-    let wrong = read::errors(&loaded, lang);
+    let wrong = deserialize::errors(&loaded, lang);
     loaded.value.ok_or_else(|| invalid(wrong))
 }

@@ -4,12 +4,12 @@
 use std::io::IsTerminal as _;
 
 use crate::course;
+use crate::course::assets::{self, Desk};
 use crate::course::attempt::{MORE_SEEDS, first_seed};
 use crate::course::exercise::{Exercise, spoken};
-use crate::course::judge::{Line, Verdict};
+use crate::course::grading::{Line, Verdict};
 use crate::course::progress::{Progress, State};
-use crate::course::shelf::{self, Desk};
-use crate::course::{judge, more_seeds, read, verify, work};
+use crate::course::{deserialize, judge, more_seeds, verify, work};
 use crate::scenario::limits;
 use crate::scenario::source::Sources as _;
 use crate::scenario::suggest::nearest;
@@ -20,11 +20,13 @@ use crate::texts::course::Course;
 use crate::texts::dashboard::task::Task;
 use crate::texts::learn::Learn;
 
+use super::console::{Paint, Screen};
 use super::exit::Exit;
-use super::screen::{Paint, Screen};
+use super::options::LearnWishes;
 use super::sources::Shelf;
-use super::wishes::LearnWishes;
-use super::{dashboard, desk, form, grade, lines, program, repair, revision};
+use super::{
+    dashboard, grade, learner_program, line_mode, number_format, repair, revision, workspace,
+};
 
 /// Seeds of `--verify`.
 const VERIFY_SEEDS: u64 = 100;
@@ -45,13 +47,13 @@ fn begin(wishes: &LearnWishes, screen: &mut Screen) -> Result<Exit, Exit> {
     if wishes.repair {
         return repair::repair(screen);
     }
-    let (mut progress, warning) = desk::progress(screen)?;
+    let (mut progress, warning) = workspace::progress(screen)?;
     if wishes.list {
         list(&progress, screen);
         return Ok(Exit::Fine);
     }
     let Some(id) = chosen(wishes.id.as_deref(), &progress, screen)? else {
-        let none = shelf::exercise_ids().is_empty();
+        let none = assets::exercise_ids().is_empty();
         let text = if none { Course::NoExercises } else { Course::AllDone };
         screen.line(text.text(screen.lang));
         return Ok(Exit::Fine);
@@ -59,7 +61,7 @@ fn begin(wishes: &LearnWishes, screen: &mut Screen) -> Result<Exit, Exit> {
     let exercise = open(id, screen)?;
     if wishes.skip {
         progress.of(id).state = State::Skipped;
-        desk::save_one(&progress, id).map_err(|it| it.told(screen))?;
+        workspace::save_one(&progress, id).map_err(|it| it.told(screen))?;
         screen.line(&Course::WasSkipped.fill(screen.lang, &[("id", id)]));
         return Ok(Exit::Fine);
     }
@@ -74,7 +76,7 @@ fn begin(wishes: &LearnWishes, screen: &mut Screen) -> Result<Exit, Exit> {
     }
     if let Some(part) = &exercise.program {
         task(&exercise, screen);
-        program::rehearse(&exercise, part, screen)?;
+        learner_program::rehearse(&exercise, part, screen)?;
         return judged(&exercise, &mut progress, Asked { counts: true, lines: false }, screen);
     }
     if !wishes.once && !wishes.lines && !screen.look.plain && on_terminal() {
@@ -82,10 +84,10 @@ fn begin(wishes: &LearnWishes, screen: &mut Screen) -> Result<Exit, Exit> {
     }
     let person = std::io::stdin().is_terminal();
     if !wishes.once && (wishes.lines || person) {
-        let sitting = lines::Sitting::begin(exercise, &mut progress, person, screen)?;
-        return sitting.listen(&lines::stdin(), screen);
+        let sitting = line_mode::Sitting::begin(exercise, &mut progress, person, screen)?;
+        return sitting.listen(&line_mode::stdin(), screen);
     }
-    desk::lay_out(&exercise).map_err(|it| it.told(screen))?;
+    workspace::lay_out(&exercise).map_err(|it| it.told(screen))?;
     task(&exercise, screen);
     judged(&exercise, &mut progress, Asked { counts: true, lines: false }, screen)
 }
@@ -101,7 +103,7 @@ fn chosen(
     progress: &Progress,
     screen: &mut Screen,
 ) -> Result<Option<&'static str>, Exit> {
-    let ids = shelf::exercise_ids();
+    let ids = assets::exercise_ids();
     let Some(named) = named else {
         let open = |id: &&str| !matches!(progress.state(id), State::Done | State::Skipped);
         return Ok(ids.into_iter().find(open));
@@ -134,7 +136,7 @@ fn chosen(
 /// Errors: it is wrong in itself, after the complaint.
 pub(super) fn open(id: &str, screen: &mut Screen) -> Result<Exercise, Exit> {
     let Some(loaded) = spoken(id, screen.lang) else { return Err(Exit::Usage) };
-    let wrong = read::errors(&loaded, screen.lang);
+    let wrong = deserialize::errors(&loaded, screen.lang);
     loaded.value.ok_or_else(|| {
         screen.complain(&wrong);
         Exit::Invalid
@@ -143,8 +145,8 @@ pub(super) fn open(id: &str, screen: &mut Screen) -> Result<Exercise, Exit> {
 
 /// The exercises whose ids begin so. Without a name: all of a course of one's own, or else all.
 fn all_that_begin(named: Option<&str>, screen: &mut Screen) -> Result<Vec<&'static str>, Exit> {
-    let mut ids = shelf::exercise_ids();
-    let is_own = |id: &&str| shelf::is_own(&shelf::path_of(id, "exercise.ron"));
+    let mut ids = assets::exercise_ids();
+    let is_own = |id: &&str| assets::is_own(&assets::path_of(id, "exercise.ron"));
     match named {
         Some(named) => ids.retain(|id| id.starts_with(named)),
         None if ids.iter().any(is_own) => ids.retain(is_own),
@@ -166,7 +168,7 @@ pub(super) fn broken(why: &str, screen: &mut Screen) -> Exit {
 fn verify_all(wishes: &LearnWishes, screen: &mut Screen) -> Result<Exit, Exit> {
     let seeds = wishes.seeds.unwrap_or(VERIFY_SEEDS);
     if seeds > limits::SEEDS {
-        let most = [("most", form::count(screen.lang, limits::SEEDS))];
+        let most = [("most", number_format::count(screen.lang, limits::SEEDS))];
         let text = Talk::TooManySeeds.fill(screen.lang, &most);
         screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
         return Err(Exit::Usage);
@@ -198,7 +200,7 @@ pub(super) fn word(state: State) -> Course {
 
 /// Every exercise with how far it is.
 pub(super) fn list(progress: &Progress, screen: &mut Screen) {
-    let (lang, ids) = (screen.lang, shelf::exercise_ids());
+    let (lang, ids) = (screen.lang, assets::exercise_ids());
     if ids.is_empty() {
         screen.line(Course::NoExercises.text(lang));
         return;
@@ -230,7 +232,7 @@ pub(super) fn hint(
 ) -> Result<Exit, Exit> {
     let all = exercise.hints.len();
     let rung = progress.next_hint(&exercise.id, all);
-    desk::save_one(progress, &exercise.id).map_err(|it| it.told(screen))?;
+    workspace::save_one(progress, &exercise.id).map_err(|it| it.told(screen))?;
     for (number, hint) in exercise.hints.iter().take(rung).enumerate() {
         let args =
             [("rung", (number + 1).to_string()), ("all", all.to_string()), ("hint", hint.clone())];
@@ -244,10 +246,10 @@ pub(super) fn hint(
 /// Errors: a file does not obey, after the complaint.
 pub(super) fn reset(exercise: &Exercise, screen: &mut Screen) -> Result<Exit, Exit> {
     let mut file = exercise.desk_file();
-    let mut old = desk::reset(exercise).map_err(|it| it.told(screen))?;
+    let mut old = workspace::reset(exercise).map_err(|it| it.told(screen))?;
     if exercise.program.is_some() {
-        file = program::source(exercise);
-        old = program::reset(exercise).map_err(|it| it.told(screen))?;
+        file = learner_program::source(exercise);
+        old = learner_program::reset(exercise).map_err(|it| it.told(screen))?;
     }
     let args = [("file", file), ("old", old.unwrap_or_else(|| "-".to_owned()))];
     screen.line(&Course::WasReset.fill(screen.lang, &args));
@@ -261,7 +263,7 @@ pub(super) fn solution(exercise: &Exercise, progress: &Progress, screen: &mut Sc
         return Exit::Failed;
     }
     let name = if exercise.program.is_some() { "solution.rs" } else { "solution.ron" };
-    let text = shelf::text(&shelf::path_of(&exercise.id, name)).unwrap_or_default();
+    let text = assets::text(&assets::path_of(&exercise.id, name)).unwrap_or_default();
     screen.write(&exercise.with_own_names(text));
     Exit::Fine
 }
@@ -279,7 +281,7 @@ pub(super) fn task(exercise: &Exercise, screen: &mut Screen) {
     for line in exercise.text().lines() {
         screen.line(&format!("  {line}"));
     }
-    let program = exercise.program.is_some().then(|| program::source(exercise));
+    let program = exercise.program.is_some().then(|| learner_program::source(exercise));
     let file = program.unwrap_or_else(|| exercise.desk_file());
     screen.line(&Course::Edit.fill(lang, &[("file", file)]));
     screen.line("");
@@ -309,7 +311,7 @@ pub(super) fn judged(
     let begun = revision::of_folder(exercise).with_work(exercise, loaded.value.as_ref());
     let Some(own) = &loaded.value else {
         revision::tell(begun, &exercise.id, asked.lines, screen);
-        let wrong = read::errors(&loaded, lang);
+        let wrong = deserialize::errors(&loaded, lang);
         screen.complain(&wrong);
         return Ok(Exit::Invalid);
     };
@@ -330,7 +332,7 @@ pub(super) fn judged(
     if !verdict.open.is_empty() {
         let names: Vec<&str> = verdict.open.iter().map(|name| exercise.shown_name(name)).collect();
         screen.line(&Course::Open.fill(lang, &[("names", names.join(", "))]));
-        desk::save_one(progress, &exercise.id).map_err(|it| it.told(screen))?;
+        workspace::save_one(progress, &exercise.id).map_err(|it| it.told(screen))?;
         return Ok(Exit::Failed);
     }
     told(exercise, &verdict, screen);
@@ -352,7 +354,7 @@ pub(super) fn judged(
         let how = if asked.lines { Learn::HintHere.pair() } else { Course::HintHow.pair() };
         screen.line(&how.fill(lang, &[("id", exercise.id.as_str())]));
     }
-    desk::save_one(progress, &exercise.id).map_err(|it| it.told(screen))?;
+    workspace::save_one(progress, &exercise.id).map_err(|it| it.told(screen))?;
     Ok(if solved { Exit::Fine } else { Exit::Failed })
 }
 
@@ -421,7 +423,7 @@ fn one(line: &Line, screen: &mut Screen) {
     let sign = screen.mark(line.held);
     let paint = if line.held { Paint::Plain } else { Paint::Bad };
     let at = line.at.filter(|_| line.held && line.sides.is_none());
-    let at = at.map(|at| format!(" ({})", form::moment(lang, at))).unwrap_or_default();
+    let at = at.map(|at| format!(" ({})", number_format::moment(lang, at))).unwrap_or_default();
     screen.wrapped(&format!("  {sign} "), &format!("{}{at}", line.demand), paint, 4);
     let mut detail = |text: String| screen.wrapped("      ", &text, Paint::Plain, 16);
     if line.sides.is_some() {
@@ -433,7 +435,7 @@ fn one(line: &Line, screen: &mut Screen) {
     }
     match line.at {
         Some(at) => {
-            let args = [("at", form::moment(lang, at)), ("seen", line.seen.clone())];
+            let args = [("at", number_format::moment(lang, at)), ("seen", line.seen.clone())];
             detail(Course::Seen.fill(lang, &args));
         }
         None => detail(Course::SeenPlain.fill(lang, &[("seen", line.seen.as_str())])),
@@ -442,7 +444,7 @@ fn one(line: &Line, screen: &mut Screen) {
         detail(Course::About.fill(lang, &[("object", object.as_str())]));
     }
     if let Some((at, cause)) = &line.cause {
-        let args = [("at", form::moment(lang, *at)), ("cause", cause.clone())];
+        let args = [("at", number_format::moment(lang, *at)), ("cause", cause.clone())];
         detail(Course::Cause.fill(lang, &args));
     }
 }

@@ -6,29 +6,29 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `tree` `args` | the commands and options with their Turkish aliases; argument parsing |
-//! | `wishes` | the parsed options of each command |
-//! | `complain` | localized usage errors |
+//! | `command` `args` | the commands and options with their Turkish aliases; argument parsing |
+//! | `options` | the parsed options of each command |
+//! | `usage_errors` | localized usage errors |
 //! | `exit` | the exit codes |
-//! | `screen` | stdout and stderr: colour, width, closed pipes |
-//! | `refusal` | localized operating system errors |
+//! | `console` | stdout and stderr: colour, width, closed pipes |
+//! | `io_errors` | localized operating system errors |
 //! | `sources` | files, stdin, folders, the built-in scenarios |
 //! | `text_file` | reads a file or pipe as text: encodings, the limit of size |
-//! | `stage` | loading a plan and beginning its run |
-//! | `remarks` | the findings of a load, repeats folded |
-//! | `play` | plays a run mark by mark and lets readers look |
+//! | `prepare` | loading a plan and beginning its run |
+//! | `diagnostics` | the findings of a load, repeats folded |
+//! | `playback` | plays a run mark by mark and lets readers look |
 //! | `narrate` | the story of a run on a screen, routine folded |
 //! | `verdict`, `report` | the end of a run, for people and for programs |
 //! | `recording` | the file that `--trace` and `--record` write |
 //! | `destination` `atomic` | where it may be written; atomic writes and the lock of `.prova` |
-//! | `learn` `desk` `watch` `editor` | the exercises; the learner's files; the one that is watched and judged; its editor |
-//! | `engine` `later` `revision` | other versions: of a recording, of a stored format, of an exercise |
-//! | `program` | a program of the learner's, compiled and asked during a run |
-//! | `grade` `own_course` | for teachers: a grade as JSON; lessons and exercises from a folder |
+//! | `learn` `workspace` `watch` `editor` | the exercises; the learner's files; the one that is watched and judged; its editor |
+//! | `engine_version` `later_formats` `revision` | other versions: of a recording, of a stored format, of an exercise |
+//! | `learner_program` | a program of the learner's, compiled and asked during a run |
+//! | `grade` `custom_course` | for teachers: a grade as JSON; lessons and exercises from a folder |
 //! | `bugs` | faults that are put in on purpose |
 //! | `panics` | the panic hook; the seed and command that repeat a panic in a sweep |
-//! | `lines` `repair` | the exercises line by line; the progress put together again |
-//! | `dashboard` `terminal` `plain` | the dashboard's loop; its terminal; its sentences |
+//! | `line_mode` `repair` | the exercises line by line; the progress put together again |
+//! | `dashboard` `terminal` `plain_dashboard` | the dashboard's loop; its terminal; its sentences |
 //! | `effects` `session` `signals` | the files that it writes; its sessions; the signals that end it |
 //! | `frame` `new` | export of one screen; creation of a scenario |
 //! | `quiz` | the questions of a chapter |
@@ -43,62 +43,62 @@ mod audit;
 mod book;
 mod bugs;
 mod check;
+mod command;
 mod compare;
-mod complain;
+mod console;
+mod custom_course;
 mod dashboard;
-mod desk;
 mod destination;
+mod diagnostics;
 mod editor;
 mod effects;
-mod engine;
+mod engine_version;
 mod etcd;
 mod exit;
 mod explain;
 mod frame;
 mod grade;
-mod later;
+mod io_errors;
+mod later_formats;
 mod learn;
-mod lines;
+mod learner_program;
+mod line_mode;
 mod narrate;
 mod network;
 mod new;
-mod own_course;
+mod options;
 mod panics;
-mod plain;
-mod play;
-mod program;
+mod plain_dashboard;
+mod playback;
+mod prepare;
 mod quiz;
 mod recording;
-mod refusal;
-mod remarks;
 mod repair;
 mod replay;
 mod report;
 mod revision;
-mod rights;
 mod run;
-mod screen;
 mod session;
 mod settings;
 mod signals;
 mod sources;
-mod stage;
 mod sweep;
 mod terminal;
 mod text_file;
-mod tree;
+mod usage_errors;
 mod verdict;
 mod watch;
-mod wishes;
+mod who_can;
+mod workspace;
 
 use std::process::ExitCode;
 
-use crate::tell::{demands, form, sights, state};
+use crate::tell::{expectations, number_format, object_state, observed_values};
 use crate::texts::Lang;
 
+use console::Screen;
 use exit::Exit;
-use screen::Screen;
-use wishes::{Command, Words};
+use options::{Command, Words};
 
 /// Where bugs are reported.
 const BUGS: &str = concat!(env!("CARGO_PKG_NAME"), " ", env!("CARGO_PKG_VERSION"));
@@ -119,7 +119,7 @@ fn begin(words: &[String], lang: Lang) -> Exit {
         Err(exit) => return exit,
     };
     let mut screen = Screen::new(lang, look);
-    if let Some(Err(exit)) = course.map(|folder| own_course::open(&folder, &mut screen)) {
+    if let Some(Err(exit)) = course.map(|folder| custom_course::open(&folder, &mut screen)) {
         return exit;
     }
     let exit = match command {

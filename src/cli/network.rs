@@ -6,13 +6,13 @@ use serde_json::json;
 use crate::api::ObjectKey;
 use crate::lab::Run;
 use crate::observe::Observation;
-use crate::tell::way::{self, Section};
-use crate::texts::way::WayWords as W;
+use crate::tell::request_path::{self, Section};
+use crate::texts::request_path::WayWords as W;
 use crate::texts::{Key as _, Lang};
 use crate::wire::dns;
 
+use super::console::{Paint, Screen};
 use super::exit::Exit;
-use super::screen::{Paint, Screen};
 
 /// A question about the network.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,7 +51,7 @@ impl Network {
         let sections = match self {
             Network::Dns(service) => vec![records(run, (seen, service), lang)],
             Network::Request(client) => match seen.ways.of(client) {
-                Some(own) => way::sections(own, seen, (lang, as_json)),
+                Some(own) => request_path::sections(own, seen, (lang, as_json)),
                 None => return unknown(client, seen, screen),
             },
         };
@@ -77,7 +77,8 @@ fn records(run: &Run, (seen, service): (&Observation, &ObjectKey), lang: Lang) -
     let (name, ttl) = (dns::name_of(service), run.sim().world().dns_ttl());
     let records = seen.model.records(service);
     let title = if records.is_empty() { W::NoRecords } else { W::Records };
-    let lines = records.iter().map(|own| (own.name.clone(), way::record(own, ttl))).collect();
+    let lines =
+        records.iter().map(|own| (own.name.clone(), request_path::record(own, ttl))).collect();
     (title.fill(lang, &[("name", name.as_str()), ("service", service.name.as_str())]), lines)
 }
 

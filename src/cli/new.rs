@@ -4,12 +4,12 @@
 use std::io::ErrorKind;
 use std::path::Path;
 
-use crate::course::shelf;
+use crate::course::assets;
 use crate::kernel::OrderedMap;
+use crate::scenario::generate::written;
+use crate::scenario::insert_entry::{moved, with_entry, with_field};
 use crate::scenario::load::{is_manifest, load};
 use crate::scenario::plan::ClusterPlan;
-use crate::scenario::splice::{moved, with_entry, with_field};
-use crate::scenario::written::written;
 use crate::scenario::{Overrides, template};
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -17,13 +17,13 @@ use crate::texts::cli::Talk;
 use crate::texts::output::Output;
 
 use super::atomic;
-use super::desk::trouble;
+use super::console::Screen;
 use super::exit::Exit;
-use super::screen::Screen;
+use super::options::NewWishes;
+use super::prepare::load_given;
 use super::session::{self, SESSION};
 use super::sources::{not_found, short};
-use super::stage::load_given;
-use super::wishes::NewWishes;
+use super::workspace::trouble;
 
 /// Writes a scenario; a file that is there is never written over.
 pub(super) fn new(wishes: &NewWishes, screen: &mut Screen) -> Exit {
@@ -126,8 +126,10 @@ fn of_session(session: &str, file: &str, screen: &mut Screen) -> Result<String, 
         return Err(refused(Talk::NoFolderAbove.text(lang), Exit::Usage, screen));
     }
     let kept = super::text_file::read(session).ok();
-    let later =
-        super::later::refuse_session(session, kept.as_deref().unwrap_or_default().as_bytes());
+    let later = super::later_formats::refuse_session(
+        session,
+        kept.as_deref().unwrap_or_default().as_bytes(),
+    );
     later.map_err(|it| it.told(screen))?;
     let text = kept.and_then(|text| moved(&text, session, file));
     text.ok_or_else(|| {
@@ -144,11 +146,11 @@ fn copied(name: &str, screen: &mut Screen) -> Result<(String, OrderedMap<String,
         screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
         return Err(Exit::Files);
     };
-    let loaded = load(&[path.as_str()], &Overrides::default(), &shelf::Shelf);
+    let loaded = load(&[path.as_str()], &Overrides::default(), &assets::Shelf);
     let folder = path.rsplit_once('/').map_or("", |(folder, _)| folder);
     let beside = loaded.files.iter().filter_map(|file| {
         let name = file.name.strip_prefix(folder)?.trim_start_matches('/');
-        let text = shelf::text(&file.name).filter(|_| atomic::stays_inside(name))?;
+        let text = assets::text(&file.name).filter(|_| atomic::stays_inside(name))?;
         Some((name.to_owned(), text.to_owned()))
     });
     let mut beside: OrderedMap<String, String> = beside.collect();

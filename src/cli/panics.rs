@@ -11,8 +11,8 @@ use crate::texts::cli::Talk;
 use crate::texts::panics::Panics;
 
 use super::exit::Exit;
-use super::stage::{again, command_line};
-use super::{BUGS, screen, terminal};
+use super::prepare::{again, command_line};
+use super::{BUGS, console, terminal};
 
 /// The input of this process's sweep. It is global because the hook gets no argument of ours.
 static SWEEP: OnceLock<(Vec<String>, Overrides)> = OnceLock::new();
@@ -29,7 +29,7 @@ pub(super) fn install_hook(lang: Lang) {
         let mut lines = vec![Talk::BugTitle.text(lang).to_owned()];
         lines.extend(how_to_repeat(lang));
         lines.push(Talk::BugReport.fill(lang, &[("url", BUGS)]));
-        screen::whisper(&lines.join("\n"));
+        console::whisper(&lines.join("\n"));
         // Nothing unwinds in a release build, so that its code is smaller and quicker to compile.
         std::process::exit(i32::from(Exit::Bug.code()));
     }));

@@ -6,16 +6,16 @@
 use std::io::{BufRead as _, IsTerminal as _};
 
 use crate::course::quiz::{Quiz, QuizKind, of_chapter, spoken};
-use crate::course::{chapter, read, shelf};
+use crate::course::{assets, chapter, deserialize};
 use crate::scenario::suggest::nearest;
 use crate::texts::Key as _;
 use crate::texts::cli::Talk;
 use crate::texts::course::Course;
 use crate::texts::{decimal, fold};
 
+use super::console::{Paint, Screen};
 use super::exit::Exit;
-use super::screen::{Paint, Screen};
-use super::wishes::QuizWishes;
+use super::options::QuizWishes;
 
 /// Does what the command line wants.
 pub(super) fn quiz(wishes: &QuizWishes, screen: &mut Screen) -> Exit {
@@ -26,7 +26,7 @@ pub(super) fn quiz(wishes: &QuizWishes, screen: &mut Screen) -> Exit {
     let ids = chapters();
     let Some(id) = meant(named, &ids) else { return unknown(named, &ids, screen) };
     let Some(loaded) = spoken(id, screen.lang) else { return unknown(named, &ids, screen) };
-    let wrong = read::errors(&loaded, screen.lang);
+    let wrong = deserialize::errors(&loaded, screen.lang);
     let Some(questions) = loaded.value else {
         screen.complain(&wrong);
         return Exit::Invalid;
@@ -36,7 +36,7 @@ pub(super) fn quiz(wishes: &QuizWishes, screen: &mut Screen) -> Exit {
 
 /// Ids of the chapters that have questions, in their order.
 fn chapters() -> Vec<String> {
-    let paths = shelf::chapters().into_iter();
+    let paths = assets::chapters().into_iter();
     let ids = paths.filter_map(|path| {
         let name = path.strip_prefix("book/src/")?.strip_suffix(".md")?;
         Some(name.to_owned())
@@ -94,7 +94,7 @@ fn asked(id: &str, questions: &[Quiz], screen: &mut Screen) -> Exit {
     let lang = screen.lang;
     let all = questions.len();
     let path = format!("book/src/{id}.md");
-    let parsed = shelf::text(&path).and_then(|text| chapter::parse(&path, text).value);
+    let parsed = assets::text(&path).and_then(|text| chapter::parse(&path, text).value);
     let title = parsed.map_or_else(|| id.to_owned(), |chapter| chapter.head.name(lang).to_owned());
     let args = [("title", title), ("count", all.to_string())];
     let head = screen.painted(&Course::QuizHead.fill(lang, &args), Paint::Bold);

@@ -24,9 +24,9 @@ use crate::texts::cli::Talk;
 use crate::texts::escape::{printable, restored_json};
 
 use super::destination::Destination;
-use super::engine::Build;
-use super::play::Reader;
-use super::stage::Staged;
+use super::engine_version::Build;
+use super::playback::Reader;
+use super::prepare::Staged;
 
 /// The version of the form.
 pub(super) const VERSION: u32 = 1;

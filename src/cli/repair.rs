@@ -4,11 +4,11 @@
 //! and the learner's own exercises. A record is taken only where it says more than the one that is
 //! known, so that repairing twice does nothing the second time, and repairing too early no harm.
 
+use crate::course::assets::{self, Desk};
 use crate::course::attempt::{MORE_SEEDS, first_seed};
 use crate::course::exercise::{Exercise, exercise};
 use crate::course::progress::{Progress, Record, State};
-use crate::course::salvage::salvage;
-use crate::course::shelf::{self, Desk};
+use crate::course::progress_recovery::salvage;
 use crate::course::{judge, more_seeds, work};
 use crate::kernel::OrderedMap;
 use crate::scenario::source::Sources as _;
@@ -17,11 +17,11 @@ use crate::texts::Lang;
 use crate::texts::course::Course;
 use crate::texts::learn::Learn;
 
-use super::desk::{self, PROGRESS};
+use super::console::{Paint, Screen};
 use super::exit::Exit;
 use super::learn::word;
-use super::screen::{Paint, Screen};
 use super::sources::Shelf;
+use super::workspace::{self, PROGRESS};
 
 /// Where a record was found again.
 enum Origin {
@@ -59,7 +59,7 @@ impl Mended {
     /// Errors: the exercise itself is wrong, and why.
     fn look(&mut self, exercise: &Exercise, lang: Lang) -> Result<(), String> {
         let id = &exercise.id;
-        if self.progress.state(id) == State::Done || !desk::is_edited(exercise) {
+        if self.progress.state(id) == State::Done || !workspace::is_edited(exercise) {
             return Ok(());
         }
         let known = self.progress.exercises.get(id).cloned().unwrap_or_default();
@@ -75,16 +75,16 @@ impl Mended {
 /// Errors: a file that cannot be read or written, after the complaint.
 pub(super) fn repair(screen: &mut Screen) -> Result<Exit, Exit> {
     let lang = screen.lang;
-    let (progress, aside) = desk::readable().map_err(|it| it.told(screen))?;
+    let (progress, aside) = workspace::readable().map_err(|it| it.told(screen))?;
     if let Some(aside) = aside {
         screen.complain(&Learn::Aside.fill(lang, &[("file", PROGRESS), ("aside", aside.as_str())]));
     }
     let mut mended = Mended { progress, ..Mended::default() };
     let known = mended.progress.clone();
-    for name in desk::asides().map_err(|it| it.told(screen))? {
+    for name in workspace::asides().map_err(|it| it.told(screen))? {
         let readable =
-            |bytes: Vec<u8>| super::later::refuse_progress(&name, &bytes).map(|()| bytes);
-        match desk::bytes(&name).and_then(readable) {
+            |bytes: Vec<u8>| super::later_formats::refuse_progress(&name, &bytes).map(|()| bytes);
+        match workspace::bytes(&name).and_then(readable) {
             Ok(bytes) => mended.salvage(&name, &bytes),
             // The others may hold what this one does.
             Err(trouble) => {
@@ -92,14 +92,14 @@ pub(super) fn repair(screen: &mut Screen) -> Result<Exit, Exit> {
             }
         }
     }
-    for id in shelf::exercise_ids() {
+    for id in assets::exercise_ids() {
         let Some(exercise) = exercise(id).and_then(|loaded| loaded.value) else { continue };
         if let Err(why) = mended.look(&exercise, lang) {
             screen.complain(&format!("{id}: {}", Course::Broken.fill(lang, &[("why", why)])));
         }
     }
     if !mended.from.is_empty() {
-        desk::save_better(&mended.progress).map_err(|it| it.told(screen))?;
+        workspace::save_better(&mended.progress).map_err(|it| it.told(screen))?;
     }
     told(&mended, &known, screen);
     Ok(Exit::Fine)

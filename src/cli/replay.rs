@@ -15,16 +15,16 @@ use crate::texts::cli::Talk;
 use crate::texts::compatibility::Compatibility;
 use crate::texts::verdict::Replays;
 
-use super::engine::Build;
+use super::console::{Paint, Screen};
+use super::engine_version::Build;
 use super::exit::Exit;
-use super::form;
-use super::play::{Reader, play};
+use super::io_errors::reason;
+use super::number_format;
+use super::options::ReplayWishes;
+use super::playback::{Reader, play};
+use super::prepare::{begin, load_named};
 use super::recording::Recording;
-use super::refusal::reason;
-use super::screen::{Paint, Screen};
 use super::sources::Shelf;
-use super::stage::{begin, load_named};
-use super::wishes::ReplayWishes;
 
 /// Reads along: compares every event and keeps every digest.
 struct Comparer {
@@ -152,7 +152,7 @@ fn told_same(run: &Run, comparer: &Comparer, screen: &mut Screen) {
     let lang = screen.lang;
     let args = [
         ("count", comparer.found.len().to_string()),
-        ("end", form::moment(lang, run.now())),
+        ("end", number_format::moment(lang, run.now())),
         ("digest", run.sim().digest().to_string()),
     ];
     let sign = screen.mark(true);
@@ -165,14 +165,16 @@ fn told_different(found: Option<&Difference>, comparer: &Comparer, screen: &mut 
     screen.wrapped(&format!("{sign} "), Replays::Differs.text(lang), Paint::Bad, 2);
     if let Some(found) = found {
         let args = [
-            ("after", form::moment(lang, at(found.after_ns))),
-            ("at", form::moment(lang, at(found.at_ns))),
+            ("after", number_format::moment(lang, at(found.after_ns))),
+            ("at", number_format::moment(lang, at(found.at_ns))),
         ];
         screen.wrapped("  ", &Replays::Between.fill(lang, &args), Paint::Plain, 4);
         for (label, mark) in [(Replays::Recorded, &found.recorded), (Replays::Found, &found.found)]
         {
-            let args =
-                [("digest", mark.digest.clone()), ("delivered", form::count(lang, mark.delivered))];
+            let args = [
+                ("digest", mark.digest.clone()),
+                ("delivered", number_format::count(lang, mark.delivered)),
+            ];
             let text = format!("{}: {}", label.text(lang), Replays::Checkpoint.fill(lang, &args));
             screen.wrapped("    ", &text, Paint::Plain, 6);
         }

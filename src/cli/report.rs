@@ -12,9 +12,9 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::Verdict;
 
-use super::demands;
 use super::exit::Exit;
-use super::stage::{Staged, again};
+use super::expectations;
+use super::prepare::{Staged, again};
 pub(super) use crate::tell::cause::{nearest_cause, sentence};
 use crate::tell::{drain, verdict as words};
 
@@ -131,7 +131,7 @@ fn expectations(run: &Run, report: &Report, lang: Lang) -> Value {
         let mut value = json!({
             "kind": expectation.word(),
             "note": expectation.note(),
-            "expected": demands::sentence(expectation, lang),
+            "expected": expectations::sentence(expectation, lang),
             "held": !outcome.is_broken(),
             "open": report.verdict.expectation(number) == Status::Inconclusive,
         });

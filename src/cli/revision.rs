@@ -2,16 +2,16 @@
 
 use std::path::Path;
 
+use crate::course::assets::Desk;
 use crate::course::revision::{self, FINGERPRINT_FILE, Revision, TASK_FILE, beside};
-use crate::course::shelf::Desk;
 use crate::course::{Exercise, work};
 use crate::scenario::source::Sources as _;
 use crate::texts::Key as _;
 use crate::texts::compatibility::Compatibility;
 
-use super::desk;
-use super::screen::{Paint, Screen};
+use super::console::{Paint, Screen};
 use super::sources::Shelf;
+use super::workspace;
 
 /// Records the current revision, just before an exercise is laid out, unless the learner's file
 /// `own` may be of another one. `companion` is a file that every version lays out beside it.
@@ -23,7 +23,7 @@ pub(super) fn record(exercise: &Exercise, own: &str, companion: &str) {
     let disk = Shelf::new(exercise.lang);
     let is_new = !exists(own);
     if is_new && disk.read(&task).is_ok_and(|text| !revision::is_current_task(exercise, &text)) {
-        let _ = desk::put_away(&task);
+        let _ = workspace::put_away(&task);
     }
     let is_current = || {
         let folder = Revision::of_folder(exercise, &disk);
@@ -31,7 +31,7 @@ pub(super) fn record(exercise: &Exercise, own: &str, companion: &str) {
         own.is_some() && folder.with_work(exercise, own.as_ref()) == Revision::Current
     };
     if is_new || !exists(&file) && (!exists(companion) || is_current()) {
-        let _ = desk::put(&file, &format!("{}\n", revision::fingerprint(exercise)));
+        let _ = workspace::put(&file, &format!("{}\n", revision::fingerprint(exercise)));
     }
 }
 

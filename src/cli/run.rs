@@ -13,15 +13,15 @@ use crate::lab::Run;
 use crate::texts::Key as _;
 use crate::texts::cli::Talk;
 
+use super::console::Screen;
 use super::exit::Exit;
+use super::io_errors::reason;
 use super::narrate::Narrator;
-use super::play::{Reader, play};
+use super::options::RunWishes;
+use super::playback::{Reader, play};
+use super::prepare::{Staged, begin, load_given};
 use super::recording::Writer;
-use super::refusal::reason;
-use super::screen::Screen;
-use super::stage::{Staged, begin, load_given};
-use super::wishes::RunWishes;
-use super::{destination, form, report, verdict};
+use super::{destination, number_format, report, verdict};
 
 /// Plays, tells, judges.
 pub(super) fn run(wishes: &RunWishes, screen: &mut Screen) -> Exit {
@@ -96,8 +96,8 @@ fn tell(
 
 fn took(run: &Run, real: Span, screen: &mut Screen) {
     let lang = screen.lang;
-    let simulated = form::span(lang, run.now().since(SimTime::ZERO));
-    let args = [("virtual", simulated), ("real", form::span(lang, real))];
+    let simulated = number_format::span(lang, run.now().since(SimTime::ZERO));
+    let args = [("virtual", simulated), ("real", number_format::span(lang, real))];
     screen.talk(&Talk::Took.fill(lang, &args));
 }
 

@@ -9,7 +9,7 @@ use std::path::Path;
 use crate::dashboard::app::App;
 
 use super::atomic;
-use super::desk::{Trouble, trouble};
+use super::workspace::{Trouble, trouble};
 
 /// Where the session that changed last is kept.
 pub(super) const SESSION: &str = ".prova/oturum.ron";
@@ -71,7 +71,7 @@ impl Session {
         let former = former();
         let number = former.last().map_or(2, |(number, _)| number.saturating_add(1));
         let aside = numbered(number);
-        if let Err(why) = super::later::refuse_session(SESSION, &other) {
+        if let Err(why) = super::later_formats::refuse_session(SESSION, &other) {
             let own = self.beside.take().filter(|_| self.written.is_some());
             let (file, _) = self.beside.insert(own.unwrap_or((aside, why)));
             atomic::replace(Path::new(file), text.as_bytes())?;

@@ -9,9 +9,9 @@ use crate::texts::diagnostics::settings::Origin;
 use crate::texts::settings::Listing;
 use crate::texts::{Key as _, Lang};
 
+use super::console::{Paint, Screen};
 use super::exit::Exit;
-use super::screen::{Paint, Screen};
-use super::wishes::SettingsWishes;
+use super::options::SettingsWishes;
 
 /// Lists what matches the filter. Without a filter, only JSON has the many names that are not simulated.
 pub(super) fn settings(wishes: &SettingsWishes, screen: &mut Screen) -> Exit {

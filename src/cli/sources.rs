@@ -12,7 +12,7 @@ use std::cell::RefCell;
 use std::path::Path;
 use std::process::Command;
 
-use crate::course::shelf;
+use crate::course::assets;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::encoding::{Decoded, decode};
 use crate::scenario::load::{KUSTOMIZED, is_like_a_scenario, is_manifest};
@@ -22,7 +22,7 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
 
-use super::refusal::reason;
+use super::io_errors::reason;
 use super::text_file;
 
 /// What `prova` alone plays.
@@ -30,11 +30,11 @@ pub(super) const DEFAULT: &str = "node-failure";
 
 /// The short names of the built-in scenarios.
 pub(super) fn built_in_names() -> impl Iterator<Item = String> {
-    shelf::scenarios().into_iter().map(|(name, _)| name)
+    assets::scenarios().into_iter().map(|(name, _)| name)
 }
 
 fn built_in(name: &str) -> Option<&'static str> {
-    shelf::text(name).filter(|_| name.starts_with("scenarios/"))
+    assets::text(name).filter(|_| name.starts_with("scenarios/"))
 }
 
 /// Texts, and what was read of them so far.
@@ -108,7 +108,7 @@ impl Shelf {
     /// which the exercise came, as it does for `prova learn`.
     fn behind_desk(&self, name: &str) -> Option<String> {
         let on_desk = |read: &String| {
-            read.strip_prefix(shelf::DESK).is_some_and(|rest| rest.starts_with('/'))
+            read.strip_prefix(assets::DESK).is_some_and(|rest| rest.starts_with('/'))
         };
         let from_desk = self.read.borrow().keys().any(on_desk);
         built_in(&format!("scenarios/{name}")).filter(|_| from_desk).map(str::to_owned)

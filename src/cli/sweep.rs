@@ -19,11 +19,11 @@ use crate::texts::Lang;
 use crate::texts::cli::Talk;
 use crate::texts::verdict::{Results, Sweeps, Verdict};
 
+use super::console::{Paint, Screen};
 use super::exit::Exit;
-use super::screen::{Paint, Screen};
-use super::stage::{Staged, again, load_given};
-use super::wishes::{Form, SweepWishes};
-use super::{demands, form, panics, report, verdict};
+use super::options::{Form, SweepWishes};
+use super::prepare::{Staged, again, load_given};
+use super::{expectations, number_format, panics, report, verdict};
 
 /// Most seeds of one sweep.
 const SEEDS_MAX: u64 = crate::scenario::limits::SEEDS;
@@ -126,7 +126,9 @@ fn seeds(text: &str, lang: Lang) -> Result<RangeInclusive<u64>, String> {
         return Err(bad());
     }
     if last - first >= SEEDS_MAX {
-        return Err(Talk::TooManySeeds.fill(lang, &[("most", form::count(lang, SEEDS_MAX))]));
+        return Err(
+            Talk::TooManySeeds.fill(lang, &[("most", number_format::count(lang, SEEDS_MAX))])
+        );
     }
     Ok(first..=last)
 }
@@ -228,7 +230,7 @@ fn to_text(staged: &Staged, result: &Sweep, measures: &[&Measure], screen: &mut 
 /// The distribution in two lines, each value divided by `size`.
 fn shape_lines(shape: &Distribution, size: f64, screen: &mut Screen) {
     let lang = screen.lang;
-    let number = |value: f64| form::number(lang, value / size);
+    let number = |value: f64| number_format::number(lang, value / size);
     let n = shape.n.to_string();
     let cells = [
         (Sweeps::Count.text(lang), n),
@@ -271,7 +273,7 @@ fn failures(staged: &Staged, result: &Sweep, screen: &mut Screen) {
             .map(|sample| sample.seed)
             .collect();
         if !broke.is_empty() {
-            let what = demands::title(&expectation.value, lang);
+            let what = expectations::title(&expectation.value, lang);
             let args = [("count", broke.len().to_string()), ("what", what)];
             screen.wrapped("  ", &Sweeps::BrokenOne.fill(lang, &args), Paint::Plain, 4);
             screen.wrapped(
@@ -315,7 +317,7 @@ fn counterexample(staged: &Staged, sample: &Sample, kept: &[usize], screen: &mut
     if let Some(broken) =
         sample.failed_expectations().next().and_then(|number| plan.expect.get(number))
     {
-        let what = [("what", demands::title(&broken.value, lang))];
+        let what = [("what", expectations::title(&broken.value, lang))];
         screen.wrapped("  ", &Sweeps::StillBroken.fill(lang, &what), Paint::Plain, 4);
     }
 }
@@ -375,7 +377,7 @@ fn to_json(
         .failed()
         .map(|sample| {
             let broken = sample.broken.iter().filter_map(|number| staged.plan.expect.get(*number));
-            let broken: Vec<String> = broken.map(|one| demands::title(&one.value, lang)).collect();
+            let broken: Vec<String> = broken.map(|one| expectations::title(&one.value, lang)).collect();
             json!({"seed": sample.seed, "broken": broken, "down": sample.down, "violations": sample.violations})
         })
         .collect();

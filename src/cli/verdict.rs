@@ -14,9 +14,9 @@ use crate::texts::Key as _;
 use crate::texts::cli::Talk;
 use crate::texts::verdict::{Compares, Results, Verdict};
 
-use super::screen::{Paint, Screen};
-use super::stage::{Staged, again};
-use super::{demands, form, report, sights};
+use super::console::{Paint, Screen};
+use super::prepare::{Staged, again};
+use super::{expectations, number_format, observed_values, report};
 
 /// Columns of the labels.
 const LABEL: usize = 20;
@@ -139,9 +139,9 @@ fn expectations(run: &Run, end: &Report, screen: &mut Screen) {
         if !folding.shows(status) {
             continue;
         }
-        let mut title = demands::title(&expectation.value, lang);
+        let mut title = expectations::title(&expectation.value, lang);
         if let (Status::Passed, Outcome::Held(Some(at))) = (status, outcome) {
-            title = format!("{title} ({})", form::moment(lang, *at));
+            title = format!("{title} ({})", number_format::moment(lang, *at));
         }
         marked(status, &title, screen);
         if let (Status::Failed, Outcome::Broken(finding)) = (status, outcome) {
@@ -179,15 +179,15 @@ fn findings(run: &Run, end: &Report, screen: &mut Screen) {
 fn broken(expectation: &Expectation, finding: &Finding, run: &Run, screen: &mut Screen) {
     let lang = screen.lang;
     if !expectation.note().is_empty() {
-        detail(screen, Verdict::Expected.text(lang), &demands::sentence(expectation, lang));
+        detail(screen, Verdict::Expected.text(lang), &expectations::sentence(expectation, lang));
     }
-    let what = sights::sentence(&finding.seen, lang);
-    let args = [("seen", what), ("at", form::moment(lang, finding.at))];
+    let what = observed_values::sentence(&finding.seen, lang);
+    let args = [("seen", what), ("at", number_format::moment(lang, finding.at))];
     detail(screen, Verdict::Seen.text(lang), &Verdict::SeenAt.fill(lang, &args));
     let Some(seen) = run.seen() else { return };
     let cause = report::nearest_cause(expectation, (finding.at, finding.about.as_ref()), seen);
     if let Some((at, text)) = cause.and_then(|id| report::sentence(id, seen, lang)) {
-        let args = [("at", form::moment(lang, at)), ("cause", text)];
+        let args = [("at", number_format::moment(lang, at)), ("cause", text)];
         detail(screen, Verdict::Cause.text(lang), &Verdict::CauseAt.fill(lang, &args));
     }
 }
@@ -226,8 +226,8 @@ fn unready(seen: &Observation, screen: &mut Screen) {
     let text = format!("{} ({})", Verdict::NotReady.text(lang), unready.len());
     heading(screen, &text);
     for pod in unready.iter().take(PODS_MAX) {
-        let why = super::state::why_not_ready(pod, &seen.model);
-        let name = super::state::name(Kind::Pod, &pod.metadata.key());
+        let why = super::object_state::why_not_ready(pod, &seen.model);
+        let name = super::object_state::name(Kind::Pod, &pod.metadata.key());
         let lead = if screen.look.plain { "  " } else { "  ○ " };
         screen.wrapped(lead, &format!("{name}: {why}"), Paint::Plain, 4);
     }
@@ -251,19 +251,19 @@ fn is_lost_with_machine(pod: &Pod, seen: &Observation) -> bool {
 
 fn counts(plan: &Plan, seen: &Observation, end: &Report, screen: &mut Screen) {
     let lang = screen.lang;
-    let number = |number: u64| form::count(lang, number);
+    let number = |number: u64| number_format::count(lang, number);
     heading(screen, Verdict::Counts.text(lang));
-    row(screen, Verdict::VirtualTime.text(lang), &form::moment(lang, end.end));
+    row(screen, Verdict::VirtualTime.text(lang), &number_format::moment(lang, end.end));
     row(screen, Verdict::Delivered.text(lang), &number(end.delivered));
     if plan.by_hand.is_some() {
         row(screen, Compares::Actions.text(lang), &number(seen.upkeep.actions));
-        let downtime = form::span(lang, seen.upkeep.downtime(end.end));
+        let downtime = number_format::span(lang, seen.upkeep.downtime(end.end));
         row(screen, Compares::Downtime.text(lang), &downtime);
     } else {
         cluster(seen, end.end, screen);
     }
     for (service, counts) in &seen.metrics.requests {
-        let share = form::percent(lang, counts.availability());
+        let share = number_format::percent(lang, counts.availability());
         let args = [
             ("served", number(counts.served)),
             ("lost", number(counts.lost())),
@@ -277,7 +277,7 @@ fn counts(plan: &Plan, seen: &Observation, end: &Report, screen: &mut Screen) {
 /// Pods, and what etcd did.
 fn cluster(seen: &Observation, now: SimTime, screen: &mut Screen) {
     let lang = screen.lang;
-    let number = |number: u64| form::count(lang, number);
+    let number = |number: u64| number_format::count(lang, number);
     let (there, ready) = report::pods(seen, false);
     let of = |counts: &crate::kernel::OrderedMap<Kind, u64>| {
         counts.get(&Kind::Pod).copied().unwrap_or(0)
@@ -298,7 +298,7 @@ fn cluster(seen: &Observation, now: SimTime, screen: &mut Screen) {
     let args = [
         ("revisions", number(u64::try_from(seen.model.writes()).unwrap_or(0))),
         ("elections", number(seen.metrics.elections)),
-        ("leaderless", form::span(lang, leaderless)),
+        ("leaderless", number_format::span(lang, leaderless)),
     ];
     row(screen, Verdict::Writes.text(lang), &Verdict::WritesText.fill(lang, &args));
 }
@@ -310,7 +310,7 @@ fn bookmarks(plan: &Plan, end: &Report, screen: &mut Screen) {
     }
     heading(screen, Verdict::Bookmarks.text(lang));
     for (number, mark) in plan.bookmarks.iter().enumerate() {
-        let at = end.bookmarks.get(&number).map(|at| form::moment(lang, *at));
+        let at = end.bookmarks.get(&number).map(|at| number_format::moment(lang, *at));
         let at = at.unwrap_or_else(|| Verdict::NotReached.text(lang).to_owned());
         row(screen, &mark.name.value, &format!("{at:>11}  {}", mark.note));
     }

@@ -18,19 +18,19 @@ use std::time::SystemTime;
 
 use rayon::prelude::*;
 
+use crate::course::assets::Desk;
 use crate::course::attempt::{MORE_SEEDS, attempt, on_seed};
 use crate::course::exercise::spoken;
-use crate::course::shelf::Desk;
-use crate::course::{Exercise, read, work};
+use crate::course::{Exercise, deserialize, work};
 use crate::dashboard::app::{App, News};
-use crate::dashboard::model::Role;
+use crate::dashboard::page_model::Role;
 use crate::scenario::source::Sources as _;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::task::Task;
 
-use super::desk;
 use super::sources::Shelf;
+use super::workspace;
 
 /// The exercise whose file is watched, if one is.
 #[derive(Debug)]
@@ -92,7 +92,7 @@ impl Watch {
         self.open = None;
         let lang = app.look().lang;
         let Some(exercise) = spoken(id, lang).and_then(|loaded| loaded.value) else { return };
-        if let Err(trouble) = desk::lay_out(&exercise) {
+        if let Err(trouble) = workspace::lay_out(&exercise) {
             app.news(News::Wrong(trouble.text(lang)));
             return;
         }
@@ -113,7 +113,7 @@ impl Watch {
     pub(super) fn again(&mut self, app: &mut App) {
         let Some(open) = &mut self.open else { return };
         let lang = app.look().lang;
-        match desk::reset(&open.exercise) {
+        match workspace::reset(&open.exercise) {
             Ok(old) => {
                 open.modified = modified(&open.file);
                 let old = old.unwrap_or_else(|| "-".to_owned());
@@ -199,7 +199,7 @@ impl Job {
         let send = |news: News| drop(sender.send((self.number, news)));
         let disk = Shelf::new(lang);
         let loaded = work(exercise, &self.file, &Desk { disk: &disk });
-        let wrong = read::errors(&loaded, lang);
+        let wrong = deserialize::errors(&loaded, lang);
         let Some(own) = loaded.value else {
             send(News::Wrong(wrong));
             return;

@@ -3,7 +3,7 @@
 //!
 //! It keeps the laws of the map: quiet when well, and colour only where the way ends.
 
-use super::model::{Role, Target, Text};
+use super::page_model::{Role, Target, Text};
 
 /// A sentence, and the way that it speaks of. It stands at the top of its page and stays in sight.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -14,13 +14,13 @@ use crate::scenario::format::LaterVersion;
 use crate::scenario::ron;
 use crate::scenario::source::{FileId, Files, Place, Span};
 use crate::scenario::suggest::nearest;
-use crate::scenario::tree::Node;
-use crate::scenario::tree::de::{self, Cx};
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::Node;
+use crate::scenario::syntax_tree::de::{self, Cx};
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::{Label, keys as codes, ron as ron_codes};
 use crate::texts::{Pair, fold};
 
-use super::bindings::{BINDINGS, Command, row_named, row_names};
+use super::key_bindings::{BINDINGS, Command, row_named, row_names};
 use super::keymap::{Keymap, view_of};
 use super::keys::{Key, Press, named, names};
 use super::views::VIEWS;
@@ -251,7 +251,7 @@ fn stay(command: Command, press: Press) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::render::all_to_text;
+    use crate::scenario::render_diagnostics::all_to_text;
     use crate::texts::Lang;
 
     fn own(keys: &str) -> Loaded<Keymap> {

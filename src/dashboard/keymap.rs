@@ -6,7 +6,7 @@
 use crate::kernel::OrderedMap;
 use crate::texts::{Key as TextKey, Lang, Pair, fill, holes};
 
-use super::bindings::{BINDINGS, Command, binding_of};
+use super::key_bindings::{BINDINGS, Command, binding_of};
 use super::keys::{Key, Press};
 use super::views::VIEWS;
 

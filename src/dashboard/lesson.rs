@@ -5,13 +5,13 @@ use crate::course::chapter::{Head, Passage as Told, ProseBlock};
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::lab::Mark;
 use crate::scenario::file::Bookmark;
-use crate::tell::form;
+use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::screen::Say;
 use crate::texts::{Lang, fold};
 
 use super::keymap::Words;
-use super::model::{Block, Page, Passage, Role, Target, Text};
+use super::page_model::{Block, Page, Passage, Role, Target, Text};
 
 /// Moments of two runs that lie closer together are the same for a chapter, which rounds to seconds.
 const ALIKE: Span = Span::millis(100);
@@ -201,11 +201,14 @@ impl<'r> Reading<'r> {
         let (at, then) = (self.at(name), moment_of(original, name));
         let mut lines = Vec::new();
         if let Some((then, at)) = then.zip(at) {
-            let args = [("then", form::moment(lang, then)), ("at", form::moment(lang, at))];
+            let args = [
+                ("then", number_format::moment(lang, then)),
+                ("at", number_format::moment(lang, at)),
+            ];
             lines.push(Text::new(Role::Strong, Say::BranchMoment.fill(lang, &args)));
             let before = Reading { marks: original, ..*self }.since(name, then);
             if let Some(((since, came), (_, took))) = self.since(name, at).zip(before) {
-                let [came, took] = [came, took].map(|own| form::span(lang, own));
+                let [came, took] = [came, took].map(|own| number_format::span(lang, own));
                 let args = [("since", since), ("came", &came), ("took", &took)];
                 lines.push(Text::plain(Say::BranchTook.fill(lang, &args)));
             }
@@ -236,10 +239,10 @@ impl<'r> Reading<'r> {
     fn came_of(&self, name: &str) -> Option<String> {
         let (lang, at) = (self.words.lang, self.at(name)?);
         let (since, span) = self.since(name, at)?;
-        let came = form::span(lang, span);
+        let came = number_format::span(lang, span);
         Some(match self.bets.get(name) {
             Some(bet) => {
-                let args = [("bet", form::short(lang, *bet)), ("came", came)];
+                let args = [("bet", number_format::short(lang, *bet)), ("came", came)];
                 Say::BetCame.fill(lang, &args)
             }
             None => {
@@ -318,7 +321,7 @@ fn moment(
     };
     match at {
         Some(at) => {
-            let label = format!("{} · {own}", form::moment(lang, at));
+            let label = format!("{} · {own}", number_format::moment(lang, at));
             (Some(Target::Moment(at)), label)
         }
         None => (None, Say::NotReached.fill(lang, &[("name", own)])),

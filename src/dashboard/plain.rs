@@ -3,15 +3,15 @@
 //! It is the same screen: every page that is seen is said, whole. A number chooses what its
 //! sentence speaks of.
 
-use crate::tell::form;
+use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::screen::Say;
 use crate::texts::escape::printable;
 
 use super::app::Focus;
 use super::screen::Screen;
-use super::speak::{Spoken, spoken};
-use super::stops::Stop;
+use super::screen_reader::{Spoken, spoken};
+use super::selectable_lines::Stop;
 
 /// The sentences of a screen.
 #[must_use]
@@ -90,10 +90,11 @@ fn all(screen: &Screen) -> Vec<Said> {
         said.extend(own.map(on(panel.focus)));
     }
     if let Some(strip) = &screen.strip {
-        let args = [("now", form::moment(lang, strip.now)), ("end", strip.end_words(lang))];
+        let args =
+            [("now", number_format::moment(lang, strip.now)), ("end", strip.end_words(lang))];
         said.push(plain(Say::SpokenStrip.fill(lang, &args)));
         for mark in &strip.marks {
-            let args = [("at", form::moment(lang, mark.at)), ("name", mark.name.clone())];
+            let args = [("at", number_format::moment(lang, mark.at)), ("name", mark.name.clone())];
             let key = if mark.at > strip.known { Say::SpokenAhead } else { Say::SpokenMark };
             said.push(plain(key.fill(lang, &args)));
         }

@@ -8,14 +8,14 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::kernel::SimTime;
 use crate::lab::MarkKind;
-use crate::tell::form;
+use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::picture::Label;
 
 use super::app::Focus;
-use super::model::{Page, Text, Tier};
-use super::stops::Stop;
+use super::page_model::{Page, Text, Tier};
+use super::selectable_lines::Stop;
 
 /// A screen.
 #[derive(Clone, Debug)]
@@ -144,7 +144,7 @@ impl Strip {
             secs if secs >= 120 && secs.is_multiple_of(60) => {
                 Label::Minutes.fill(lang, &[("count", (secs / 60).to_string())])
             }
-            _ => form::short(lang, self.end.since(SimTime::ZERO)),
+            _ => number_format::short(lang, self.end.since(SimTime::ZERO)),
         }
     }
 }

@@ -14,8 +14,8 @@ use ratatui::style::{Color, Modifier, Style};
 
 use crate::texts::Pair;
 
-use super::inks::{BLACK, DARK, Inks, LIGHT, SIXTEEN};
-use super::model::Role;
+use super::colors::{BLACK, DARK, Inks, LIGHT, SIXTEEN};
+use super::page_model::Role;
 
 /// What roles look like.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

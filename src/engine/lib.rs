@@ -3,6 +3,7 @@
 //! Nothing here knows of files, terminals, scenarios or people. All layers are described in
 //! the package `prova` (`src/lib.rs`).
 
+mod aliases;
 pub mod apiserver;
 pub mod autoscaler;
 pub mod client;

@@ -6,12 +6,12 @@
 use super::OrderedMap;
 
 use super::actor::{ActorId, Event, EventId, KernelNote, LostWhy, Message, Noted, Slot};
-use super::chance::{Chance, Purpose, Stream};
 use super::digest::Digest;
 use super::links::{Links, Passage};
+use super::livelock::Standstill;
 use super::queue::Queue;
+use super::random::{Chance, Purpose, Stream};
 use super::sim::ActorState;
-use super::standstill::Standstill;
 use super::time::{SimTime, Span};
 
 /// Everything of a run but the actors' own state.

@@ -12,55 +12,55 @@
 //! | `actor` | addresses, life numbers, events, timers |
 //! | `cx` | the context of a handler: now, send, after, chance, note |
 //! | `sim` | the loop, crash, pause, resume, restart |
-//! | `chance` | random numbers, one stream per (seed, actor, purpose) |
-//! | `dist` | integer, table-driven distributions |
+//! | `random` | random numbers, one stream per (seed, actor, purpose) |
+//! | `distributions` | integer, table-driven distributions |
 //! | `links` | sites, latency, loss, partitions |
 //! | `digest` | the digest of a run |
-//! | `standstill` | livelock detection |
+//! | `livelock` | livelock detection |
 //! | `fixed_map` | a look-up table that offers no iteration |
-//! | `ordered` | an ordered map and set that compile to little code |
-//! | `shared` `few` | a copy-on-write value; a shared short list |
-//! | `shared_map` `sorted_map` `chunks` | a look-up table, a sorted map and a list, cheap to clone |
+//! | `ordered_map` | an ordered map and set that compile to little code |
+//! | `copy_on_write` `shared_list` | a copy-on-write value; a shared short list |
+//! | `shared_map` `sorted_map` `chunked_list` | a look-up table, a sorted map and a list, cheap to clone |
 //!
 //! Floor: 0
 //! Imports: nothing
 
 mod actor;
-mod chance;
-mod chunks;
+mod chunked_list;
+mod copy_on_write;
 mod cx;
 mod digest;
-mod dist;
-mod few;
+mod distribution_tables;
+mod distributions;
 mod fixed_map;
 mod links;
-mod ordered;
+mod livelock;
+mod ordered_map;
 mod queue;
-mod shared;
+mod random;
+mod shared_list;
 mod shared_map;
 mod sim;
 mod sorted_map;
-mod standstill;
-mod tables;
 mod time;
 
 pub use actor::{
     ActorId, Event, EventId, KernelNote, LostWhy, Message, Noted, Slot, Ticket, Timer,
 };
-pub use chance::{Chance, Purpose, Stream};
-pub use chunks::Chunks;
+pub use chunked_list::Chunks;
+pub use copy_on_write::Shared;
 pub use cx::{Core, Cx, Detail};
 pub use digest::Digest;
-pub use dist::Dist;
-pub use few::Few;
+pub use distributions::Dist;
 pub use fixed_map::FixedMap;
 pub use hashbrown::Equivalent;
 pub use links::{CutId, LinkSpec, Links, SiteId};
-pub use ordered::{Iter, Members, OrderedMap, OrderedSet};
+pub use livelock::Standstill;
+pub use ordered_map::{Iter, Members, OrderedMap, OrderedSet};
 pub use queue::Queue;
-pub use shared::Shared;
+pub use random::{Chance, Purpose, Stream};
+pub use shared_list::Few;
 pub use shared_map::SharedMap;
 pub use sim::{ActorState, Observer, Quiet, Sim, Start, World};
 pub use sorted_map::SortedMap;
-pub use standstill::Standstill;
 pub use time::{ParseSpanError, SimTime, Span};

@@ -17,8 +17,8 @@ use petgraph::algo::astar;
 use petgraph::graph::{NodeIndex, UnGraph};
 
 use super::actor::Slot;
-use super::chance::{Chance, Purpose, Stream};
 use super::fixed_map::FixedMap;
+use super::random::{Chance, Purpose, Stream};
 use super::time::{SimTime, Span};
 
 /// A place in the topology: a host, a rack, a zone.

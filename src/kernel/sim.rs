@@ -4,12 +4,12 @@
 use super::OrderedMap;
 
 use super::actor::{ActorId, Event, EventId, KernelNote, LostWhy, Message, Noted, Slot};
-use super::chance::Chance;
 use super::cx::{Core, Cx, Detail, Living};
 use super::digest::Digest;
 use super::links::{CutId, Links};
+use super::livelock::{DELIVERIES_MAX, Standstill};
 use super::queue::Queue;
-use super::standstill::{DELIVERIES_MAX, Standstill};
+use super::random::Chance;
 use super::time::{SimTime, Span};
 
 /// What plays on the stage: all actors and the routing between them.

@@ -16,7 +16,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use triomphe::Arc;
 
-use super::chunks::Chunks;
+use super::chunked_list::Chunks;
 
 /// The most keys of a piece. Larger pieces make clones cheaper and first writes after a clone
 /// dearer. Unit: keys.

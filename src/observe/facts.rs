@@ -26,10 +26,10 @@ use crate::wire::api::{ApiReply, CallId, WatchChange};
 use crate::wire::etcd::Revision;
 
 use super::calls::{begun, ended};
-use super::harm::Harms;
+use super::causal_graph::Web;
+use super::fault_impact::Harms;
 use super::model::Change;
 use super::notable::{is_backstage, is_notable, matters, restarted};
-use super::web::Web;
 use causes::Story;
 
 /// The number of a fact.

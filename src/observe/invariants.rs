@@ -18,10 +18,10 @@ use crate::kernel::Noted;
 use crate::kernel::SimTime;
 use crate::kernel::{EventId, OrderedMap, SharedMap};
 use crate::wire::Note;
-use crate::wire::note::{RaftNote, RaftRole};
+use crate::wire::observer_notes::{RaftNote, RaftRole};
 
 use super::model::{Change, Model};
-use super::terms::Terms;
+use super::raft_terms::Terms;
 
 /// A law that was broken.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,27 +6,27 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `model` | the committed truth: all objects at the last revision, as etcd decided them |
-//! | `tally` | its pods by node and state, kept up with every change |
-//! | `owned` `slices` | its pods by controller, its EndpointSlices by Service, kept up with every change |
+//! | `pod_counts` | its pods by node and state, kept up with every change |
+//! | `pods_by_owner` `endpoint_slices` | its pods by controller, its EndpointSlices by Service, kept up with every change |
 //! | `backlog` | its pods that wait or fail and its rollouts, kept up with every change |
-//! | `folders` | etcd's keys by folder, where they are too many to be counted at every look |
-//! | `facts` `notable` `web` | notable facts, and which caused which |
-//! | `disks` | what programs have written, by where it lies |
+//! | `key_prefixes` | etcd's keys by folder, where they are too many to be counted at every look |
+//! | `facts` `notable` `causal_graph` | notable facts, and which caused which |
+//! | `volume_data` | what programs have written, by where it lies |
 //! | `calls` | which messages begin and end a call |
-//! | `flow` | requests second by second, and of late by machine |
-//! | `ways` | the whole way of each client's last requests, and which pods answered |
-//! | `harm` | which fault silences whom |
-//! | `story` | what a fact says, in words for programs and named values |
-//! | `tape` `chore` | the last messages and API calls, one by one; what timers are for |
+//! | `request_rates` | requests second by second, and of late by machine |
+//! | `request_paths` | the whole way of each client's last requests, and which pods answered |
+//! | `fault_impact` | which fault silences whom |
+//! | `fact_fields` | what a fact says, in words for programs and named values |
+//! | `message_log` `timer_names` | the last messages and API calls, one by one; what timers are for |
 //! | `alarm` | when etcd is full |
 //! | `trace` | facts as JSON lines |
-//! | `trail` | the audit trail as JSON |
+//! | `audit_log` | the audit trail as JSON |
 //! | `metrics` `latency` | counts and durations: requests, leaderless time, recovery |
 //! | `journal` | the latest changes, for readers that evaluate incrementally |
-//! | `history` | what clients asked etcd and were told |
-//! | `upkeep` | commands that people typed, and how long the shop was closed |
-//! | `invariants` `terms` | laws of Raft and of the cluster, checked at every step |
-//! | `why` | chains of causes in answer to "why is this so?" |
+//! | `etcd_history` | what clients asked etcd and were told |
+//! | `operating_cost` | commands that people typed, and how long the shop was closed |
+//! | `invariants` `raft_terms` | laws of Raft and of the cluster, checked at every step |
+//! | `causal_chain` | chains of causes in answer to "why is this so?" |
 //!
 //! Causes: every event names the event that sent it. Most events are not notable, so each one
 //! inherits the nearest notable fact from its cause. Three ways would lead to a stranger, and are
@@ -43,55 +43,55 @@ extern crate self as observe;
 use prova_engine::{api, cluster, kernel, raft, wire};
 
 mod alarm;
+mod audit_log;
 mod backlog;
 mod calls;
-mod chore;
-mod disks;
+mod causal_chain;
+mod causal_graph;
+mod endpoint_slices;
+mod etcd_history;
+mod fact_fields;
 mod facts;
-mod flow;
-mod folders;
-mod harm;
-mod history;
+mod fault_impact;
 mod invariants;
 #[doc(hidden)]
 pub mod journal;
+mod key_prefixes;
 mod latency;
+mod message_log;
 mod metrics;
 mod model;
 mod notable;
-mod owned;
-mod slices;
-mod story;
-mod tally;
-mod tape;
-mod terms;
+mod operating_cost;
+mod pod_counts;
+mod pods_by_owner;
+mod raft_terms;
+mod request_paths;
+mod request_rates;
+mod timer_names;
 mod trace;
-mod trail;
-mod upkeep;
-mod ways;
-mod web;
-mod why;
+mod volume_data;
 
 #[doc(hidden)]
 pub use alarm::ETCD_FULL;
+pub use audit_log::audit_json;
 pub use backlog::Backlog;
-pub use disks::Disks;
+pub use causal_chain::{Reason, chain, explain, explain_held};
+pub use etcd_history::{History, Operation};
+pub use fact_fields::{Told, columns, lost_name, role_name, tell, used};
 pub use facts::{Fact, FactId, Facts, What};
-pub use flow::{Answers, Flow};
-pub use folders::{Folder, Folders};
-pub use history::{History, Operation};
 pub use invariants::{Invariants, Violation};
+pub use key_prefixes::{Folder, Folders};
 pub use latency::Latency;
+pub use message_log::{Call, Delivery, Tape};
 pub use metrics::{Metrics, RequestCounts};
 pub use model::{Change, Model, is_of_system};
-pub use story::{Told, columns, lost_name, role_name, tell, used};
-pub use tally::{Alike, Asked, Health, PodState, Tally};
-pub use tape::{Call, Delivery, Tape};
+pub use operating_cost::Upkeep;
+pub use pod_counts::{Alike, Asked, Health, PodState, Tally};
+pub use request_paths::{ClientWays, Way, Ways};
+pub use request_rates::{Answers, Flow};
 pub use trace::{TRACE_SCHEMA, trace_lines};
-pub use trail::audit_json;
-pub use upkeep::Upkeep;
-pub use ways::{ClientWays, Way, Ways};
-pub use why::{Reason, chain, explain, explain_held};
+pub use volume_data::Disks;
 
 use std::sync::Arc;
 
@@ -111,7 +111,7 @@ use crate::kernel::Slot;
 use crate::wire::Msg;
 use crate::wire::Note;
 use crate::wire::audit::AuditEvent;
-use crate::wire::note::{AppliedRevision, RaftNote};
+use crate::wire::observer_notes::{AppliedRevision, RaftNote};
 use journal::{Entry, Journal};
 
 /// Everything that is observed of one run; a value, like the run itself.
@@ -259,7 +259,9 @@ impl Observation {
         self.changes += u64::from(matters(&noted.note));
         if let Note::Request(request) = &noted.note {
             self.flow.note(noted.at, request, (&self.model, &self.directory));
-            if request.lost.is_none() && flow::is_near(request, &self.model, &self.directory) {
+            if request.lost.is_none()
+                && request_rates::is_near(request, &self.model, &self.directory)
+            {
                 self.metrics.near(request);
             }
             if let Some(pod) = request.pod.as_ref().filter(|_| request.keeps) {

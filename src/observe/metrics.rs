@@ -13,7 +13,7 @@ use crate::kernel::SimTime;
 use crate::kernel::Span;
 use crate::kernel::{Chunks, OrderedMap, OrderedSet};
 use crate::wire::Note;
-use crate::wire::note::{RaftNote, RaftRole, RequestLost, RequestNote};
+use crate::wire::observer_notes::{RaftNote, RaftRole, RequestLost, RequestNote};
 
 use super::latency::Latency;
 use super::model::{Change, is_of_system};

@@ -22,12 +22,12 @@ use crate::kernel::SimTime;
 use crate::kernel::SortedMap;
 use crate::kernel::{OrderedMap, SharedMap};
 use crate::wire::etcd::{Revision, Value};
-use crate::wire::note::AppliedRevision;
+use crate::wire::observer_notes::AppliedRevision;
 
 use super::backlog::Backlog;
-use super::owned::Owned;
-use super::slices::Slices;
-use super::tally::Tally;
+use super::endpoint_slices::Slices;
+use super::pod_counts::Tally;
+use super::pods_by_owner::Owned;
 
 /// One object that changed.
 #[derive(Clone, Debug)]

@@ -10,7 +10,7 @@ use crate::api::reasons;
 use crate::cluster::{Directory, Role};
 use crate::kernel::KernelNote;
 use crate::wire::Note;
-use crate::wire::note::RaftNote;
+use crate::wire::observer_notes::RaftNote;
 
 use super::facts::{Fact, What};
 use super::model::Change;

@@ -9,8 +9,8 @@ use serde_json::{Map, Value};
 
 use crate::cluster::Directory;
 
+use super::fact_fields::tell;
 use super::facts::{FactId, Facts};
-use super::story::tell;
 
 /// The version of the lines' schema; it grows when a key changes its meaning.
 pub const TRACE_SCHEMA: u32 = 1;
@@ -20,7 +20,7 @@ pub const TRACE_SCHEMA: u32 = 1;
 pub fn trace_lines(facts: &Facts, id: FactId, directory: &Directory) -> Vec<String> {
     let Some(fact) = facts.get(id) else { return Vec::new() };
     let causes: Vec<Value> = facts.causes(id).map(|cause| cause.0.into()).collect();
-    let line = |told: super::story::Told| {
+    let line = |told: super::fact_fields::Told| {
         let mut map = Map::new();
         map.insert("v".into(), TRACE_SCHEMA.into());
         map.insert("n".into(), id.0.into());

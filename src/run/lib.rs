@@ -3,6 +3,7 @@
 //!
 //! The layers are described in the package `prova` (`src/lib.rs`).
 
+mod aliases;
 pub mod course;
 pub mod lab;
 pub mod tell;

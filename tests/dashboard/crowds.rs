@@ -8,7 +8,7 @@ use prova::dashboard::app::Look;
 use prova::kernel::SimTime;
 use prova::observe::Model;
 use prova::wire::etcd::Value;
-use prova::wire::note::AppliedRevision;
+use prova::wire::observer_notes::AppliedRevision;
 
 use crate::stage::{keys, open_text, screen_text};
 

@@ -3,7 +3,7 @@
 
 use prova::dashboard::app::{App, Look};
 use prova::dashboard::diagram::{Diagram, Passing};
-use prova::dashboard::model::Block;
+use prova::dashboard::page_model::Block;
 use prova::dashboard::plain::sentences;
 use prova::dashboard::theme::Theme;
 

@@ -2,8 +2,8 @@
 //! is told nowhere, and an election opens by itself.
 
 use prova::dashboard::app::{App, Focus, Look};
-use prova::dashboard::bindings::Command;
-use prova::dashboard::model::Page;
+use prova::dashboard::key_bindings::Command;
+use prova::dashboard::page_model::Page;
 use prova::dashboard::picture::Picture;
 use prova::dashboard::plain::sentences;
 use prova::kernel::{SimTime, Span};

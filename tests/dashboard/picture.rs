@@ -4,9 +4,9 @@
 //! column says where and its layer says what. A node never moves.
 
 use prova::dashboard::app::{App, Focus, Look};
-use prova::dashboard::bindings::Command;
-use prova::dashboard::frame::cells;
-use prova::dashboard::inks::Tint;
+use prova::dashboard::colors::Tint;
+use prova::dashboard::export::cells;
+use prova::dashboard::key_bindings::Command;
 use prova::dashboard::keys::Press;
 use prova::dashboard::theme::THEMES;
 use prova::kernel::Span;

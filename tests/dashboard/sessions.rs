@@ -7,8 +7,8 @@ use prova::course::Progress;
 use prova::dashboard::app::{App, Effect, Look, Opened};
 use prova::kernel::Digest;
 use prova::lab::{Options, Run};
+use prova::scenario::generate::{Written, written};
 use prova::scenario::source::{Sources as _, Texts};
-use prova::scenario::written::{Written, written};
 use prova::scenario::{Overrides, Plan, load};
 
 use crate::common;

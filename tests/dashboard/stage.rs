@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use prova::api::Kind;
 use prova::course::Progress;
-use prova::course::scenario_texts::Texts;
+use prova::course::scenario_translations::Texts;
 use prova::dashboard::app::{App, Look, Opened};
-use prova::dashboard::frame::{cells, text};
+use prova::dashboard::export::{cells, text};
 use prova::dashboard::keys::line_of_keys;
-use prova::dashboard::model::{Block, Page, Target};
-use prova::dashboard::stops::Stop;
+use prova::dashboard::page_model::{Block, Page, Target};
+use prova::dashboard::selectable_lines::Stop;
 use prova::kernel::{Digest, Span};
 use prova::lab::{Options, Run};
 use prova::scenario::source::{ReadError, Sources};

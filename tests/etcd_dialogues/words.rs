@@ -1,7 +1,7 @@
 //! How answers, watch responses and Raft's facts are written in a dialogue.
 
 use prova::wire::etcd::{EtcdResponse, EtcdResult, Event, EventType, WatchResponse};
-use prova::wire::note::{RaftNote, RaftRole};
+use prova::wire::observer_notes::{RaftNote, RaftRole};
 
 pub(crate) fn answer_text(result: &EtcdResult) -> String {
     let response = match result {

@@ -6,7 +6,7 @@ mod limits;
 
 use prova::scenario::diagnostic::Diagnostics;
 use prova::scenario::source::{FileId, SourceFile, Texts};
-use prova::scenario::{self, Overrides, render, yaml};
+use prova::scenario::{self, Overrides, render_diagnostics, yaml};
 use prova::texts::Lang;
 use serde_json::Value;
 
@@ -60,7 +60,7 @@ fn checked(files: &[(&str, &str)]) -> Checked {
     Checked {
         is_accepted: loaded.value.is_some(),
         findings: findings.collect(),
-        shown: render::all_to_text(&loaded.diagnostics, &loaded.files, Lang::En),
+        shown: render_diagnostics::all_to_text(&loaded.diagnostics, &loaded.files, Lang::En),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use prova::course::shelf;
+use prova::course::assets;
 use prova::texts::escape::{printable, restored_json, shell_word};
 use prova::texts::output::Output;
 use serde_json::{Value, json};
@@ -114,9 +114,9 @@ fn a_proposed_command_can_be_pasted() {
 fn course(here: &Path, folder: &str, id: &str) {
     let built_in = "14-b-alarmi-kisalt";
     for file in ["exercise.ron", "start.ron", "solution.ron", "text.md"] {
-        let text = shelf::text(&shelf::path_of(built_in, file)).unwrap().replace(built_in, id);
+        let text = assets::text(&assets::path_of(built_in, file)).unwrap().replace(built_in, id);
         let text = if file == "text.md" { format!("{text}{NASTY}\n") } else { text };
-        put(here, &format!("course/{}", shelf::path_of(folder, file)), &text);
+        put(here, &format!("course/{}", assets::path_of(folder, file)), &text);
     }
 }
 

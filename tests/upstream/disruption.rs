@@ -6,7 +6,7 @@ use prova::api::reasons::READY;
 use prova::api::{
     Condition, Kind, Object, OwnerReference, Pod, PodDisruptionBudget, Resource, Str, Time, Uid,
 };
-use prova::controllers::disruption::count;
+use prova::controllers::disruption::status;
 use serde_json::{Value, json};
 
 use super::case::{Case, same};
@@ -33,8 +33,8 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         let replicas = replicas.and_then(Value::as_i64).and_then(|it| i32::try_from(it).ok());
         replicas.map(|replicas| (owner.uid, replicas)).ok_or_else(|| "no owner".to_owned())
     };
-    let expected = count::expected(budget, &pods, scale_of)?;
-    let (status, _) = count::status(budget, &pods, &expected, Time::default());
+    let expected = status::expected(budget, &pods, scale_of)?;
+    let (status, _) = status::status(budget, &pods, &expected, Time::default());
     for (name, number) in [
         ("allowed", status.disruptions_allowed),
         ("healthy", status.current_healthy),

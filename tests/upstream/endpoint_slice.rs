@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use prova::api::reasons::LABEL_ZONE;
 use prova::api::service::{Endpoint, EndpointPort};
-use prova::api::service_reach::{Hints, Place};
+use prova::api::service_traffic::{Hints, Place};
 use prova::api::{EndpointSlice, Kind, Labels, Node, Object, Pod, Resource, Service, Str};
-use prova::controllers::endpoint_slice::known::Extent;
-use prova::controllers::endpoint_slice::packing::{self, Changes};
+use prova::controllers::endpoint_slice::change_cache::Extent;
+use prova::controllers::endpoint_slice::reconciler::{self, Changes};
 use prova::controllers::endpoint_slice::topology::{self, Zones};
-use prova::controllers::endpoint_slice::{endpoints, packing::same_labels};
+use prova::controllers::endpoint_slice::{endpoints, reconciler::same_labels};
 use serde_json::{Value, json};
 
 use super::case::{Case, same, text_or};
@@ -46,7 +46,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
             same("ports", &got.collect::<Vec<_>>(), &wanted)
         }
         "labels" => {
-            let (own, known) = (packing::labels(service()?.as_ref()), &input["slice_labels"]);
+            let (own, known) = (reconciler::labels(service()?.as_ref()), &input["slice_labels"]);
             same("labels", &own, &stage::labels(&expect["labels"]))?;
             let updated = !same_labels(&own, &stage::labels(known));
             same("updated", &updated, &expect["updated"].as_bool().unwrap_or(updated))
@@ -175,7 +175,7 @@ fn pack(input: &Value, expect: &Value) -> Result<(), String> {
     let wanted = endpoints::wanted(&service, pods.iter(), |name| nodes.get(name));
     let misses = wanted.misses_node;
     let max = input["max"].as_u64().and_then(|max| usize::try_from(max).ok()).unwrap_or(100);
-    let changes = packing::changes(&service, &existing, (wanted, &Extent::All), max);
+    let changes = reconciler::changes(&service, &existing, (wanted, &Extent::All), max);
     let written = [changes.create.len(), changes.update.len(), changes.delete.len()];
     same("created, updated, deleted", &json!(written), &expect["writes"])?;
     let touched = |slice: &Arc<EndpointSlice>| {

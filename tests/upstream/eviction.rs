@@ -6,7 +6,7 @@ use prova::api::{Kind, Object, Quantity, Uid};
 use prova::kernel::{SimTime, Span};
 use prova::kubelet::Config;
 use prova::kubelet::pressure::{Contender, Pressure, Resource, rank};
-use prova::wire::node_use::{ContainerUse, NodeUse, PodUse, Share};
+use prova::wire::stats_summary::{ContainerUse, NodeUse, PodUse, Share};
 use serde_json::{Value, json};
 
 use super::case::{Case, same, text_or};

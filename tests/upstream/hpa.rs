@@ -11,10 +11,10 @@ use prova::controllers::hpa::behavior::{
     Amount, Directions, Policy, Range, Rules, ScaleEvent, ScaleEvents, Select, changed_within,
     limit,
 };
-use prova::controllers::hpa::replica_calc::{
+use prova::controllers::hpa::replica_calculator::{
     Metrics, PodMetric, Proposal, Scene, Tolerances, average, resource, whole, whole_per_pod,
 };
-use prova::controllers::hpa::stabilize::{Recommendation, Windows, stabilize};
+use prova::controllers::hpa::stabilization::{Recommendation, Windows, stabilize};
 use prova::kernel::{SimTime, Span};
 use serde_json::Value;
 

@@ -10,10 +10,10 @@ use prova::api::pod::{ContainerState, ContainerStateTerminated, ContainerStatus,
 use prova::api::reasons::READY;
 use prova::api::{Condition, Container, Job, Pod, PodPhase, Str, Time, Uid};
 use prova::controllers::job::backoff::{self, Failures};
-use prova::controllers::job::course::{self, FINALIZER};
+use prova::controllers::job::backoff_per_index;
 use prova::controllers::job::indexes::{self, COMPLETION_INDEX, Indexes};
-use prova::controllers::job::per_index;
-use prova::controllers::replicaset::ranking::Ranking;
+use prova::controllers::job::plan::{self, FINALIZER};
+use prova::controllers::replicaset::deletion_order::Ranking;
 use prova::kernel::{SimTime, Span};
 use serde_json::{Value, json};
 
@@ -121,8 +121,10 @@ fn remaining_per_index(input: &Value, expect: &Value) -> Result<(), String> {
     let failed = (!last.is_null()).then(|| {
         let mut pod = pod(0, PodPhase::Failed, Some("0"));
         set_ready(&mut pod, NOW, false);
-        let before =
-            [(per_index::FAILURE_COUNT, "failures"), (per_index::IGNORED_COUNT, "ignored")];
+        let before = [
+            (backoff_per_index::FAILURE_COUNT, "failures"),
+            (backoff_per_index::IGNORED_COUNT, "ignored"),
+        ];
         for (annotation, field) in before {
             let count = int(&last[field]).to_string();
             pod.metadata.annotations = pod.metadata.annotations.with(annotation, count);
@@ -130,7 +132,7 @@ fn remaining_per_index(input: &Value, expect: &Value) -> Result<(), String> {
         Arc::new(pod)
     });
     let delays = (secs(&input["base_s"]), secs(&input["max_s"]));
-    let left = per_index::remaining(failed.as_ref(), delays, NOW);
+    let left = backoff_per_index::remaining(failed.as_ref(), delays, NOW);
     same("remaining", &left, &secs(&expect["remaining_s"]))
 }
 
@@ -181,7 +183,7 @@ fn succeeded(input: &Value, expect: &Value) -> Result<(), String> {
     job.spec.completion_mode = CompletionMode::Indexed;
     job.spec.completions = optional(&input["completions"]);
     job.status.completed_indexes = text_or(input, "completedIndexes", "").into();
-    let (before, all) = course::done(&job, &pods(&input["pods"]));
+    let (before, all) = plan::done(&job, &pods(&input["pods"]));
     same("from the status", &before.intervals().to_vec(), &intervals(&expect["from_status"]))?;
     same("all", &all.intervals().to_vec(), &intervals(&expect["all"]))
 }

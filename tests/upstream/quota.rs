@@ -1,6 +1,6 @@
 //! `k8s/quota`: what a pod must state under a quota, and what an object uses.
 
-use prova::api::{Kind, Object, Resource, ResourceList, ResourceQuota, Time, quota};
+use prova::api::{Kind, Object, Resource, ResourceList, ResourceQuota, Time, quota_usage};
 use prova::kernel::{SimTime, Span};
 use serde_json::{Map, Value, json};
 
@@ -42,7 +42,7 @@ fn read(kind: Kind, json: Value) -> Result<Object, String> {
 fn uses(object: &Object, expect: &Value) -> Result<(), String> {
     let wanted: ResourceList =
         serde_json::from_value(expect["usage"].clone()).map_err(|e| e.to_string())?;
-    same("usage", &quota::usage(object, Time(NOW)), &wanted)
+    same("usage", &quota_usage::usage(object, Time(NOW)), &wanted)
 }
 
 fn constraints(pod: &Object, input: &Value, expect: &Value) -> Result<(), String> {

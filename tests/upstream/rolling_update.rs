@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
+use prova::api::deployment::{DeploymentStatus, RollingUpdate, StrategyType};
 use prova::api::reasons::PROGRESSING;
-use prova::api::workload::{DeploymentStatus, RollingUpdate, StrategyType};
 use prova::api::{
     Condition, ConditionStatus, Deployment, IntOrString, Labels, PodTemplateSpec, ReplicaSet, Str,
     Time, Uid,
 };
 use prova::controllers::deployment::scale::Resize;
-use prova::controllers::deployment::{history, rolling, scale, status, template, util};
+use prova::controllers::deployment::{history, rolling, scale, status, template_hash, util};
 use prova::kernel::{SimTime, Span};
 use serde_json::Value;
 
@@ -271,8 +271,8 @@ fn pod_template(value: &Value) -> PodTemplateSpec {
 fn equal(input: &Value, expect: &Value) -> Result<(), String> {
     let (a, b) = (pod_template(&input["a"]), pod_template(&input["b"]));
     let want = expect["equal"].as_bool();
-    same("a = b", &Some(template::equal_ignore_hash(&a, &b)), &want)?;
-    same("b = a", &Some(template::equal_ignore_hash(&b, &a)), &want)
+    same("a = b", &Some(template_hash::equal_ignore_hash(&a, &b)), &want)?;
+    same("b = a", &Some(template_hash::equal_ignore_hash(&b, &a)), &want)
 }
 
 fn find_new(input: &Value, expect: &Value) -> Result<(), String> {
@@ -294,7 +294,7 @@ fn find_new(input: &Value, expect: &Value) -> Result<(), String> {
     };
     let sets: Vec<Arc<ReplicaSet>> =
         input["rs_oldest_first"].as_array().into_iter().flatten().map(set).collect();
-    let got = template::find_new(&deployment, &sets).map(|rs| rs.metadata.name.to_string());
+    let got = template_hash::find_new(&deployment, &sets).map(|rs| rs.metadata.name.to_string());
     same("new", &got.as_deref(), &expect["new_rs"].as_str())
 }
 

@@ -13,7 +13,7 @@ use prova::api::{
     Condition, Container, ControllerRevision, IntOrString, Kind, ObjectMeta, OwnerReference,
     PersistentVolumeClaim, Pod, PodPhase, StatefulSet, Str, Time, Uid,
 };
-use prova::controllers::revisions::{self, Found, Seeking, Wanted};
+use prova::controllers::controller_revisions::{self, Found, Seeking, Wanted};
 use prova::controllers::statefulset::control::{Act, Phases, Situation, max_unavailable, next};
 use prova::controllers::statefulset::identity::{self, Version, revision_of};
 use prova::controllers::statefulset::{status, superfluous};
@@ -134,7 +134,7 @@ fn storage(input: &Value, expect: &Value) -> Result<(), String> {
         None => Some(json!([volume(text_or(input, "volume", "datadir"), &input["claim"])])),
     };
     if let Some(volumes) = volumes {
-        let volumes: Vec<prova::api::pod_sources::Volume> =
+        let volumes: Vec<prova::api::pod_env_and_volumes::Volume> =
             serde_json::from_value(volumes).map_err(|error| error.to_string())?;
         pod.spec.volumes = volumes.into();
     }
@@ -213,7 +213,7 @@ impl Stage {
 
     /// The revision of the template, made or renumbered as the controller does it.
     fn revision(&mut self) -> Result<(Arc<ControllerRevision>, i32), String> {
-        revisions::sort(&mut self.revisions);
+        controller_revisions::sort(&mut self.revisions);
         let collisions = self.set.status.collision_count;
         let owner = (Kind::StatefulSet, &self.set.metadata);
         let mut found =

@@ -8,9 +8,9 @@ use prova::api::{
     Kind, Object, ObjectKey, PersistentVolume, PersistentVolumeClaim, Resource, StorageClass, Str,
 };
 use prova::controllers::volume_binder::{Key, VolumeBinderController};
-use prova::scheduler::claims::Choice;
 use prova::scheduler::framework::{FilterPlugin, PreFiltered};
 use prova::scheduler::plugins::volume_binding::VolumeBinding;
+use prova::scheduler::volume_binder::Choice;
 use serde_json::{Value, json};
 
 use super::case::{Case, same, text_or};

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use prova::dashboard::model::{Block, Lanes, Page, Row, Table, Target, Text, Tier};
-use prova::dashboard::scene::{Filter, Scene};
-use prova::dashboard::speak::speak;
+use prova::dashboard::page_model::{Block, Lanes, Page, Row, Table, Target, Text, Tier};
+use prova::dashboard::screen_reader::speak;
+use prova::dashboard::view_context::{Filter, Scene};
 use prova::dashboard::views::VIEWS;
 use prova::kernel::{SimTime, Span};
 use prova::lab::{Options, Run};

@@ -4,7 +4,7 @@
 
 use super::evaluate::{Outcome, no_overload};
 use super::numbers;
-use super::special::Special;
+use super::opaque_values::Special;
 use super::value::Value;
 
 /// Makes a value of another type of it.

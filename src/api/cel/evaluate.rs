@@ -7,10 +7,10 @@ use ::cel::common::ast::{
     SelectExpr, operators,
 };
 
-use super::cost::{self, Run, is_constant, is_path};
-use super::special::Special;
+use super::opaque_values::Special;
+use super::runtime_cost::{self, Run, is_constant, is_path};
 use super::value::{Key, RESERVED, Value};
-use super::{functions, numbers, patterns, walks};
+use super::{comprehensions, functions, numbers, regexp};
 use crate::kernel::OrderedMap;
 
 /// What an expression comes to, or why it fails.
@@ -48,20 +48,20 @@ pub(super) fn evaluate(tree: &IdedExpr, run: &Run<'_>, scope: Option<&Scope<'_>>
         Expr::Select(own) => select(own, run, scope),
         Expr::List(own) => {
             if !is_constant(tree) {
-                run.spend(cost::LIST)?;
+                run.spend(runtime_cost::LIST)?;
             }
             list(own, run, scope)
         }
         Expr::Map(own) => {
             if !is_constant(tree) {
-                run.spend(cost::MAP)?;
+                run.spend(runtime_cost::MAP)?;
             }
             entries(&own.entries, run, scope)
         }
         // `Object.spec{replicas: 1}` and `JSONPatch{op: 'add'}`: what they are is known from where they
         // stand.
         Expr::Struct(own) => {
-            run.spend(cost::STRUCT)?;
+            run.spend(runtime_cost::STRUCT)?;
             entries(&own.entries, run, scope)
         }
         Expr::Comprehension(own) => walk(own, run, scope),
@@ -185,8 +185,8 @@ fn walk(own: &ComprehensionExpr, run: &Run<'_>, scope: Option<&Scope<'_>>) -> Ou
     } else {
         return no_overload();
     };
-    if let Some(gathered) = walks::gathered(own) {
-        return walks::gather((own, gathered), items, run, scope);
+    if let Some(gathered) = comprehensions::gathered(own) {
+        return comprehensions::gather((own, gathered), items, run, scope);
     }
     let so_far = |value, outer| Scope { outer, name: &own.accu_var, value };
     let mut result = evaluate(&own.accu_init, run, scope);
@@ -234,7 +234,7 @@ fn call(own: &CallExpr, run: &Run<'_>, scope: Option<&Scope<'_>>) -> Outcome {
             return Ok(Value::Bool(!strictly));
         }
         "optMap" | "optFlatMap" => return within(own, run, scope),
-        _ if walks::names(own).is_some() => return walks::walk(own, run, scope),
+        _ if comprehensions::names(own).is_some() => return comprehensions::walk(own, run, scope),
         _ => {}
     }
     if let Some(name) = functions::spelled_out(own) {
@@ -249,8 +249,8 @@ fn call(own: &CallExpr, run: &Run<'_>, scope: Option<&Scope<'_>>) -> Outcome {
 /// Calls a function, and counts what that costs.
 fn charged((own, name): (&CallExpr, &str), args: &[Value], run: &Run<'_>) -> Outcome {
     let is_step = [operators::INDEX, operators::OPT_INDEX, operators::OPT_SELECT].contains(&name);
-    let is_free =
-        name == operators::IN && own.args.get(1).is_some_and(is_constant) || cost::is_done(own);
+    let is_free = name == operators::IN && own.args.get(1).is_some_and(is_constant)
+        || runtime_cost::is_done(own);
     let price = if is_step {
         if own.args.get(1).is_some_and(is_path) {
             run.refund();
@@ -259,7 +259,7 @@ fn charged((own, name): (&CallExpr, &str), args: &[Value], run: &Run<'_>) -> Out
     } else if is_free {
         0
     } else {
-        cost::price(name, args)
+        runtime_cost::price(name, args)
     };
     run.spend(price)?;
     if let ("check", [Value::Special(own), Value::Text(verb)]) = (name, args)
@@ -267,12 +267,12 @@ fn charged((own, name): (&CallExpr, &str), args: &[Value], run: &Run<'_>) -> Out
     {
         return Ok(Special::Decision(run.variables.decide(check, verb)).into());
     }
-    let found = match patterns::call(name, args, &run.patterns) {
+    let found = match regexp::call(name, args, &run.patterns) {
         Some(found) => found,
         None => functions::call(name, args),
     };
     match &found {
-        Ok(result) => run.spend(cost::made(name, result).saturating_sub(price))?,
+        Ok(result) => run.spend(runtime_cost::made(name, result).saturating_sub(price))?,
         Err(why) => run.give_up(why)?,
     }
     found

@@ -10,10 +10,13 @@ use ::cel::common::ast::{CallExpr, Expr, SelectExpr, operators};
 use crate::api::Quantity;
 use crate::api::quantity::{Parts, QuantityError};
 
-use super::cost::EXCEEDED;
 use super::evaluate::{Outcome, index, no_overload};
+use super::runtime_cost::EXCEEDED;
 use super::value::{Key, Value};
-use super::{address, check, convert, formats, lists, moment, numbers, rights, strings, versions};
+use super::{
+    authz, convert, ip_cidr_url, lists, named_formats, numbers, semantic_versions, strings,
+    timestamps, undeclared_names,
+};
 
 /// Types that an expression can name.
 pub(super) const TYPES: [&str; 10] =
@@ -52,7 +55,8 @@ pub(super) fn spelled_out(call: &CallExpr) -> Option<String> {
     if !LIBRARIES.contains(&library.as_str()) {
         return None;
     }
-    Some(format!("{library}.{}", call.func_name)).filter(|name| check::has_function(name))
+    Some(format!("{library}.{}", call.func_name))
+        .filter(|name| undeclared_names::has_function(name))
 }
 
 /// Calls a function.
@@ -72,7 +76,7 @@ pub(super) fn call(name: &str, args: &[Value]) -> Outcome {
             numbers::calculate('-', &Value::Int(0), own).unwrap_or_else(no_overload)
         }
         (operators::ADD, [a, b]) => add(a, b),
-        (operators::SUBSTRACT, [a, b]) => match moment::calculate('-', a, b) {
+        (operators::SUBSTRACT, [a, b]) => match timestamps::calculate('-', a, b) {
             Some(found) => found,
             None => numbers::calculate('-', a, b).unwrap_or_else(no_overload),
         },
@@ -103,11 +107,11 @@ pub(super) fn call(name: &str, args: &[Value]) -> Outcome {
             .or_else(|| lists::call(name, args))
             .or_else(|| quantities(name, args))
             .or_else(|| strings::call(name, args))
-            .or_else(|| moment::call(name, args))
-            .or_else(|| address::call(name, args))
-            .or_else(|| versions::call(name, args))
-            .or_else(|| rights::call(name, args))
-            .or_else(|| formats::call(name, args))
+            .or_else(|| timestamps::call(name, args))
+            .or_else(|| ip_cidr_url::call(name, args))
+            .or_else(|| semantic_versions::call(name, args))
+            .or_else(|| authz::call(name, args))
+            .or_else(|| named_formats::call(name, args))
             .unwrap_or_else(no_overload),
     }
 }
@@ -135,7 +139,7 @@ pub(super) fn add(a: &Value, b: &Value) -> Outcome {
         (Value::List(a), Value::List(b)) if a.len() + b.len() > ITEMS_MAX => too_dear(),
         (Value::Text(a), Value::Text(b)) => Ok(Value::text(&format!("{a}{b}"))),
         (Value::List(a), Value::List(b)) => Ok(Value::List(Arc::new(a.with(b)))),
-        _ => match moment::calculate('+', a, b) {
+        _ => match timestamps::calculate('+', a, b) {
             Some(found) => found,
             None => numbers::calculate('+', a, b).unwrap_or_else(no_overload),
         },

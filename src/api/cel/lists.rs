@@ -5,10 +5,10 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
+use super::comprehensions;
 use super::evaluate::{Outcome, no_overload};
 use super::functions::{ITEMS_MAX, add, too_dear};
 use super::value::Value;
-use super::walks;
 
 /// The longest list that an expression counts up: each number costs 1.
 const RANGE_MAX: i64 = 1_000_000;
@@ -47,7 +47,7 @@ fn remade(name: &str, args: &[Value]) -> Option<Outcome> {
     let list = |all: Vec<Value>| Ok(Value::list(all));
     Some(match (name, args) {
         ("sort", [Value::List(all)]) => {
-            walks::sorted(all.iter().map(|own| (own.clone(), own.clone())).collect())
+            comprehensions::sorted(all.iter().map(|own| (own.clone(), own.clone())).collect())
         }
         ("distinct", [Value::List(all)]) => {
             let is_first = |(place, own): &(usize, &Value)| !all[..*place].contains(own);

@@ -6,13 +6,13 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `evaluate` `walks` `functions` | evaluation, comprehensions and function calls |
-//! | `value` `special` `convert` | values, opaque values and type conversions |
-//! | `numbers` `strings` `patterns` `layout` `items` `lists` `moment` | functions by type |
-//! | `address` `netip` `versions` `formats` `rights` | Kubernetes' CEL libraries |
-//! | `cost` `estimate` | runtime cost; a static lower bound of it |
-//! | `check` `kinds` `misfits` | static checks before evaluation |
-//! | `types` `signatures` `typed` | type checking when all variables are declared |
+//! | `evaluate` `comprehensions` `functions` | evaluation, comprehensions and function calls |
+//! | `value` `opaque_values` `convert` | values, opaque values and type conversions |
+//! | `numbers` `strings` `regexp` `string_format` `list_items` `lists` `timestamps` | functions by type |
+//! | `ip_cidr_url` `netip` `semantic_versions` `named_formats` `authz` | Kubernetes' CEL libraries |
+//! | `runtime_cost` `cost_estimate` | runtime cost; a static lower bound of it |
+//! | `undeclared_names` `type_inference` `type_errors` | static checks before evaluation |
+//! | `types` `signatures` `type_checker` | type checking when all variables are declared |
 //!
 //! Simplified: in the expressions of policies, types are checked only where `kinds` can tell them, and the
 //! cost is not estimated beforehand. Patterns with classes of Unicode (`\p{L}`) are recognised but not
@@ -20,32 +20,32 @@
 //!
 //! Source: google/cel-spec:doc/langdef.md; kubernetes/apiserver:pkg/cel/library.
 
-mod address;
-mod check;
+mod authz;
+mod comprehensions;
 mod convert;
-mod cost;
-mod estimate;
+mod cost_estimate;
 mod evaluate;
-mod formats;
 mod functions;
-mod items;
-mod kinds;
-mod layout;
+mod ip_cidr_url;
+mod list_items;
 mod lists;
-mod misfits;
-mod moment;
+mod named_formats;
 mod netip;
 mod numbers;
-mod patterns;
-mod rights;
+mod opaque_values;
+mod regexp;
+mod runtime_cost;
+mod semantic_versions;
 mod signatures;
-mod special;
+mod string_format;
 mod strings;
-mod typed;
+mod timestamps;
+mod type_checker;
+mod type_errors;
+mod type_inference;
 mod types;
+mod undeclared_names;
 mod value;
-mod versions;
-mod walks;
 
 use std::sync::Arc;
 
@@ -54,16 +54,16 @@ use ::cel::parser::Parser;
 
 use super::meta::Str;
 
-pub use address::Url;
-pub use cost::{BUDGET, CONDITIONS_BUDGET, EXCEEDED};
-pub use estimate::Sizes;
-pub(crate) use formats::dns1035_label_faults;
-pub use formats::{has_format, with_format};
-pub use items::{Items, Order};
-pub use kinds::{Own, Type};
-pub use patterns::{is_beyond, pattern};
-pub use rights::{Check, Decision};
-pub use special::Special;
+pub use authz::{Check, Decision};
+pub use cost_estimate::Sizes;
+pub use ip_cidr_url::Url;
+pub use list_items::{Items, Order};
+pub(crate) use named_formats::dns1035_label_faults;
+pub use named_formats::{has_format, with_format};
+pub use opaque_values::Special;
+pub use regexp::{is_beyond, pattern};
+pub use runtime_cost::{BUDGET, CONDITIONS_BUDGET, EXCEEDED};
+pub use type_inference::{Own, Type};
 pub use types::{CelType, Fields};
 pub use value::{Key, RESERVED, Value};
 
@@ -114,25 +114,25 @@ impl Expression {
     /// told.
     #[must_use]
     pub fn lacks(&self) -> Vec<String> {
-        check::lacking(&self.tree)
+        undeclared_names::lacking(&self.tree)
     }
 
     /// What it names and nobody knows, with these variables.
     #[must_use]
     pub fn undeclared(&self, variables: &[&str]) -> Option<String> {
-        check::undeclared(&self.tree, variables)
+        undeclared_names::undeclared(&self.tree, variables)
     }
 
     /// What does not fit together in it, in CEL's words; `own` are the policy's variables.
     #[must_use]
     pub fn mismatch(&self, own: &Own) -> Option<String> {
-        misfits::mismatch(&self.tree, own)
+        type_errors::mismatch(&self.tree, own)
     }
 
     /// Of what type it is; `dyn` can be anything. None: that cannot be told here.
     #[must_use]
     pub fn result(&self, own: &Own) -> Type {
-        kinds::of(&self.tree, own)
+        type_inference::of(&self.tree, own)
     }
 
     /// Its type, where the types of all names that it may use are known: those of `self` in a
@@ -140,14 +140,14 @@ impl Expression {
     ///
     /// Errors: what does not fit together, in CEL's words.
     pub fn typed<F: Fields>(&self, names: &[(&str, CelType<F>)]) -> Result<CelType<F>, String> {
-        typed::of(&self.tree, names)
+        type_checker::of(&self.tree, names)
     }
 
     /// What it costs at least when `own`, its `self`, is as large as its schema allows. Unit: CEL's units of
     /// cost, as in [`BUDGET`].
     #[must_use]
     pub fn least_cost<S: Sizes>(&self, own: S) -> u64 {
-        estimate::Estimate::new(own).cost(&self.tree)
+        cost_estimate::Estimate::new(own).cost(&self.tree)
     }
 
     /// What it comes to.
@@ -159,10 +159,12 @@ impl Expression {
 
     /// What it comes to, as [`Expression::evaluate`] tells it, and what that has cost.
     pub fn count(&self, variables: &dyn Variables) -> (Result<Value, String>, u64) {
-        let run = cost::Run::new(variables);
+        let run = runtime_cost::Run::new(variables);
         let found = evaluate::evaluate(&self.tree, &run, None);
         // What lies very deep could not be written down.
-        let is_deep = |own: &Value| cost::weight(own, cost::WEIGHT_MAX) >= cost::WEIGHT_MAX;
+        let is_deep = |own: &Value| {
+            runtime_cost::weight(own, runtime_cost::WEIGHT_MAX) >= runtime_cost::WEIGHT_MAX
+        };
         let found = match found {
             Ok(own) if is_deep(&own) => functions::too_dear(),
             found => run.check().and(found),

@@ -4,7 +4,7 @@
 
 use core::net::IpAddr;
 
-use crate::api::validation::addresses::is_mapped;
+use crate::api::validation::ip_addresses::is_mapped;
 
 /// Reads an address. Those of the older family inside the newer one are not taken.
 ///

@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use super::formats;
+use super::named_formats;
 use super::types::{CelType, Found};
 
 /// The signatures of one function: its overloads.
@@ -296,7 +296,7 @@ const FUNCTIONS: &[(&str, Ways)] = &[
 /// The signatures of a function or operator; none when it is not listed.
 pub(super) fn ways(name: &str) -> Option<Ways> {
     let found = OPERATORS.iter().chain(FUNCTIONS).find(|(own, _)| *own == name);
-    let format = || formats::named(name).map(|_| &["() -> kubernetes.NamedFormat"][..]);
+    let format = || named_formats::named(name).map(|_| &["() -> kubernetes.NamedFormat"][..]);
     found.map(|(_, ways)| *ways).or_else(format)
 }
 

@@ -4,7 +4,7 @@
 
 use super::evaluate::{Outcome, no_overload};
 use super::functions::{LENGTH_MAX, too_dear};
-use super::layout;
+use super::string_format;
 use super::value::Value;
 
 /// Calls a function on text; none when there is none for these values.
@@ -49,7 +49,7 @@ pub(super) fn call(name: &str, args: &[Value]) -> Option<Outcome> {
         ("charAt", [Value::Int(at)]) => char_at(own, *at),
         ("substring", [Value::Int(from)]) => part(own, *from, None),
         ("substring", [Value::Int(from), Value::Int(to)]) => part(own, *from, Some(*to)),
-        ("format", [Value::List(all)]) => layout::format(own, all),
+        ("format", [Value::List(all)]) => string_format::format(own, all),
         ("jsonpatch.escapeKey", []) => text(&own.replace('~', "~0").replace('/', "~1")),
         _ => return None,
     })

@@ -9,8 +9,8 @@ use serde_json::Value as Json;
 use crate::api::Quantity;
 use crate::kernel::OrderedMap;
 
-use super::items::{Items, Order};
-use super::special::Special;
+use super::list_items::{Items, Order};
+use super::opaque_values::Special;
 
 /// A value.
 #[derive(Clone, Debug)]

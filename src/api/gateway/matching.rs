@@ -8,7 +8,7 @@ use std::sync::OnceLock;
 use regex_lite::Regex;
 use serde::Deserialize;
 
-use super::attach::is_within;
+use super::route_attachment::is_within;
 use crate::api::Str;
 
 /// What a client asks for.

@@ -5,28 +5,28 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `attach` | attachment of routes to listeners and hostnames |
+//! | `route_attachment` | attachment of routes to listeners and hostnames |
 //! | `matching` | matching of requests to rules |
 //! | `backend` | backend references |
 //!
 //! Source: kubernetes-sigs/gateway-api:apis/v1/{gateway,httproute,referencegrant,shared}_types.go.
 
-mod attach;
 mod backend;
 mod matching;
+mod route_attachment;
 
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use super::facts::{Facts, facts};
 use super::kind::CustomKind;
+use super::kind_info::{Facts, facts};
 use super::{Kind, LabelSelector, ObjectKey, Stored, Str, Time};
 use crate::api::json;
 
-pub use attach::{Refusal, accepts};
 pub use backend::{Fault, Grant, fault};
 pub use matching::{Fit, Match, Request};
+pub use route_attachment::{Refusal, accepts};
 
 /// The API group.
 pub const GROUP: &str = "gateway.networking.k8s.io";

@@ -4,10 +4,10 @@
 
 use serde_json::Value;
 
-use crate::api::validation::profiles::{APP_ARMOR, SECCOMP_CONTAINER, SECCOMP_POD};
+use crate::api::validation::security_annotations::{APP_ARMOR, SECCOMP_CONTAINER, SECCOMP_POD};
 use crate::kernel::OrderedSet;
 
-use super::subject::{Subject, containers, context, list, plural, quoted, setters, text};
+use super::pod_view::{Subject, containers, context, list, plural, quoted, setters, text};
 use super::{Broken, Check, NEVER};
 
 /// Capabilities that every container has anyway.

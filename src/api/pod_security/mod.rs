@@ -4,16 +4,16 @@
 //! |---|---|
 //! | `mod` | the standards by level and version, and a pod's violations |
 //! | `policy` | a namespace's policy labels, and warnings when they become stricter |
-//! | `subject` | the view of a pod that the checks inspect; message helpers |
+//! | `pod_view` | the view of a pod that the checks inspect; message helpers |
 //! | `baseline` `restricted` | the checks of each level |
 //!
 //! Simplified: nobody is exempt, and a namespace without labels demands nothing.
 //! Source: kubernetes/pod-security-admission:policy/registry.go, policy/checks.go, api/helpers.go.
 
 mod baseline;
+mod pod_view;
 mod policy;
 mod restricted;
-mod subject;
 
 use std::fmt;
 
@@ -21,7 +21,7 @@ use serde_json::Value;
 
 pub use policy::{Policy, changes_images, warnings, wrong_labels};
 
-use subject::Subject;
+use pod_view::Subject;
 
 /// How strict a standard is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use super::defaults;
+use super::bootstrap_policy;
 use super::policy::Policy;
 use crate::api::{ObjectKey, Str};
 
@@ -70,7 +70,7 @@ impl Subject {
     pub(super) fn is_component(&self) -> bool {
         let is_account = self.kind == "ServiceAccount" && self.namespace == "kube-system";
         let is_add_on = ["coredns", "kube-proxy"].contains(&self.name.as_str());
-        is_account && (is_add_on || defaults::is_controller(&self.name))
+        is_account && (is_add_on || bootstrap_policy::is_controller(&self.name))
             || self.kind == "User" && self.name.starts_with("system:kube-")
     }
 

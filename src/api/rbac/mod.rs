@@ -8,13 +8,13 @@
 //! | `mod` | policy rules: matching and coverage |
 //! | `policy` | authorization over all roles and bindings |
 //! | `bindings` | the subjects and the role of a binding |
-//! | `defaults` | the bootstrap roles and bindings |
+//! | `bootstrap_policy` | the bootstrap roles and bindings |
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/rbac/v1/evaluation_helpers.go;
 //! kubernetes/component-helpers:auth/rbac/validation/policy_comparator.go.
 
 mod bindings;
-mod defaults;
+mod bootstrap_policy;
 mod policy;
 
 use serde::{Deserialize, Serialize};
@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 use super::Str;
 
 pub use bindings::{Binding, Caller};
-pub use defaults::{is_controller, is_usual, of_kubeadm, usual};
+pub use bootstrap_policy::{is_controller, is_usual, of_kubeadm, usual};
 pub use policy::Policy;
 
 /// What everything is called in a rule.

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use serde::Deserialize;
 
 use super::bindings::{Binding, Caller, RoleRef, Subject};
-use super::{PolicyRule, Target, defaults};
+use super::{PolicyRule, Target, bootstrap_policy};
 use crate::api::json;
 use crate::api::{Kind, LabelSelector, Labels, Object, ObjectKey, Rest, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
@@ -46,7 +46,7 @@ fn written(role: &Object) -> Rules {
     let read = |role: &Object| -> Rules { field::<Vec<PolicyRule>>(role, "rules").into() };
     let usual = USUAL.get_or_init(|| {
         let is_role = |own: &&Object| matches!(own.kind(), Kind::ClusterRole | Kind::Role);
-        let roles = defaults::usual().iter().filter(is_role);
+        let roles = bootstrap_policy::usual().iter().filter(is_role);
         roles.map(|role| (role.key(), (role.meta().rest.clone(), read(role)))).collect()
     });
     let known = usual.get(&role.key()).filter(|(rest, _)| *rest == role.meta().rest);
@@ -67,7 +67,9 @@ impl Policy {
     /// that again changes it.
     #[must_use]
     pub fn of<'o>(objects: impl IntoIterator<Item = &'o Object>) -> Policy {
-        Policy::stored(defaults::usual().iter().chain(defaults::of_kubeadm()).chain(objects))
+        Policy::stored(
+            bootstrap_policy::usual().iter().chain(bootstrap_policy::of_kubeadm()).chain(objects),
+        )
     }
 
     /// What every cluster allows from the start.
@@ -400,7 +402,7 @@ mod tests {
     #[test]
     fn components_miss_their_own_bindings_and_no_others() {
         let keeps = |lost: &str| {
-            let all = defaults::usual().iter().chain(defaults::of_kubeadm());
+            let all = bootstrap_policy::usual().iter().chain(bootstrap_policy::of_kubeadm());
             Policy::stored(all.filter(|own| own.meta().name != lost))
                 .keeps_components(Policy::usual())
         };

@@ -11,8 +11,8 @@ use crate::api::names::{
     is_dns1123_label, is_http_header_name, is_port_name, is_port_number, port_name_faults,
 };
 use crate::api::pod::{Probe, RestartPolicy};
-use crate::api::pod_handlers::HttpGetAction;
-use crate::api::pod_sources::Volume;
+use crate::api::pod_env_and_volumes::Volume;
+use crate::api::pod_probes::HttpGetAction;
 use crate::api::{Container, IntOrString, PodSpec};
 
 use super::meta::no_label;

@@ -9,13 +9,13 @@ use serde_json::Value;
 
 use crate::api::cel::Expression;
 
-use super::fields::Rule::{
+use super::field_rules::Rule::{
     AtMost, Between, Driver, Fields, Forbidden, Key, Label, LabelValue, Optional, Subdomain,
     Unique, With, Word,
 };
-use super::fields::{NEEDED, Row, hold, is_zero};
+use super::field_rules::{NEEDED, Row, hold, is_zero};
+use super::field_tables::check_only_marks;
 use super::meta::no_subdomain;
-use super::tables::check_only_marks;
 use super::{FieldError, items, text};
 
 /// Most requests, constraints, configurations or selectors in one list.

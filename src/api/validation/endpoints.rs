@@ -8,7 +8,7 @@ use core::net::IpAddr;
 use crate::api::Stored;
 use crate::api::names::is_port_number;
 
-use super::addresses::ip_fault;
+use super::ip_addresses::ip_fault;
 use super::pod::PORT_RANGE;
 use super::{FieldError, items, text};
 
@@ -67,7 +67,7 @@ pub(super) fn check_address(text: &str, at: &dyn Fn() -> String, errors: &mut Ve
 
 #[cfg(test)]
 mod tests {
-    use super::super::addresses::IP;
+    use super::super::ip_addresses::IP;
     use super::*;
 
     #[test]

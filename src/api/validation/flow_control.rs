@@ -6,10 +6,10 @@ use serde_json::Value;
 
 use crate::api::Stored;
 
-use super::fields::Rule::{
+use super::field_rules::Rule::{
     Alone, Between, Fields, Label, Optional, Required, Subdomain, With, Word,
 };
-use super::fields::{NEEDED, Row};
+use super::field_rules::{NEEDED, Row};
 use super::meta::{no_label, no_subdomain};
 use super::{FieldError, items, text};
 

@@ -6,12 +6,12 @@
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::api::pod_handlers::LifecycleHandler;
+use crate::api::pod_probes::LifecycleHandler;
 use crate::api::{Container, IntOrString, PodSpec};
 
 use super::FieldError;
 use super::containers::{check_get, check_target};
-use super::parts::check_one_way;
+use super::pod_consistency::check_one_way;
 
 /// Signals of Linux that can end a container.
 const SIGNALS: [&str; 65] = [

@@ -7,80 +7,80 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `error` | one error at one field |
-//! | `fields` `tables` | table-driven rules for single fields; the tables of each kind |
+//! | `field_rules` `field_tables` | table-driven rules for single fields; the tables of each kind |
 //! | `meta` | names, labels, annotations, finalizers |
 //! | `selector` | selectors of labels and of nodes |
 //! | `pod` | pod specs, containers, probes, tolerations |
-//! | `affinity` `resources` `security` | parts of a pod |
-//! | `containers` `hooks` `host` `pod_names` `profiles` `sources` `volumes` `drives` | pod fields |
+//! | `affinity` `resources` `security_context` | parts of a pod |
+//! | `containers` `hooks` `pod_host` `pod_references` `security_annotations` `env` `volumes` `volume_sources` | pod fields |
 //! | `pod_update` | pod updates |
 //! | `windows` | Windows pods |
 //! | `resize` | in-place pod resize |
-//! | `parts` | consistency across a pod's fields |
+//! | `pod_consistency` | consistency across a pod's fields |
 //! | `workload` `autoscaler` | Deployment, ReplicaSet; what all workloads share; HorizontalPodAutoscaler |
 //! | `job` `job_policy` `job_update` | Jobs, also of CronJobs; their policies; updates |
-//! | `service` `reach` | Service, EndpointSlice; its traffic |
+//! | `service` `service_traffic` | Service, EndpointSlice; its traffic |
 //! | `endpoints` `network` | Endpoints; Ingress, NetworkPolicy |
-//! | `addresses` | IP addresses and CIDRs |
+//! | `ip_addresses` | IP addresses and CIDRs |
 //! | `storage` | PersistentVolume, PersistentVolumeClaim |
-//! | `configuration` | ConfigMap, Secret |
-//! | `stored` | unstructured kinds |
-//! | `admission` `policies` | admission webhooks; admission policies |
+//! | `config_map_and_secret` | ConfigMap, Secret |
+//! | `unstructured` | unstructured kinds |
+//! | `webhooks` `admission_policies` | admission webhooks; admission policies |
 //! | `extensions` | APIService, RuntimeClass, CertificateSigningRequest |
 //! | `devices` | DeviceClass, ResourceClaim, ResourceSlice |
 //! | `certificates` `drivers` | trust bundles; the objects of storage and device drivers |
 //! | `event` | Event |
 //! | `gateway` | the Gateway API |
 //! | `flow_control` | API Priority and Fairness |
-//! | `forgive` | validation ratcheting |
-//! | `older` | rules and dropped fields of older versions |
+//! | `ratcheting` | validation ratcheting |
+//! | `feature_gates` | rules and dropped fields of older versions |
 //!
 //! Simplified: fields that are not simulated are not there to be checked.
 //! Source: kubernetes/kubernetes:pkg/apis/*/validation/validation.go.
 
-pub(super) mod addresses;
-pub(super) mod admission;
+mod admission_policies;
 pub(crate) mod affinity;
 pub(super) mod autoscaler;
 mod certificates;
-pub(super) mod configuration;
+pub(super) mod config_map_and_secret;
 mod containers;
 mod devices;
 mod drivers;
-mod drives;
 mod endpoints;
+mod env;
 mod error;
 pub(super) mod event;
 mod extensions;
-mod fields;
+mod feature_gates;
+mod field_rules;
+mod field_tables;
 mod flow_control;
-mod forgive;
 mod gateway;
 mod hooks;
-mod host;
+pub(super) mod ip_addresses;
 pub(super) mod job;
 mod job_policy;
 pub(super) mod job_update;
 pub(super) mod meta;
 pub(super) mod network;
-mod older;
-mod parts;
 pub(super) mod pod;
-mod pod_names;
+mod pod_consistency;
+mod pod_host;
+mod pod_references;
 pub(super) mod pod_update;
-mod policies;
-pub(super) mod profiles;
-mod reach;
+mod ratcheting;
 mod resize;
 mod resources;
-mod security;
+pub(super) mod security_annotations;
+mod security_context;
 mod selector;
 pub(super) mod service;
-mod sources;
+mod service_traffic;
 mod storage;
-pub(super) mod stored;
-mod tables;
+pub(super) mod unstructured;
+mod volume_sources;
 pub(super) mod volumes;
+pub(super) mod webhooks;
 mod windows;
 pub(super) mod workload;
 
@@ -89,9 +89,9 @@ use serde_json::Value;
 use super::Object;
 
 pub use error::{ErrorType, FieldError};
-pub use older::{Gates, older};
-pub use profiles::APP_ARMOR;
+pub use feature_gates::{Gates, older};
 pub use resize::resize;
+pub use security_annotations::APP_ARMOR;
 
 /// Everything that is wrong with a new object.
 #[must_use]
@@ -100,8 +100,8 @@ pub fn create(object: &Object) -> Vec<FieldError> {
     meta::check(object, &mut errors);
     object.check(&mut errors);
     storage::check(object, &mut errors);
-    tables::check(object, &mut errors);
-    admission::check_reserved(object, &mut errors);
+    field_tables::check(object, &mut errors);
+    webhooks::check_reserved(object, &mut errors);
     errors
 }
 
@@ -124,9 +124,9 @@ pub fn update(object: &Object, stored: &Object) -> Vec<FieldError> {
     storage::check_update(object, stored, &mut errors);
     // Simplified: a change of a typed kind is held to that kind's own rules only.
     if matches!(object, Object::Stored(_)) {
-        tables::check(object, &mut errors);
+        field_tables::check(object, &mut errors);
     }
-    forgive::forgive(stored, &mut errors);
+    ratcheting::forgive(stored, &mut errors);
     errors
 }
 

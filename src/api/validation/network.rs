@@ -11,10 +11,10 @@ use crate::api::names::{
 };
 use crate::api::network_policy::range;
 
-use super::addresses::range_fault;
+use super::ip_addresses::range_fault;
 use super::meta::{check_domain_path, no_label, no_path_segment, no_subdomain};
 use super::pod::PORT_RANGE;
-use super::stored::check_host;
+use super::unstructured::check_host;
 use super::{FieldError, items, text};
 
 const SUBSET: &str = "must be a strict subset of `cidr`";

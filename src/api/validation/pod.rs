@@ -12,17 +12,17 @@ use crate::api::pod::{ContainerPort, Probe, RestartPolicy};
 use crate::api::{Container, Pod, PodSpec, Taint, TaintEffect, Toleration};
 
 use super::affinity::{check_affinity, check_spreading};
+use super::env::check_environment;
 use super::hooks::{check_hooks, check_shared_ports};
-use super::host::check_host;
 use super::meta::{check_key, check_labels, check_value, no_label, no_subdomain};
-use super::parts::{check_handlers, check_host_ports, check_init, check_volumes};
-use super::profiles::{check_agreement, check_profiles};
+use super::pod_consistency::{check_handlers, check_host_ports, check_init, check_volumes};
+use super::pod_host::check_host;
 use super::resources::{check_overhead, check_resources};
-use super::security::check_security;
-use super::sources::check_environment;
+use super::security_annotations::{check_agreement, check_profiles};
+use super::security_context::check_security;
 use super::volumes::check_made_claims;
 use super::windows::check_system;
-use super::{FieldError, containers, items, not_negative, pod_names, text};
+use super::{FieldError, containers, items, not_negative, pod_references, text};
 
 pub(super) const PROTOCOLS: [&str; 3] = ["SCTP", "TCP", "UDP"];
 pub(super) const PORT_RANGE: &str = "must be between 1 and 65535, inclusive";
@@ -160,7 +160,7 @@ pub(crate) fn check_spec(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError
     for (place, toleration) in spec.tolerations.iter().enumerate() {
         check_toleration(toleration, (path, place), errors);
     }
-    pod_names::check(spec, path, errors);
+    pod_references::check(spec, path, errors);
     check_spreading(spec, path, errors);
     check_affinity(spec, path, errors);
     check_security(spec, path, errors);

@@ -9,10 +9,10 @@ use crate::api::{EndpointSlice, Service};
 use super::FieldError;
 use super::containers::check_target;
 use super::endpoints::check_address;
-use super::fields::{Row, Rule, hold};
+use super::field_rules::{Row, Rule, hold};
 use super::meta::{check_key, check_labels, no_label, no_subdomain};
 use super::pod::{PORT_RANGE, PROTOCOLS};
-use super::reach::{check_reach, check_reach_update};
+use super::service_traffic::{check_reach, check_reach_update};
 
 /// Most endpoints in one slice. Source: kubernetes/kubernetes:pkg/apis/discovery/validation.
 const ENDPOINTS_MAX: usize = 1_000;

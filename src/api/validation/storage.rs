@@ -9,11 +9,11 @@ use crate::api::{
     Kind, Object, PersistentVolume, PersistentVolumeClaim, Resource as _, ResourceList, Str,
 };
 
-use super::drives::check_other;
-use super::fields::Rule::{Optional, Subdomain};
-use super::fields::{NEEDED, Row, hold};
+use super::field_rules::Rule::{Optional, Subdomain};
+use super::field_rules::{NEEDED, Row, hold};
 use super::meta::no_subdomain;
 use super::selector::check_selector;
+use super::volume_sources::check_other;
 use super::{FieldError, text};
 
 const MODES: [&str; 4] = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"];

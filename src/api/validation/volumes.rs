@@ -6,16 +6,16 @@
 use serde_json::{Value, json};
 
 use crate::api::names::dns1123_subdomain_faults;
-use crate::api::pod_sources::{KeyToPath, ProjectedVolumeSource, Volume};
+use crate::api::pod_env_and_volumes::{KeyToPath, ProjectedVolumeSource, Volume};
 use crate::api::{Kind, Object, Pod, Quantity};
 use crate::kernel::OrderedSet;
 
-use super::drives::check_other;
+use super::env::{FILE_FIELDS, check_field, check_resource};
 use super::extensions::check_signer;
+use super::field_tables::check_only_marks;
 use super::selector::check_written_selector;
-use super::sources::{FILE_FIELDS, check_field, check_resource};
 use super::storage::check_claimed;
-use super::tables::check_only_marks;
+use super::volume_sources::check_other;
 use super::{FieldError, items, text};
 
 const TWO: &str = "may not specify more than 1 volume type";

@@ -5,9 +5,9 @@
 use serde::Serialize;
 use serde_json::Value;
 
+use crate::api::deployment::{DeploymentStrategy, StrategyType};
 use crate::api::names::is_percent;
 use crate::api::pod::RestartPolicy;
-use crate::api::workload::{DeploymentStrategy, StrategyType};
 use crate::api::{Deployment, IntOrString, LabelSelector, PodTemplateSpec, ReplicaSet};
 
 use super::meta::{check_annotations, check_labels};

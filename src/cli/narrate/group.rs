@@ -6,8 +6,8 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::narration::Narration;
 
-use super::page::{Line, Place};
-use crate::tell::{Tone, form};
+use super::line_buffer::{Line, Place};
+use crate::tell::{Tone, number_format};
 
 /// A line says when its last member came if it came so much later than the first.
 const SPREAD: Span = Span::secs(1);
@@ -141,7 +141,7 @@ fn pods_because(
     if grown.members.len() == 1 || grown.last.since(grown.began) < SPREAD {
         return (tone, text);
     }
-    let args = [("text", text), ("at", form::moment(lang, grown.last))];
+    let args = [("text", text), ("at", number_format::moment(lang, grown.last))];
     (tone, Narration::LastAt.fill(lang, &args))
 }
 

@@ -6,17 +6,17 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `page` | lines in the order of time, though some are still growing |
-//! | `fold` | which facts are told, and which belong together |
+//! | `line_buffer` | lines in the order of time, though some are still growing |
+//! | `aggregate` | which facts are told, and which belong together |
 //! | `group` | groups that grow, and the one line that each becomes |
 //! | `pods` | what is remembered of pods |
 //! | `repeats` | the same news about many objects |
-//! | `losses` | lost requests as stories with a beginning and an end |
+//! | `lost_requests` | lost requests as stories with a beginning and an end |
 
-mod fold;
+mod aggregate;
 mod group;
-mod losses;
-mod page;
+mod line_buffer;
+mod lost_requests;
 mod pods;
 mod repeats;
 
@@ -29,12 +29,12 @@ use crate::tell::sentence::one_sentence;
 use crate::tell::shorten::bounded;
 use crate::wire::Note;
 
-use super::form;
-use super::play::Reader;
-use super::screen::{Paint, Screen};
+use super::console::{Paint, Screen};
+use super::number_format;
+use super::playback::Reader;
 
-use fold::Folder;
-use page::{Line, Page};
+use aggregate::Folder;
+use line_buffer::{Line, Page};
 
 /// The colour of a mood.
 fn paint(tone: Tone) -> Paint {
@@ -116,17 +116,17 @@ impl Reader for Narrator<'_> {
 pub(super) fn show(screen: &mut Screen, line: &Line) {
     let lang = screen.lang;
     if screen.look.plain {
-        let at = form::moment(lang, line.at);
+        let at = number_format::moment(lang, line.at);
         screen.line(&format!("{at} {}: {}", line.tone.word(lang), line.text));
         if !line.note.is_empty() {
             screen.line(&format!("  {}", line.note));
         }
         return;
     }
-    let stamp = screen.painted(&form::stamp(lang, line.at), Paint::Dim);
+    let stamp = screen.painted(&number_format::stamp(lang, line.at), Paint::Dim);
     let sign = screen.painted(line.tone.sign(), paint(line.tone));
     let head = format!("{stamp} {sign} ");
-    let hang = form::stamp(lang, line.at).chars().count() + 3;
+    let hang = number_format::stamp(lang, line.at).chars().count() + 3;
     screen.wrapped(&head, &line.text, paint(line.tone), hang);
     if !line.note.is_empty() {
         screen.wrapped(&" ".repeat(hang), &line.note, Paint::Dim, hang);

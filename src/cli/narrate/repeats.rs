@@ -6,7 +6,7 @@ use crate::texts::narration::Summary;
 use crate::texts::{Key as _, Lang};
 
 use super::group::names;
-use super::page::{Line, Page, Place};
+use super::line_buffer::{Line, Page, Place};
 
 /// So many objects of a series get a line of their own.
 const TOLD_MAX: usize = 5;

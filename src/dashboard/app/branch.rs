@@ -1,25 +1,25 @@
 //! Forks a run into branches and compares them.
 
-use crate::dashboard::model::{Page, Role, Text};
+use crate::dashboard::page_model::{Page, Role, Text};
 use crate::dashboard::views::futures_page;
 use crate::kernel::SimTime;
 use crate::lab::{Change, MarkKind};
-use crate::scenario::cut::without_step;
 use crate::scenario::diagnostic::Diagnostic;
+use crate::scenario::insert_entry::{with_field, with_setting};
+use crate::scenario::remove_entry::without_step;
 use crate::scenario::settings;
-use crate::scenario::splice::{with_field, with_setting};
 use crate::scenario::steps::name_of;
-use crate::tell::form;
+use crate::tell::number_format;
 use crate::texts::dashboard::screen::Say;
 use crate::texts::diagnostics::Frame;
 use crate::texts::{Key as _, Lang};
 
 use super::App;
-use super::answer::Doing;
-use super::ask::{Ask, Item};
 use super::goto::mark_name;
-use super::journey::Chase;
-use super::stage::{Branch, Other, Stage};
+use super::open_scenario::{Branch, Other, Stage};
+use super::prompt::{Ask, Item};
+use super::prompt_actions::Doing;
+use super::seek::Chase;
 
 /// A diagnostic as one line: its message, then what may have been meant or else its help.
 fn one_line(found: &Diagnostic, lang: Lang) -> String {
@@ -50,7 +50,7 @@ impl App {
         let Some(stage) = &self.stage else { return };
         let now = stage.now();
         let say = |key: Say| Text::plain(key.text(lang));
-        let here = Say::ForkHere.fill(lang, &[("at", form::moment(lang, now))]);
+        let here = Say::ForkHere.fill(lang, &[("at", number_format::moment(lang, now))]);
         let same = Doing::Fork(here.clone(), Box::new(Change::Nothing));
         let mut items = vec![
             Item::new(
@@ -65,7 +65,7 @@ impl App {
             ),
         ];
         let mut without = |at: SimTime, word: &str, about: &str, change: Change| {
-            let args = [("at", form::moment(lang, at)), ("step", word.to_owned())];
+            let args = [("at", number_format::moment(lang, at)), ("step", word.to_owned())];
             let name = Say::ForkWithout.fill(lang, &args);
             let doing = Doing::Fork(name.clone(), Box::new(change));
             items.push(Item::new(Text::plain(name), Text::new(Role::Faint, about), doing));
@@ -194,7 +194,7 @@ impl App {
             let here = number == stage.current;
             let role = if here { Role::Strong } else { Role::Plain };
             let about = if here { Say::BranchHere.text(lang) } else { "" };
-            let about = format!("{}  {about}", form::moment(lang, at));
+            let about = format!("{}  {about}", number_format::moment(lang, at));
             Item::new(
                 Text::new(role, self.branch_name(number)),
                 Text::plain(about),
@@ -237,7 +237,7 @@ impl App {
                 MarkKind::Bookmark | MarkKind::Own => Role::Mark,
                 MarkKind::Step | MarkKind::Action => Role::Act,
             };
-            let at = form::moment(lang, mark.at);
+            let at = number_format::moment(lang, mark.at);
             let about = Text::new(role, format!("{at}  {}", mark.note));
             let name = mark_name(&mark, lang).to_owned();
             let item = Text::plain(name.as_str());
@@ -255,7 +255,7 @@ impl App {
     }
 
     pub(super) fn compare_with_moment(&mut self, name: &str, at: SimTime) {
-        let name = format!("{name} ({})", form::moment(self.look.lang, at));
+        let name = format!("{name} ({})", number_format::moment(self.look.lang, at));
         let Some(stage) = &mut self.stage else { return };
         stage.stop();
         let scout = Box::new(stage.timeline().scout(at));

@@ -1,7 +1,7 @@
 //! Executes each dashboard command.
 
-use crate::dashboard::bindings::Command;
-use crate::dashboard::model::Role;
+use crate::dashboard::key_bindings::Command;
+use crate::dashboard::page_model::Role;
 use crate::dashboard::theme::Theme;
 use crate::texts::Key as _;
 use crate::texts::Lang;

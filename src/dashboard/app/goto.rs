@@ -1,7 +1,7 @@
 //! Parses a typed position in time: `12,5s`, `2m`, `610`, `adım 4711`, a bookmark,
 //! `ilk Ready=False`.
 
-use crate::dashboard::model::Target;
+use crate::dashboard::page_model::Target;
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Mark, MarkKind};
 use crate::scenario::expect::predicate::Predicate;
@@ -13,7 +13,7 @@ use crate::texts::Lang;
 use crate::texts::dashboard::screen::Say;
 use crate::texts::fold;
 
-use super::stage::Stage;
+use super::open_scenario::Stage;
 
 /// A place in time.
 #[derive(Clone, Debug, PartialEq)]

@@ -3,22 +3,22 @@
 use std::sync::{Arc, LazyLock};
 
 use crate::course::State;
+use crate::course::assets;
+use crate::course::assets::Shelf;
 use crate::course::chapter;
 use crate::course::chapter::Head;
-use crate::course::scenario_texts::Texts;
-use crate::course::shelf;
-use crate::course::shelf::Shelf;
-use crate::dashboard::model::{Block, Column, Page, Role, Row, Table, Target, Text, Tier};
+use crate::course::scenario_translations::Texts;
+use crate::dashboard::page_model::{Block, Column, Page, Role, Row, Table, Target, Text, Tier};
 use crate::kernel::SimTime;
 use crate::scenario::Overrides;
 use crate::scenario::diagnostic::Severity;
 use crate::scenario::load;
-use crate::scenario::render;
+use crate::scenario::render_diagnostics;
 use crate::texts::dashboard::screen::Say;
 use crate::texts::{Key as _, Lang};
 
 use super::App;
-use super::stage::{Focus, Opened};
+use super::open_scenario::{Focus, Opened};
 
 /// Where a beginner begins: what a cluster is.
 const FIRST: &str = "02-kumenin-haritasi";
@@ -109,7 +109,7 @@ impl App {
     /// The chapter to go on with: that of the first exercise that is still open, for who has solved
     /// any.
     fn begun(&self) -> String {
-        let ids = shelf::exercise_ids();
+        let ids = assets::exercise_ids();
         let done = |id: &&str| matches!(self.progress.state(id), State::Done | State::Skipped);
         let next = ids.iter().find(|id| !done(id)).filter(|_| ids.iter().any(done));
         let chapter = next.and_then(|id| Some(crate::course::exercise(id)?.value?.chapter));
@@ -135,7 +135,7 @@ impl App {
         let lang = self.look.lang;
         let name = format!("scenarios/{scenario}.ron");
         let loaded = load(&[&name], &Overrides::default(), &Shelf);
-        let text = shelf::text(&name).map(str::to_owned);
+        let text = assets::text(&name).map(str::to_owned);
         match loaded.value {
             Some(mut plan) => {
                 Texts::of(lang).put_into(&mut plan);
@@ -149,7 +149,7 @@ impl App {
                 let errors =
                     loaded.diagnostics.iter().filter(|one| one.severity == Severity::Error);
                 let all: Vec<_> = errors.cloned().collect();
-                self.tell(Role::Bad, render::all_to_text(&all, &loaded.files, lang));
+                self.tell(Role::Bad, render_diagnostics::all_to_text(&all, &loaded.files, lang));
             }
         }
     }
@@ -189,7 +189,7 @@ impl App {
 /// What each chapter says of itself. Reading all of them takes longer than a frame, so it is done once.
 fn heads() -> &'static [Head] {
     static HEADS: LazyLock<Vec<Head>> = LazyLock::new(|| {
-        let paths = shelf::chapters();
+        let paths = assets::chapters();
         let ids = paths.iter().filter_map(|path| path.rsplit('/').next()?.strip_suffix(".md"));
         ids.filter_map(|id| Some(chapter(id)?.value?.head)).collect()
     });
@@ -204,7 +204,7 @@ fn numbered(id: &str, title: &str) -> String {
 
 fn scenario_rows(lang: Lang) -> Vec<Row> {
     let texts = Texts::of(lang);
-    let rows = shelf::scenarios().into_iter().map(|(name, title)| Row {
+    let rows = assets::scenarios().into_iter().map(|(name, title)| Row {
         target: Some(Target::Named(format!("scenario/{name}"))),
         cells: vec![Text::plain(name), Text::plain(texts.said(&title).unwrap_or(&title))],
         now: false,

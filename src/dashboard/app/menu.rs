@@ -4,7 +4,7 @@ use crate::api::Node;
 use crate::api::Resource as _;
 use crate::api::{Deployment, Kind, ObjectKey, Pod};
 use crate::cluster::Role as Seat;
-use crate::dashboard::model::{Role, Target, Text};
+use crate::dashboard::page_model::{Role, Target, Text};
 use crate::kernel::Slot;
 use crate::scenario::steps::{Action, Chosen, Offer};
 use crate::tell::sentence;
@@ -12,9 +12,9 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::screen::Say;
 
 use super::App;
-use super::answer::Doing;
-use super::ask::{Ask, Item};
-use super::stage::{Focus, Stage};
+use super::open_scenario::{Focus, Stage};
+use super::prompt::{Ask, Item};
+use super::prompt_actions::Doing;
 
 impl App {
     /// The list of what can be done to what is chosen.
@@ -138,8 +138,8 @@ fn process(stage: &Stage, slot: Slot) -> Option<Chosen> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::course::shelf;
-    use crate::dashboard::app::stage::Opened;
+    use crate::course::assets;
+    use crate::dashboard::app::open_scenario::Opened;
     use crate::kernel::SimTime;
     use crate::scenario::{Overrides, action_now, load};
     use crate::texts::{Lang, assert_pair};
@@ -147,7 +147,7 @@ mod tests {
     #[test]
     fn every_offer_is_a_word_of_the_scenario_language() {
         let name = "scenarios/leader-election.ron".to_owned();
-        let plan = load(&[&name], &Overrides::default(), &shelf::Shelf).value.expect("a plan");
+        let plan = load(&[&name], &Overrides::default(), &assets::Shelf).value.expect("a plan");
         let plan = std::sync::Arc::new(plan);
         let opened = Opened { name, text: None, plan, lesson: None };
         let mut stage = Stage::new(opened).expect("a stage");

@@ -7,70 +7,70 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `stage` | an open scenario: branches, panes, panels |
+//! | `open_scenario` | an open scenario: branches, panes, panels |
 //! | `command` | execution of commands |
-//! | `travel` | playback: playing, stepping |
-//! | `journey` `facts` | incremental seeking; seeking to facts |
-//! | `choose` | navigation and selection within a page |
-//! | `ask` | the prompt overlay: an input line and a list of choices |
-//! | `answer` | actions on the answer to a prompt |
+//! | `playback` | playback: playing, stepping |
+//! | `seek` `fact_search` | incremental seeking; seeking to facts |
+//! | `selection` | navigation and selection within a page |
+//! | `prompt` | the prompt overlay: an input line and a list of choices |
+//! | `prompt_actions` | actions on the answer to a prompt |
 //! | `palette` | the command palette and the help; the effective keys |
 //! | `goto` | parsing of a typed position in time |
 //! | `branch` | forks and comparisons |
-//! | `votes` | playback of a Raft election |
-//! | `motion` | animation of the picture during playback |
-//! | `look` | display options |
-//! | `reading` | a chapter beside the run |
+//! | `election` | playback of a Raft election |
+//! | `animation` | animation of the picture during playback |
+//! | `display_options` | display options |
+//! | `lesson_reader` | a chapter beside the run |
 //! | `menu` | the action menu of the selected item |
 //! | `home` | the list of lessons and scenarios |
-//! | `sitting` `questions` `violation` `desk` | an exercise: state, answers, violations, commands |
-//! | `spare` | previews in the space that a page leaves |
-//! | `view` `head` `bar` | builds the screen; the header; the key bar |
+//! | `exercise` `questions` `violation` `exercise_commands` | an exercise: state, answers, violations, commands |
+//! | `side_panels` | previews in the space that a page leaves |
+//! | `view` `header` `key_bar` | builds the screen; the header; the key bar |
 
-mod answer;
-mod ask;
-mod bar;
+mod animation;
 mod branch;
-mod choose;
 mod command;
-mod desk;
-mod facts;
+mod display_options;
+mod election;
+mod exercise;
+mod exercise_commands;
+mod fact_search;
 mod goto;
-mod head;
+mod header;
 mod home;
-mod journey;
-mod look;
+mod key_bar;
+mod lesson_reader;
 mod menu;
-mod motion;
+mod open_scenario;
 mod palette;
+mod playback;
+mod prompt;
+mod prompt_actions;
 mod questions;
-mod reading;
-mod sitting;
-mod spare;
-mod stage;
-mod travel;
+mod seek;
+mod selection;
+mod side_panels;
 mod view;
 mod violation;
-mod votes;
 
 use crate::course::Progress;
 use crate::kernel::Span;
 use crate::texts::dashboard::screen::Say;
 
-use super::bindings::Command;
+use super::key_bindings::Command;
 use super::keymap::Keymap;
 use super::keys::{Key, Press};
-use super::model::{Role, Text};
-use super::stops::Stop;
+use super::page_model::{Role, Text};
+use super::selectable_lines::Stop;
 
-pub use look::Look;
-pub use sitting::News;
-pub use stage::{Focus, Opened};
+pub use display_options::Look;
+pub use exercise::News;
+pub use open_scenario::{Focus, Opened};
 
-use ask::Overlay;
-use choose::Pane;
-use sitting::Sitting;
-use stage::Stage;
+use exercise::Sitting;
+use open_scenario::Stage;
+use prompt::Overlay;
+use selection::Pane;
 
 /// Something that the host must do.
 #[derive(Clone, Debug, PartialEq, Eq)]

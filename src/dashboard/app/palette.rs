@@ -1,16 +1,16 @@
 //! The command palette and the help, which lists the key bindings, including the user's own.
 
-use crate::dashboard::bindings::{BINDINGS, Command};
+use crate::dashboard::key_bindings::{BINDINGS, Command};
 use crate::dashboard::keymap::{Keymap, Words};
-use crate::dashboard::model::{Role, Text};
+use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::views::{VIEWS, view_named};
 use crate::texts::Lang;
 use crate::texts::dashboard::screen::Say;
 use crate::texts::fold;
 
 use super::App;
-use super::answer::Doing;
-use super::ask::{Ask, Item};
+use super::prompt::{Ask, Item};
+use super::prompt_actions::Doing;
 use super::view::Cache;
 
 impl App {

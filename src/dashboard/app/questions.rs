@@ -1,16 +1,16 @@
 //! Prompts for the answers to an exercise's questions and writes them into the learner's file.
 
 use crate::course::exercise::{Question, Truth};
-use crate::course::questions::offered;
-use crate::dashboard::model::{Role, Text};
-use crate::dashboard::task::Standing;
+use crate::course::predictions::offered;
+use crate::dashboard::exercise_panel::Standing;
+use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::OrderedSet;
 use crate::scenario::values::Duration;
 use crate::texts::Key as _;
 use crate::texts::dashboard::task::Task as Say;
 
-use super::ask::Ask;
-use super::sitting::Sitting;
+use super::exercise::Sitting;
+use super::prompt::Ask;
 use super::{App, Effect};
 
 impl App {

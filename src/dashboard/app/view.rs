@@ -3,23 +3,23 @@
 use std::sync::Arc;
 
 use crate::dashboard::lesson::notes_page;
-use crate::dashboard::model::{Block, Page, Role, Target, Text, Tier};
-use crate::dashboard::scene::{Filter, Scene};
+use crate::dashboard::page_model::{Block, Page, Role, Target, Text, Tier};
 use crate::dashboard::screen::{Over, Panel, Screen, page_tier, tier};
-use crate::dashboard::stops::Stop;
+use crate::dashboard::selectable_lines::Stop;
+use crate::dashboard::view_context::{Filter, Scene};
 use crate::dashboard::views::{VIEWS, ballot, compare_page, election, known_beside, why};
 use crate::kernel::SimTime;
 use crate::lab::compare;
-use crate::tell::form;
+use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::screen::Say;
 use crate::texts::dashboard::task::Task as Exercise;
 use crate::texts::dashboard::views;
 
 use super::App;
-use super::ask::Overlay;
-use super::head::strip;
-use super::stage::{Focus, Other, Stage};
+use super::header::strip;
+use super::open_scenario::{Focus, Other, Stage};
+use super::prompt::Overlay;
 
 /// Pages that were made for this version of the state.
 #[derive(Debug, Default)]
@@ -374,7 +374,7 @@ impl App {
     }
 
     fn differences(&self, stage: &Stage, other: &Other, scene: &Scene<'_>) -> Page {
-        let here = form::moment(self.look.lang, stage.now());
+        let here = number_format::moment(self.look.lang, stage.now());
         if let Some(other) = stage.outcome() {
             return self.outcomes(stage, other);
         }

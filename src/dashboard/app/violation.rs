@@ -3,22 +3,22 @@
 
 use crate::api::{Kind, ObjectKey};
 use crate::course::attempt::FIRST_SEED;
-use crate::course::judge::Line;
-use crate::dashboard::model::{Role, Target};
+use crate::course::grading::Line;
+use crate::dashboard::exercise_panel::{Place, Standing};
+use crate::dashboard::page_model::{Role, Target};
 use crate::dashboard::screen::StripMark;
-use crate::dashboard::stops::Stop;
-use crate::dashboard::task::{Place, Standing};
+use crate::dashboard::selectable_lines::Stop;
 use crate::kernel::SimTime;
 use crate::lab::{Change, MarkKind};
 use crate::observe::explain;
 use crate::scenario::values::ObjectRef;
-use crate::tell::form;
+use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::task::Task as Say;
 
 use super::App;
-use super::choose::Pane;
-use super::stage::{Branch, Focus};
+use super::open_scenario::{Branch, Focus};
+use super::selection::Pane;
 
 /// The object of a name like `deployment/web`; none for a pattern.
 fn object_of(name: &str) -> Option<(Kind, ObjectKey)> {
@@ -114,7 +114,7 @@ impl App {
             }
         }
         let seen = if line.sides.is_some() || line.held { &line.demand } else { &line.seen };
-        let args = [("at", form::moment(lang, at)), ("seen", seen.clone())];
+        let args = [("at", number_format::moment(lang, at)), ("seen", seen.clone())];
         self.tell(Role::Mark, Say::WentTo.fill(lang, &args));
         Some((at, line))
     }

@@ -1,8 +1,8 @@
 //! Draws a flow diagram: a box per stage, arrows between them, and a gap where the flow stops.
 
 use crate::dashboard::diagram::{Diagram, Passing, Station};
-use crate::dashboard::model::{Role, Text, Tier};
-use crate::dashboard::stops::Stop;
+use crate::dashboard::page_model::{Role, Text, Tier};
+use crate::dashboard::selectable_lines::Stop;
 
 use super::line::{Line, cut, cut_text, width, wrap};
 use super::page::Room;

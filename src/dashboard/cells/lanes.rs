@@ -1,7 +1,7 @@
 //! Draws the space-time diagram: one lane per actor, time running down, and one arrow per line.
 
-use crate::dashboard::model::{Arrow, Lanes, Role};
-use crate::dashboard::stops::Stop;
+use crate::dashboard::page_model::{Arrow, Lanes, Role};
+use crate::dashboard::selectable_lines::Stop;
 
 use super::line::{Line, cut, width};
 use super::page::Room;
@@ -122,7 +122,7 @@ fn arrow_line(arrow: &Arrow, grid: &Grid, room: Room) -> Line {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::dashboard::model::Tier;
+    use crate::dashboard::page_model::Tier;
 
     #[test]
     fn an_arrow_leads_from_lane_to_lane_and_a_lost_one_ends_in_a_cross() {

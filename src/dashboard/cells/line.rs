@@ -2,8 +2,8 @@
 
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::dashboard::model::{Role, Text};
-use crate::dashboard::stops::Stop;
+use crate::dashboard::page_model::{Role, Text};
+use crate::dashboard::selectable_lines::Stop;
 
 /// A piece of a line.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! Draws the cluster map: machines with their resource bars, and their contents as wrapping cells.
 
-use crate::dashboard::model::{Bar, Cell, Machine, Map, Role};
-use crate::dashboard::stops::Stop;
+use crate::dashboard::page_model::{Bar, Cell, Machine, Map, Role};
+use crate::dashboard::selectable_lines::Stop;
 
 use super::line::{Bit, Line, cut, cut_text, width};
 use super::page::Room;

@@ -9,21 +9,21 @@
 //! | `line` | lines of styled spans; wrapping and truncation |
 //! | `page` `table` `map` `lanes` `diagram` | blocks as lines |
 //! | `picture` | the cluster, or an election, as a picture |
-//! | `strip` `edges` | the timeline; all elements around and over the panels |
-//! | `spare` | layout of the space that a page leaves |
+//! | `timeline` `chrome` | the timeline; all elements around and over the panels |
+//! | `side_panels` | layout of the space that a page leaves |
 //! | `ascii` | conversion to ASCII |
 
 mod ascii;
+mod chrome;
 mod diagram;
-mod edges;
 mod lanes;
 mod line;
 mod map;
 mod page;
 mod picture;
-mod spare;
-mod strip;
+mod side_panels;
 mod table;
+mod timeline;
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Position, Rect};
@@ -33,9 +33,9 @@ use ratatui::widgets::{Block as Frame, BorderType, Clear, Widget as _};
 use crate::texts::escape::is_unprintable;
 
 use super::app::Focus;
-use super::model::{Block, Page, Role, Text, Tier};
+use super::page_model::{Block, Page, Role, Text, Tier};
 use super::screen::{Panel, Screen, of_width, tier};
-use super::stops::Stop;
+use super::selectable_lines::Stop;
 use super::theme::Theme;
 
 use line::{Line, cut_text, width, without_stumps, wrap};
@@ -306,7 +306,7 @@ impl Brush<'_> {
         let room = self.room(usize::from(inner.width.saturating_sub(1)), tier);
         let (own, left) = match panel.spare.is_empty() {
             true => (inner, None),
-            false => spare::share(&panel.page, room, inner),
+            false => side_panels::share(&panel.page, room, inner),
         };
         self.page(&panel.page, panel.chosen.as_ref(), panel.active, (own, tier, panel.focus));
         if let Some(left) = left {

@@ -1,7 +1,7 @@
 //! Lays out a page as lines of a given width.
 
-use crate::dashboard::model::{Block, Link, Page, Passage, Role, Series, Text, Tier};
-use crate::dashboard::stops::{Stop, paragraph};
+use crate::dashboard::page_model::{Block, Link, Page, Passage, Role, Series, Text, Tier};
+use crate::dashboard::selectable_lines::{Stop, paragraph};
 
 use super::diagram;
 use super::lanes;

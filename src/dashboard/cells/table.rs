@@ -1,7 +1,7 @@
 //! Lays out tables: computes column widths, and may wrap the last column.
 
-use crate::dashboard::model::{Column, Role, Row, Table, Target, Text};
-use crate::dashboard::stops::Stop;
+use crate::dashboard::page_model::{Column, Role, Row, Table, Target, Text};
+use crate::dashboard::selectable_lines::Stop;
 
 use super::line::{Line, cut_text, width, wrap};
 use super::page::Room;

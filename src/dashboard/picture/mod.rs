@@ -2,36 +2,39 @@
 //! between them.
 //!
 //! Like every page it has meaning and no looks: [`cells`](super::cells) draws it at every size,
-//! [`said`] makes sentences of it. Every number in it was read from the run.
+//! [`description`] makes sentences of it. Every number in it was read from the run.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `ballot` | etcd's members in an election |
-//! | `futures` | the outcomes of two branches |
-//! | `person` | the administrator of machines without Kubernetes |
+//! | `election` | etcd's members in an election |
+//! | `branches` | the outcomes of two branches |
+//! | `administrator` | the administrator of machines without Kubernetes |
 //! | `pods` | pods, missing pods, and their controllers |
 //! | `zone` | groups of machines at fixed positions |
-//! | `said` | the picture described in sentences |
+//! | `description` | the picture described in sentences |
 
-mod ballot;
-mod futures;
-mod person;
-mod plane;
+mod administrator;
+mod branches;
+mod control_plane;
+pub mod description;
+mod election;
 mod pods;
-pub mod said;
 mod zone;
+
+#[doc(hidden)]
+pub use crate::aliases::dashboard_picture::*;
 
 use crate::api::Str;
 use crate::kernel::Span;
 use crate::observe::Answers;
 use crate::texts::dashboard::views::picture::Label;
 
-use super::model::Target;
+use super::page_model::Target;
 
-pub use ballot::{Ballot, Seat, Ticket, Word};
-pub use futures::{Futures, Gain, Gap, Row, Side};
-pub use person::{Knows, Person};
-pub use plane::{Member, Office, Shut, Standing, Strain};
+pub use administrator::{Knows, Person};
+pub use branches::{Futures, Gain, Gap, Row, Side};
+pub use control_plane::{Member, Office, Shut, Standing, Strain};
+pub use election::{Ballot, Seat, Ticket, Word};
 pub use pods::{Ailing, Held, Lack, Pod, PodLook, Rollout, Scaler, Short, Waiting};
 pub use zone::Zone;
 

@@ -2,7 +2,7 @@
 //! that scale or replace them.
 
 use crate::api::Str;
-use crate::dashboard::model::Target;
+use crate::dashboard::page_model::Target;
 use crate::kernel::Span;
 
 /// How a pod stands in truth.

@@ -1,7 +1,7 @@
 //! The model of a zone: a group of machines, each at a fixed position.
 
 use crate::api::Str;
-use crate::dashboard::model::Target;
+use crate::dashboard::page_model::Target;
 
 use super::Node;
 

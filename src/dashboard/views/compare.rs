@@ -2,15 +2,15 @@
 //! their causes.
 
 use crate::api::Time;
-use crate::dashboard::model::{Block, Page, Role, Row, Table, Target, Text, Tier};
-use crate::dashboard::scene::Scene;
+use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
+use crate::dashboard::view_context::Scene;
 use crate::lab::{FieldDifference as Difference, ObjectDifference};
-use crate::tell::form;
+use crate::tell::number_format;
 use crate::tell::sentence;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::compare::CompareWords as W;
 
-use super::parts::{column, first_said};
+use super::common::{column, first_said};
 
 /// The page of `differences` between the side called `left` and the one called `right`.
 ///
@@ -25,7 +25,7 @@ pub fn compare_page(
     let args = [
         ("left", left.to_owned()),
         ("right", right.to_owned()),
-        ("count", form::count(scene.lang, shown.len() as u64)),
+        ("count", number_format::count(scene.lang, shown.len() as u64)),
     ];
     let title = Text::plain(W::Between.fill(scene.lang, &args));
     let of = |wanted: fn(&Difference) -> bool| -> Vec<&ObjectDifference> {
@@ -123,7 +123,8 @@ fn changed(scene: &Scene<'_>, it: &ObjectDifference) -> Block {
 
 /// A value; what is a timestamp is told as virtual time, as everything else is.
 fn value(scene: &Scene<'_>, text: &str) -> String {
-    Time::parse(text).map_or_else(|| text.to_owned(), |time| form::moment(scene.lang, time.0))
+    Time::parse(text)
+        .map_or_else(|| text.to_owned(), |time| number_format::moment(scene.lang, time.0))
 }
 
 /// The newest fact about the object: when, and what.
@@ -131,7 +132,7 @@ fn because(scene: &Scene<'_>, it: &ObjectDifference) -> Text {
     let facts = &scene.seen.facts;
     let fact = it.why.and_then(|id| facts.get(id)).filter(|fact| fact.is_about(it.kind, &it.key));
     let Some(fact) = fact else { return Text::default() };
-    let at = format!("{} ", form::moment(scene.lang, fact.at));
+    let at = format!("{} ", number_format::moment(scene.lang, fact.at));
     let mut text = Text::new(Role::Faint, at);
     text.0.extend(first_said(fact, scene).0);
     text

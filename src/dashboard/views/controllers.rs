@@ -8,17 +8,17 @@ use crate::cluster::Group;
 use crate::cluster::Role as Seat;
 use crate::controllers::Desk;
 use crate::dashboard::diagram::Diagram;
-use crate::dashboard::model::{Block, Page, Role, Row, Table, Target, Text, Tier};
-use crate::dashboard::scene::Scene;
-use crate::tell::form;
+use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
+use crate::dashboard::view_context::Scene;
+use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::controllers as words;
 use crate::texts::dashboard::views::controllers::ControllerWords as W;
 use crate::texts::dashboard::views::diagram::Loop;
 
 use super::View;
-use super::parts::{age, column, is_alive, numbers, row};
-use super::queue::{self, Controller};
+use super::common::{age, column, is_alive, numbers, row};
+use super::work_queue_diagram::{self, Controller};
 
 pub(super) const VIEW: View = View::new("controllers", None, (words::NAME, words::HINT), page)
     .opening(inside)
@@ -81,7 +81,7 @@ fn page(scene: &Scene<'_>) -> Page {
     let rows = shown.iter().map(|it| {
         let count = |count: usize| {
             let role = if count == 0 { Role::Faint } else { Role::Good };
-            Text::new(role, queue::cells(count, scene.lang))
+            Text::new(role, work_queue_diagram::cells(count, scene.lang))
         };
         let [last, when] = last(scene, &it.desk);
         let cells = vec![Text::plain(it.short()), count(it.waiting), count(it.working), last, when];
@@ -89,7 +89,7 @@ fn page(scene: &Scene<'_>) -> Page {
     });
     let table = Table { columns, rows: rows.collect(), empty: word(W::Nothing).to_owned() };
     let chosen = shown.iter().find(|it| scene.chosen == Some(&target(it))).or(now);
-    let way = chosen.map(|it| Block::Diagram(queue::diagram(scene, it)));
+    let way = chosen.map(|it| Block::Diagram(work_queue_diagram::diagram(scene, it)));
     Page { title, blocks: way.into_iter().chain([Block::Table(table)]).collect() }
 }
 
@@ -98,7 +98,7 @@ fn last(scene: &Scene<'_>, desk: &Desk) -> [Text; 2] {
     let Some((at, key, well)) = &desk.last else {
         return [Text::new(Role::Faint, W::Never.text(scene.lang)), Text::default()];
     };
-    let key = queue::shown(key, scene.lang);
+    let key = work_queue_diagram::shown(key, scene.lang);
     let said = if *well {
         Text::plain(key)
     } else {
@@ -116,18 +116,19 @@ fn inside(scene: &Scene<'_>, opened: &Target) -> Option<Page> {
     let line = |key: &str, state: String| {
         let object =
             it.object(key).filter(|(kind, key)| scene.seen.model.get(*kind, key).is_some());
-        let cells = vec![Text::plain(queue::shown(key, scene.lang)), Text::plain(state)];
+        let cells =
+            vec![Text::plain(work_queue_diagram::shown(key, scene.lang)), Text::plain(state)];
         Row { target: object.map(|(kind, key)| Target::Object(kind, key)), cells, now: false }
     };
     let working = it.desk.working.iter().map(|key| line(key, word(W::IsWorking)));
     let waiting = it.desk.waiting.iter().map(|key| line(key, word(W::IsWaiting)));
     let later = it.desk.delayed.iter().map(|(at, key)| {
-        line(key, W::Later.fill(scene.lang, &[("at", form::moment(scene.lang, *at))]))
+        line(key, W::Later.fill(scene.lang, &[("at", number_format::moment(scene.lang, *at))]))
     });
     let columns = [W::Key, W::State].map(|head| column(&word(head), Tier::Small, 24, 1)).into();
     let rows = working.chain(waiting).chain(later).collect();
     let table = Table { columns, rows, empty: word(W::Idle) };
-    let way = Diagram { target: Some(opened.clone()), ..queue::diagram(scene, &it) };
+    let way = Diagram { target: Some(opened.clone()), ..work_queue_diagram::diagram(scene, &it) };
     let blocks = vec![Block::Diagram(way), Block::Table(table)];
     Some(Page { title: Text::new(Role::Strong, it.name), blocks })
 }
@@ -135,12 +136,13 @@ fn inside(scene: &Scene<'_>, opened: &Target) -> Option<Page> {
 /// What a controller looked at last, and what had happened to that.
 pub(super) fn why(scene: &Scene<'_>, target: &str) -> Option<Page> {
     let (it, lang) = (named(scene, target)?, scene.lang);
-    let mut said = vec![queue::diagram(scene, &it).says];
+    let mut said = vec![work_queue_diagram::diagram(scene, &it).says];
     let mut chain = None;
     match &it.desk.last {
         None => said.push(Text::plain(Loop::WhyNever.text(lang))),
         Some((at, key, _)) => {
-            let args = [("key", queue::shown(key, lang)), ("span", age(Some(*at), scene))];
+            let args =
+                [("key", work_queue_diagram::shown(key, lang)), ("span", age(Some(*at), scene))];
             said.push(Text::plain(Loop::WhyLast.fill(lang, &args)));
             chain =
                 it.object(key).and_then(|(kind, key)| super::why::behind_object(scene, kind, &key));

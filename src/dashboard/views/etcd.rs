@@ -4,11 +4,11 @@
 
 use crate::api::{Kind, Object};
 use crate::dashboard::diagram::{Diagram, Passing, Station};
-use crate::dashboard::model::{Block, Page, Role, Row, Table, Target, Text, Tier};
-use crate::dashboard::scene::Scene;
+use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
+use crate::dashboard::view_context::Scene;
 use crate::observe::{Folder, Folders};
-use crate::tell::form;
-use crate::tell::keys::{self, Leaf, Line};
+use crate::tell::etcd_keys::{self, Leaf, Line};
+use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::diagram::{Guards, Store};
 use crate::texts::dashboard::views::etcd as words;
@@ -16,7 +16,7 @@ use crate::texts::dashboard::views::etcd::EtcdWords as W;
 use crate::wire::etcd::{KeyValue, NO_LEASE, stored_bytes};
 
 use super::View;
-use super::parts::{column, headline, number, numbers, row};
+use super::common::{column, headline, number, numbers, row};
 
 pub(super) const VIEW: View =
     View::new("etcd", None, (words::NAME, words::HINT), page).opening(inside).of_kubernetes();
@@ -66,7 +66,7 @@ fn folder(scene: &Scene<'_>, path: &str) -> Page {
         }
         return page;
     }
-    let pairs = keys::inside(scene.run.sim().world().stored_pairs(path), path);
+    let pairs = etcd_keys::inside(scene.run.sim().world().stored_pairs(path), path);
     if let [only] = pairs.as_slice()
         && only.key == path
     {
@@ -75,7 +75,7 @@ fn folder(scene: &Scene<'_>, path: &str) -> Page {
     // Whoever has opened a folder wants to see what is in it.
     let most = if path == ROOT { 0 } else { OPEN_MAX };
     let most = if scene.filter.is_empty() { most } else { usize::MAX };
-    let lines = keys::tree(&pairs, path, most);
+    let lines = etcd_keys::tree(&pairs, path, most);
     let lines: Vec<Line<'_>> = lines.into_iter().filter(|line| is_shown(scene, line)).collect();
     let rows = lines.iter().zip(branches(&lines)).take(LINES_MAX);
     let rows = rows.map(|(one, branch)| line(scene, one, &branch)).collect();
@@ -126,8 +126,8 @@ fn crowded(scene: &Scene<'_>, folders: &Folders, path: &str) -> Vec<Row> {
 fn table(scene: &Scene<'_>, (path, count, readable): (&str, usize, usize), rows: Vec<Row>) -> Page {
     let lang = scene.lang;
     let revision = scene.run.sim().world().etcd_revision();
-    let revision = form::count(lang, u64::try_from(revision).unwrap_or(0));
-    let count = form::count(lang, count as u64);
+    let revision = number_format::count(lang, u64::try_from(revision).unwrap_or(0));
+    let count = number_format::count(lang, count as u64);
     let args = [("path", path), ("count", &count), ("revision", &revision)];
     let title = Text::plain(W::Title.fill(lang, &args));
     let word = |key: W| key.text(lang);
@@ -141,7 +141,7 @@ fn table(scene: &Scene<'_>, (path, count, readable): (&str, usize, usize), rows:
     let says = match readable {
         0 => Text::new(Role::Strong, Store::SaysTree.text(lang)),
         _ => {
-            let args = [("count", form::count(lang, readable as u64))];
+            let args = [("count", number_format::count(lang, readable as u64))];
             headline(scene, Role::Warning, &Store::SaysSecrets.fill(lang, &args))
         }
     };
@@ -186,7 +186,7 @@ fn line(scene: &Scene<'_>, line: &Line<'_>, branch: &str) -> Row {
 /// A closed folder: how many keys it has, when one of them changed last, and how many are encrypted.
 fn closed(scene: &Scene<'_>, name: Text, Folder { keys, sealed, newest }: Folder) -> Vec<Text> {
     let lang = scene.lang;
-    let count = |count: usize| [("count", form::count(lang, count as u64))];
+    let count = |count: usize| [("count", number_format::count(lang, count as u64))];
     let bar = "■".repeat(keys.div_ceil(BAR.0).min(BAR.1));
     let keys = Text::new(Role::Good, bar)
         .and(Role::Faint, format!(" {}", W::Count.fill(lang, &count(keys))));
@@ -276,7 +276,7 @@ pub(super) fn why(scene: &Scene<'_>, target: &str) -> Option<Page> {
         let said = Block::Prose(vec![Text::plain(Store::WhyMany.text(lang))]);
         return Some(Page { title, blocks: vec![said] });
     }
-    let pairs = keys::inside(scene.run.sim().world().stored_pairs(path), path);
+    let pairs = etcd_keys::inside(scene.run.sim().world().stored_pairs(path), path);
     let pair = pairs.iter().max_by_key(|pair| pair.mod_revision)?;
     let object = pair.value.as_object();
     let chain = object.and_then(|it| super::why::behind_object(scene, it.kind(), &it.key()));

@@ -1,20 +1,20 @@
 //! The event log view (Olay): facts up to the cursor, newest last, and the detail page of a fact.
 
-use crate::dashboard::model::{Block, Link, Page, Role, Row, Table, Target, Text, Tier};
-use crate::dashboard::scene::Scene;
+use crate::dashboard::page_model::{Block, Link, Page, Role, Row, Table, Target, Text, Tier};
+use crate::dashboard::view_context::Scene;
 use crate::kernel::{SimTime, Slot};
 use crate::observe::{Fact, FactId, What};
-use crate::tell::form;
+use crate::tell::number_format;
 use crate::tell::sentence;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::events as words;
 use crate::texts::dashboard::views::events::LogWords;
 use crate::wire::Note;
-use crate::wire::note::RequestNote;
+use crate::wire::observer_notes::RequestNote;
 
 use super::View;
+use super::common::{column, first_said, said, told};
 use super::fields::fields;
-use super::parts::{column, first_said, said, told};
 use super::why;
 
 /// The most rows; who wants older ones goes back in time.
@@ -53,8 +53,8 @@ fn page(scene: &Scene<'_>) -> Page {
         newest.now = true;
     }
     let args = [
-        ("shown", form::count(scene.lang, rows.len() as u64)),
-        ("all", form::count(scene.lang, facts.len() as u64)),
+        ("shown", number_format::count(scene.lang, rows.len() as u64)),
+        ("all", number_format::count(scene.lang, facts.len() as u64)),
     ];
     let empty = if facts.is_empty() {
         word(LogWords::Empty).to_owned()
@@ -101,8 +101,8 @@ fn folded(scene: &Scene<'_>, streak: &mut Vec<Losses<'_>>) -> Vec<Row> {
         let mut row = rows_of(scene, id, fact).into_iter().next()?;
         if let Some(text) = row.cells.pop_if(|_| count > 1) {
             let args = [
-                ("count", form::count(scene.lang, count)),
-                ("last", form::moment(scene.lang, last)),
+                ("count", number_format::count(scene.lang, count)),
+                ("last", number_format::moment(scene.lang, last)),
             ];
             row.cells.push(
                 text.and(Role::Strong, format!("  {}", LogWords::Times.fill(scene.lang, &args))),
@@ -126,7 +126,7 @@ fn rows_of(scene: &Scene<'_>, id: FactId, fact: &Fact) -> Vec<Row> {
         let letters = format!("{} {object} {}", text.letters(), told.what);
         scene.filter.lets_through(&letters).then(|| Row {
             target: Some(Target::Fact(id)),
-            cells: vec![Text::new(Role::Faint, form::moment(scene.lang, fact.at)), text],
+            cells: vec![Text::new(Role::Faint, number_format::moment(scene.lang, fact.at)), text],
             now: false,
         })
     });
@@ -145,7 +145,7 @@ pub(super) fn one(scene: &Scene<'_>, id: FactId) -> Page {
     let name = scene.seen.directory.name(fact.actor);
     let actor = if fact.actor == Slot::OUTSIDE { word(LogWords::Outside) } else { name.as_str() };
     let mut pairs = vec![
-        (word(LogWords::At).to_owned(), Text::plain(form::moment(scene.lang, fact.at))),
+        (word(LogWords::At).to_owned(), Text::plain(number_format::moment(scene.lang, fact.at))),
         (word(LogWords::Actor).to_owned(), Text::plain(actor)),
         (word(LogWords::Event).to_owned(), Text::plain(fact.event.0.to_string())),
     ];
@@ -169,7 +169,7 @@ pub(super) fn one(scene: &Scene<'_>, id: FactId) -> Page {
         .map(|(next, fact)| Link {
             target: Some(Target::Fact(next)),
             depth: 0,
-            at: form::moment(scene.lang, fact.at),
+            at: number_format::moment(scene.lang, fact.at),
             text: first_said(fact, scene),
         })
         .collect();
@@ -178,5 +178,5 @@ pub(super) fn one(scene: &Scene<'_>, id: FactId) -> Page {
     } else {
         Block::Chain(links)
     });
-    Page { title: Text::plain(form::moment(scene.lang, fact.at)), blocks }
+    Page { title: Text::plain(number_format::moment(scene.lang, fact.at)), blocks }
 }

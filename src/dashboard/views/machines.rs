@@ -12,17 +12,17 @@ use crate::api::Str;
 use crate::api::reasons;
 use crate::cluster::Machine as Host;
 use crate::cluster::Role as Seat;
-use crate::dashboard::model::{Block, Cell, Group, Machine, Map, Page, Role, Target, Text};
-use crate::dashboard::scene::Scene;
+use crate::dashboard::page_model::{Block, Cell, Group, Machine, Map, Page, Role, Target, Text};
+use crate::dashboard::view_context::Scene;
 use crate::kernel::{ActorState, OrderedMap};
 use crate::observe::Alike;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::map::MapWords;
 
-use super::bars;
-use super::crowd;
-use super::parts::{States, all_states, count_states, in_order, node_state, pod_state, shown};
+use super::common::{States, all_states, count_states, in_order, node_state, pod_state, shown};
 use super::process;
+use super::resource_bars;
+use super::zone_summary;
 
 /// With more nodes than this a zone is one box.
 const BOXES_MAX: usize = 30;
@@ -41,7 +41,7 @@ pub(super) fn whole(scene: &Scene<'_>, only: Option<&str>) -> Page {
         groups.extend(control_plane(scene));
     }
     if crowd {
-        groups.push(crowd::group(scene, &zones));
+        groups.push(zone_summary::group(scene, &zones));
     } else {
         let named = zones.len() > 1;
         let wanted = zones.iter().filter(|(zone, _)| only.is_none_or(|only| only == zone.as_str()));
@@ -178,7 +178,7 @@ fn node_box(scene: &Scene<'_>, node: &Node) -> Machine {
         target: Some(Target::Object(Kind::Node, node.metadata.key())),
         title,
         notes,
-        bars: bars::bars(&[node], asked, scene.lang),
+        bars: resource_bars::bars(&[node], asked, scene.lang),
         cells: pods(scene, name),
     }
 }
@@ -250,7 +250,7 @@ fn waiting(scene: &Scene<'_>) -> Option<Group> {
     let cells = if count > 4 * BOXES_MAX {
         let mut states = States::new();
         count_states(&mut states, "", all, false);
-        crowd::cells(&states)
+        zone_summary::cells(&states)
     } else {
         pods(scene, &Str::default())
     };

@@ -1,19 +1,19 @@
 //! The messages view (İleti): the latest messages as a space-time diagram with one lane per
 //! process, and the detail page of a message.
 
-use crate::dashboard::model::{Arrow, Block, Lanes, Link, Page, Role, Row, Table, Target};
-use crate::dashboard::model::{Text, Tier};
-use crate::dashboard::scene::Scene;
+use crate::dashboard::page_model::{Arrow, Block, Lanes, Link, Page, Role, Row, Table, Target};
+use crate::dashboard::page_model::{Text, Tier};
+use crate::dashboard::view_context::Scene;
 use crate::kernel::{EventId, LostWhy, OrderedMap, OrderedSet, SimTime, Slot};
 use crate::observe::Delivery;
-use crate::tell::form;
+use crate::tell::number_format;
 use crate::tell::sentence;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::messages as words;
 use crate::texts::dashboard::views::messages::MessageWords as W;
 
 use super::View;
-use super::parts::{column, numbers};
+use super::common::{column, numbers};
 use super::why;
 
 /// The messages of a picture.
@@ -176,7 +176,7 @@ fn arrows(scene: &Scene<'_>, lanes: &[Slot], window: &[&Delivery]) -> Vec<Arrow>
             stretches.remove(&to);
         } else if let Some((arrow, count)) = stretches.get_mut(&from) {
             *count += 1;
-            let shown = form::count(scene.lang, *count);
+            let shown = number_format::count(scene.lang, *count);
             arrows[*arrow].label = W::Locals.fill(scene.lang, &[("count", shown)]);
             arrows[*arrow].lit |= lit;
             continue;
@@ -185,7 +185,7 @@ fn arrows(scene: &Scene<'_>, lanes: &[Slot], window: &[&Delivery]) -> Vec<Arrow>
         }
         arrows.push(Arrow {
             target: Some(Target::Message(delivery.id)),
-            at: form::moment(scene.lang, delivery.at),
+            at: number_format::moment(scene.lang, delivery.at),
             from,
             to,
             label: label(scene, delivery),
@@ -206,7 +206,7 @@ fn took(scene: &Scene<'_>, known: &Known<'_>, delivery: &Delivery) -> String {
     if delivery.lost.is_some() && span.is_zero() {
         return String::new();
     }
-    form::span(scene.lang, span)
+    number_format::span(scene.lang, span)
 }
 
 /// The causes and the consequences of a delivery, itself included.
@@ -245,7 +245,7 @@ pub(super) fn one(scene: &Scene<'_>, id: EventId) -> Page {
     let mut blocks = vec![Block::Pairs(pairs(scene, &known, delivery))];
     if scene.seen.tape.call(id).is_some() {
         let text = Text::plain(W::ItsCall.text(scene.lang));
-        let at = form::moment(scene.lang, delivery.at);
+        let at = number_format::moment(scene.lang, delivery.at);
         blocks.push(Block::Chain(vec![Link {
             target: Some(Target::Call(id)),
             depth: 0,
@@ -268,7 +268,7 @@ pub(super) fn one(scene: &Scene<'_>, id: EventId) -> Page {
 
 fn pairs(scene: &Scene<'_>, known: &Known<'_>, delivery: &Delivery) -> Vec<(String, Text)> {
     let name = |slot: Slot| Text::plain(scene.seen.directory.name(slot).as_str());
-    let moment = |at: SimTime| Text::plain(form::moment(scene.lang, at));
+    let moment = |at: SimTime| Text::plain(number_format::moment(scene.lang, at));
     let mut pairs = vec![
         (W::State, state(scene, delivery)),
         (W::From, name(delivery.from)),
@@ -314,7 +314,7 @@ fn link(scene: &Scene<'_>, depth: u32, delivery: &Delivery) -> Link {
     Link {
         target: Some(Target::Message(delivery.id)),
         depth,
-        at: form::moment(scene.lang, delivery.at),
+        at: number_format::moment(scene.lang, delivery.at),
         text: text.and(Role::Plain, format!("  {}", label(scene, delivery))),
     }
 }
@@ -338,7 +338,7 @@ fn consequences(scene: &Scene<'_>, known: &Known<'_>, id: EventId) -> Block {
             None => Text::plain(label(scene, delivery)),
         };
         let cells = vec![
-            Text::new(Role::Faint, form::moment(scene.lang, delivery.at)),
+            Text::new(Role::Faint, number_format::moment(scene.lang, delivery.at)),
             Text::plain(route(scene, delivery)),
             said,
             Text::plain(took(scene, known, delivery)),

@@ -5,11 +5,11 @@ use crate::api::reasons::NS_KUBE_SYSTEM;
 use crate::api::{Kind, Object, Progress};
 use crate::cluster::Group;
 use crate::cluster::Role as Seat;
-use crate::dashboard::model::{Block, Page, Role, Row, Table, Target, Text, Tier};
-use crate::dashboard::scene::Scene;
+use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
+use crate::dashboard::view_context::Scene;
 use crate::kernel::Span;
 use crate::observe::{Latency, RequestCounts};
-use crate::tell::{form, sentence};
+use crate::tell::{number_format, sentence};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::metrics as words;
@@ -17,8 +17,8 @@ use crate::texts::dashboard::views::metrics::FigureWords as W;
 use crate::wire::api::StatusReason;
 
 use super::View;
-use super::history;
-use super::parts::{column, is_alive, number, numbers, row, share, shown};
+use super::common::{column, is_alive, number, numbers, row, share, shown};
+use super::time_series;
 
 /// The kinds that keep a number of pods.
 const WORKLOADS: [Kind; 3] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
@@ -30,7 +30,7 @@ pub(super) const VIEW: View = View::new("metrics", Some('9'), (words::NAME, word
 fn page(scene: &Scene<'_>) -> Page {
     let heading = |key: W| Block::Heading(Text::new(Role::Title, key.text(scene.lang)));
     let mut blocks = vec![heading(W::Workloads), workloads(scene)];
-    let series = history::series(scene);
+    let series = time_series::series(scene);
     if !series.is_empty() {
         blocks.push(heading(W::History));
         blocks.push(Block::Series(series));
@@ -114,8 +114,8 @@ fn request_cells(lang: Lang, name: &str, counts: &RequestCounts) -> Vec<Text> {
     let percentile = |percent: u64| Text::plain(percentile(&counts.latency, percent, lang));
     vec![
         Text::new(Role::Strong, name),
-        Text::plain(form::count(lang, counts.served)),
-        Text::new(lost, form::count(lang, counts.lost())),
+        Text::plain(number_format::count(lang, counts.served)),
+        Text::new(lost, number_format::count(lang, counts.lost())),
         Text::plain(share(lang, counts.availability())),
         percentile(50),
         percentile(90),
@@ -124,7 +124,9 @@ fn request_cells(lang: Lang, name: &str, counts: &RequestCounts) -> Vec<Text> {
 }
 
 fn percentile(latency: &Latency, percent: u64, lang: Lang) -> String {
-    latency.percentile(percent).map_or_else(|| "-".to_owned(), |span| form::span(lang, span))
+    latency
+        .percentile(percent)
+        .map_or_else(|| "-".to_owned(), |span| number_format::span(lang, span))
 }
 
 fn figures(scene: &Scene<'_>) -> Vec<(String, Text)> {
@@ -139,8 +141,10 @@ fn figures(scene: &Scene<'_>) -> Vec<(String, Text)> {
         .refused
         .iter()
         .map(|(code, count)| {
-            W::RefusedTimes
-                .fill(lang, &[("code", named(*code)), ("count", form::count(lang, *count))])
+            W::RefusedTimes.fill(
+                lang,
+                &[("code", named(*code)), ("count", number_format::count(lang, *count))],
+            )
         })
         .collect();
     let refused = if refused.is_empty() { none() } else { refused.join(", ") };
@@ -162,9 +166,9 @@ fn figures(scene: &Scene<'_>) -> Vec<(String, Text)> {
         (W::ControllerQueue, controller_queues(scene)),
         (W::Refused, Text::plain(refused)),
         (W::Writes, Text::plain(written)),
-        (W::WriteGap, Text::plain(form::span(lang, metrics.write_gap()))),
+        (W::WriteGap, Text::plain(number_format::span(lang, metrics.write_gap()))),
         (W::Commands, number(sim.world().kubectl_busy())),
-        (W::Queue, Text::plain(form::count(lang, sim.pending() as u64))),
+        (W::Queue, Text::plain(number_format::count(lang, sim.pending() as u64))),
     ];
     rows.into_iter().map(|(key, text)| (key.text(lang).to_owned(), text)).collect()
 }
@@ -205,13 +209,13 @@ fn leaderless(scene: &Scene<'_>) -> Text {
     let stretches: Vec<Span> =
         metrics.leaderless_until(scene.run.now()).map(|(_, span)| span).collect();
     let args = [
-        ("total", form::span(lang, stretches.iter().copied().sum())),
+        ("total", number_format::span(lang, stretches.iter().copied().sum())),
         ("count", stretches.len().to_string()),
     ];
     let text = Text::plain(W::LeaderlessText.fill(lang, &args));
     match metrics.leaderless_since {
         Some(since) => {
-            let words = W::NoLeaderSince.fill(lang, &[("at", form::moment(lang, since))]);
+            let words = W::NoLeaderSince.fill(lang, &[("at", number_format::moment(lang, since))]);
             let state = Text::state(Role::Bad, words, scene.ascii).letters();
             text.and(Role::Plain, "; ").and(Role::Bad, state)
         }

@@ -7,70 +7,70 @@
 //! |---|---|
 //! | `map` | Harita: the cluster as a picture |
 //! | `machines` | the same as a list: every machine with all that runs there |
-//! | `crowd` | the summary by zone of a large cluster |
-//! | `bars` | requests against capacities |
+//! | `zone_summary` | the summary by zone of a large cluster |
+//! | `resource_bars` | requests against capacities |
 //! | `process` | a process as a cell, and its page |
 //! | `objects` | Nesne: kinds, and the objects of a kind |
 //! | `tables` | kubectl's columns of each kind |
-//! | `detail` `yaml` | one object |
+//! | `object_detail` `yaml` | one object |
 //! | `events` | Olay: the log, and one fact |
 //! | `messages` | İleti: messages between lanes, and one message |
-//! | `ballot` `raft` | Raft: etcd's members as a picture, and in numbers |
+//! | `raft_election` `raft` | Raft: etcd's members as a picture, and in numbers |
 //! | `scheduler` | Zamanlayıcı: decisions and their tables |
 //! | `net` | Ağ: Services, endpoints, rules, requests |
 //! | `request` | İstek: calls, and the stages of one |
-//! | `guards` `path` `queue` | the diagrams of a call, of a client's request, of a controller |
-//! | `way` | a client's request paths; DNS records; an object before and after a call |
+//! | `api_call_diagram` `request_diagram` `work_queue_diagram` | the diagrams of a call, of a client's request, of a controller |
+//! | `request_details` | a client's request paths; DNS records; an object before and after a call |
 //! | `etcd` | etcd: its keys as a tree, and values as stored on disk |
 //! | `controllers` | Denetleyici: each controller with its queue |
 //! | `verdict` | Sonuç: the verdict with its reasons and assumptions |
 //! | `metrics` | Metrik: figures, and quantities over time |
-//! | `history` | quantities over time, from the facts |
+//! | `time_series` | quantities over time, from the facts |
 //! | `why` | Neden?: the chain of causes |
 //! | `compare` | Fark: field differences between two points in time or branches |
-//! | `futures` | the outcomes of two branches |
-//! | `parts` | helpers shared by views |
+//! | `branch_outcomes` | the outcomes of two branches |
+//! | `common` | helpers shared by views |
 
-mod ballot;
-mod bars;
+mod api_call_diagram;
+mod branch_outcomes;
+mod common;
 mod compare;
 mod controllers;
-mod crowd;
-mod detail;
 mod etcd;
 mod events;
 mod fields;
-mod futures;
-mod guards;
-mod history;
 mod machines;
 mod map;
 mod messages;
 mod metrics;
 mod net;
+mod object_detail;
 mod objects;
-mod parts;
-mod path;
 mod process;
-mod queue;
 mod raft;
+mod raft_election;
 mod request;
+mod request_details;
+mod request_diagram;
+mod resource_bars;
 mod scheduler;
 mod tables;
+mod time_series;
 mod verdict;
-mod way;
 mod why;
+mod work_queue_diagram;
 mod yaml;
+mod zone_summary;
 
+pub use branch_outcomes::futures_page;
 pub use compare::compare_page;
-pub use futures::futures_page;
 pub use why::{known_beside, last_events, last_happened, why};
 
 use crate::texts::dashboard::views::picture::Headline;
 use crate::texts::{Key as _, Pair};
 
-use super::model::{Block, Page, Target, Text};
-use super::scene::Scene;
+use super::page_model::{Block, Page, Target, Text};
+use super::view_context::Scene;
 
 /// What a view shows of something that is opened in it, where that is not what all views show.
 type Inside = fn(&Scene<'_>, &Target) -> Option<Page>;
@@ -173,13 +173,13 @@ impl View {
         }
         let Some(target) = scene.inside else { return (self.page)(scene) };
         if let (Target::Object(kind, key), true) = (target, scene.raw) {
-            return detail::raw_page(scene, *kind, key);
+            return object_detail::raw_page(scene, *kind, key);
         }
         if let Some(page) = (self.inside)(scene, target) {
             return page;
         }
         match target {
-            Target::Object(kind, key) => detail::page(scene, *kind, key),
+            Target::Object(kind, key) => object_detail::page(scene, *kind, key),
             Target::Process(slot) => process::page(scene, *slot),
             Target::Fact(id) => events::one(scene, *id),
             Target::Message(id) => messages::one(scene, *id),
@@ -192,13 +192,13 @@ impl View {
 /// The members of etcd as a picture, whether they vote or not.
 #[must_use]
 pub fn ballot(scene: &Scene<'_>) -> Page {
-    ballot::page(scene)
+    raft_election::page(scene)
 }
 
 /// The picture of an election, while members vote.
 #[must_use]
 pub fn election(scene: &Scene<'_>) -> Option<Page> {
-    ballot::is_under_way(scene).then(|| ballot::page(scene))
+    raft_election::is_under_way(scene).then(|| raft_election::page(scene))
 }
 
 /// The place of a view in the list, by its key, its id or its name in either language.

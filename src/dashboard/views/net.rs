@@ -10,11 +10,11 @@ use crate::api::gateway::HTTP_ROUTE;
 use crate::api::reasons::NS_KUBE_SYSTEM;
 use crate::api::service::Endpoint;
 use crate::cluster::Role as Seat;
-use crate::dashboard::model::{Block, Page, Role, Row, Table, Target, Text, Tier};
-use crate::dashboard::scene::Scene;
+use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
+use crate::dashboard::view_context::Scene;
 use crate::kernel::{ActorState, OrderedSet};
 use crate::observe::{RequestCounts, lost_name};
-use crate::tell::form;
+use crate::tell::number_format;
 use crate::tell::sentence::lost_words;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::net as words;
@@ -24,7 +24,7 @@ use crate::texts::verdict::Verdict;
 use crate::wire::runtime::ServiceRules;
 
 use super::View;
-use super::parts::{column, number, numbers, row, share, shown};
+use super::common::{column, number, numbers, row, share, shown};
 
 /// With more Services than this, only the opened one shows its endpoints and rules.
 const OPEN_MAX: usize = 4;
@@ -42,12 +42,12 @@ pub(super) const VIEW: View =
 /// One Service with its endpoints, rules and records, or the way of a client's requests.
 fn inside(scene: &Scene<'_>, target: &Target) -> Option<Page> {
     if let Target::Named(client) = target {
-        return super::way::client(scene, client);
+        return super::request_details::client(scene, client);
     }
     let Target::Object(Kind::Service, key) = target else { return None };
     let mut blocks = vec![services(scene, Some(key))];
     blocks.extend(one(scene, key));
-    blocks.extend(super::way::records(scene, key));
+    blocks.extend(super::request_details::records(scene, key));
     let title = Text::new(Role::Strong, format!("service/{}", shown(key)));
     Some(Page { title, blocks })
 }
@@ -61,7 +61,7 @@ fn page(scene: &Scene<'_>) -> Page {
         .map(|service| service.metadata.key())
         .collect();
     let mut blocks: Vec<Block> =
-        super::way::of_moment(scene).map(Block::Diagram).into_iter().collect();
+        super::request_details::of_moment(scene).map(Block::Diagram).into_iter().collect();
     if scene.run.sim().world().assumes_dns() {
         blocks.push(Block::Prose(vec![Text::new(
             Role::Warning,
@@ -154,8 +154,8 @@ fn service_row(scene: &Scene<'_>, service: &Service, is_judged: bool) -> Row {
         Text::plain(service.spec.cluster_ip.as_str()),
         Text::new(role, format!("{ready}/{}", ends.len())),
         rules,
-        Text::plain(form::count(scene.lang, won)),
-        Text::new(lost_role, form::count(scene.lang, lost)),
+        Text::plain(number_format::count(scene.lang, won)),
+        Text::new(lost_role, number_format::count(scene.lang, lost)),
     ];
     row(Target::Object(Kind::Service, key), cells)
 }
@@ -177,8 +177,8 @@ fn clients(scene: &Scene<'_>) -> Block {
         let share = share(scene.lang, counts.availability());
         let cells = vec![
             Text::new(Role::Strong, name.as_str()),
-            Text::plain(form::count(scene.lang, counts.served)),
-            Text::new(lost_role, form::count(scene.lang, counts.lost())),
+            Text::plain(number_format::count(scene.lang, counts.served)),
+            Text::new(lost_role, number_format::count(scene.lang, counts.lost())),
             Text::plain(share),
             Text::plain(reasons(scene, counts)),
         ];
@@ -211,8 +211,8 @@ fn ways(scene: &Scene<'_>) -> Block {
             Text::new(Role::Strong, rule),
             Text::plain(shown(by)),
             Text::plain(shown(service)),
-            Text::plain(form::count(scene.lang, counts.served)),
-            Text::new(lost_role, form::count(scene.lang, counts.lost())),
+            Text::plain(number_format::count(scene.lang, counts.served)),
+            Text::new(lost_role, number_format::count(scene.lang, counts.lost())),
         ];
         row(Target::Object(Kind::Service, service.clone()), cells)
     });
@@ -222,7 +222,11 @@ fn ways(scene: &Scene<'_>) -> Block {
 /// Why requests were lost: `yanıt gelmedi: 12, …`.
 fn reasons(scene: &Scene<'_>, counts: &RequestCounts) -> String {
     let one = counts.lost.iter().map(|(why, count)| {
-        format!("{}: {}", lost_words(lost_name(*why), scene.lang), form::count(scene.lang, *count))
+        format!(
+            "{}: {}",
+            lost_words(lost_name(*why), scene.lang),
+            number_format::count(scene.lang, *count)
+        )
     });
     one.collect::<Vec<_>>().join(", ")
 }
@@ -276,7 +280,7 @@ fn endpoint_table(scene: &Scene<'_>, service: &ObjectKey) -> Block {
             Text::plain(end.addresses.first().map(Str::as_str).unwrap_or_default()),
             Text::plain(end.node_name.as_str()),
             Text::state(role, words, scene.ascii),
-            Text::plain(form::count(scene.lang, own)),
+            Text::plain(number_format::count(scene.lang, own)),
         ];
         Row { target: pod.map(|pod| Target::Object(Kind::Pod, pod)), cells, now: false }
     });

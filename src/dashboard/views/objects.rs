@@ -11,18 +11,18 @@ use crate::api::Pod;
 use crate::api::Resource as _;
 use crate::api::rbac;
 use crate::api::reasons;
-use crate::dashboard::model::{Block, Page, Role, Row, Table, Target, Text, Tier};
-use crate::dashboard::scene::Scene;
+use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
+use crate::dashboard::view_context::Scene;
 use crate::kernel::OrderedSet;
 use crate::observe::{Alike, is_of_system};
-use crate::tell::form;
+use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::objects as words;
 use crate::texts::dashboard::views::objects::ObjectWords;
 use crate::texts::fold;
 
 use super::View;
-use super::parts::{States, all_states, column, node_state, numbers, row};
+use super::common::{States, all_states, column, node_state, numbers, row};
 use super::tables;
 
 /// The most rows of a list; who looks for one object among thousands filters.
@@ -57,7 +57,7 @@ fn page(scene: &Scene<'_>) -> Page {
         .filter(|(kind, count)| *count > 0 && scene.filter.lets_through(kind.name()))
         .map(|(kind, count)| {
             let target = Target::Named(format!("kind/{kind}"));
-            let count = form::count(scene.lang, count as u64);
+            let count = number_format::count(scene.lang, count as u64);
             let name = Text::new(Role::Strong, kind.name());
             row(target, vec![name, Text::plain(count), states(scene, kind)])
         });
@@ -115,11 +115,11 @@ fn list(scene: &Scene<'_>, kind: Kind) -> Page {
     let table = Table { columns: tables::columns(scene, kind), rows, empty };
     let mut blocks = vec![Block::Table(table)];
     if sifts {
-        let args = [("count", form::count(scene.lang, LIKELY_MAX as u64))];
+        let args = [("count", number_format::count(scene.lang, LIKELY_MAX as u64))];
         let how = Text::new(Role::Faint, ObjectWords::Sifted.fill(scene.lang, &args));
         blocks.insert(0, Block::Prose(vec![how]));
     } else if all > ROWS_MAX {
-        let args = [("count", form::count(scene.lang, (all - ROWS_MAX) as u64))];
+        let args = [("count", number_format::count(scene.lang, (all - ROWS_MAX) as u64))];
         let more = Text::new(Role::Faint, ObjectWords::More.fill(scene.lang, &args));
         blocks.push(Block::Prose(vec![more]));
     }

@@ -2,16 +2,16 @@
 
 use crate::cluster::Group;
 use crate::cluster::Role as Seat;
-use crate::dashboard::model::{Block, Cell, Link, Page, Role, Target, Text};
-use crate::dashboard::scene::Scene;
+use crate::dashboard::page_model::{Block, Cell, Link, Page, Role, Target, Text};
+use crate::dashboard::view_context::Scene;
 use crate::kernel::ActorState;
 use crate::kernel::Slot;
 use crate::raft::Role as RaftRole;
-use crate::tell::form;
+use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::map::MapWords;
 
-use super::parts::{first_said, is_alive};
+use super::common::{first_said, is_alive};
 
 /// The newest facts of a process that its page tells.
 const FACTS_MAX: usize = 30;
@@ -112,7 +112,7 @@ pub(super) fn page(scene: &Scene<'_>, slot: Slot) -> Page {
         .map(|(id, fact)| Link {
             target: Some(Target::Fact(id)),
             depth: 0,
-            at: form::moment(scene.lang, fact.at),
+            at: number_format::moment(scene.lang, fact.at),
             text: first_said(fact, scene),
         })
         .collect();

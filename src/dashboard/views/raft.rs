@@ -4,26 +4,26 @@
 use std::ops::RangeInclusive;
 
 use crate::cluster::Role as Seat;
-use crate::dashboard::model::{Block, Page, Role, Row, Table, Target, Text, Tier};
+use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
 use crate::dashboard::picture::Standing;
-use crate::dashboard::scene::Scene;
+use crate::dashboard::view_context::Scene;
 use crate::kernel::{ActorState, Slot, Span};
 use crate::raft::{Index, NodeId, Position, Progress, ProgressState, Role as RaftRole, Term};
-use crate::tell::form;
+use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::raft as words;
 use crate::texts::dashboard::views::raft::RaftWords as W;
 
 use super::View;
-use super::ballot;
+use super::common::{column, number, numbers, row};
 use super::map::standing;
-use super::parts::{column, number, numbers, row};
+use super::raft_election;
 
 /// The width of the election clock \[cells\].
 const CLOCK: u32 = 6;
 
 pub(super) const VIEW: View =
-    View::new("raft", Some('5'), (words::NAME, words::HINT), ballot::page)
+    View::new("raft", Some('5'), (words::NAME, words::HINT), raft_election::page)
         .opening(inside)
         .with_list("members")
         .of_kubernetes();
@@ -362,15 +362,15 @@ fn pairs(scene: &Scene<'_>, members: &[One]) -> Vec<(String, Text)> {
     };
     let mut pairs = vec![(W::Majority, quorum)];
     if let Some(since) = metrics.leaderless_since {
-        let span = form::span(lang, scene.run.now().since(since));
-        let args = [("at", form::moment(lang, since)), ("span", span)];
+        let span = number_format::span(lang, scene.run.now().since(since));
+        let args = [("at", number_format::moment(lang, since)), ("span", span)];
         let text = W::LeaderlessFor.fill(lang, &args);
         pairs.push((W::NoLeader, Text::state(Role::Bad, text, scene.ascii)));
     }
     let stretches: Vec<Span> =
         metrics.leaderless_until(scene.run.now()).map(|(_, span)| span).collect();
     let args = [
-        ("total", form::span(lang, stretches.iter().copied().sum())),
+        ("total", number_format::span(lang, stretches.iter().copied().sum())),
         ("count", stretches.len().to_string()),
     ];
     pairs.push((W::LeaderlessTotal, Text::plain(W::LeaderlessText.fill(lang, &args))));

@@ -3,22 +3,22 @@
 use crate::api::Kind;
 use crate::api::reasons::NS_KUBE_SYSTEM;
 use crate::dashboard::diagram::Diagram;
-use crate::dashboard::model::{Block, Link, Page, Role, Row, Table, Target, Text, Tier};
-use crate::dashboard::scene::Scene;
+use crate::dashboard::page_model::{Block, Link, Page, Role, Row, Table, Target, Text, Tier};
+use crate::dashboard::view_context::Scene;
 use crate::kernel::{EventId, Span};
 use crate::observe::Call;
-use crate::tell::form;
+use crate::tell::number_format;
 use crate::tell::sentence;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::diagram::Guards;
 use crate::texts::dashboard::views::request as words;
 use crate::texts::dashboard::views::request::RequestWords as W;
 use crate::wire::api::StatusReason;
-use crate::wire::note::{CallNote, Denial};
+use crate::wire::observer_notes::{CallNote, Denial};
 
 use super::View;
-use super::guards;
-use super::parts::{column, numbers, row, shown};
+use super::api_call_diagram;
+use super::common::{column, numbers, row, shown};
 
 /// The most calls of the list.
 const ROWS_MAX: usize = 200;
@@ -61,19 +61,20 @@ fn page(scene: &Scene<'_>) -> Page {
         row.now = true;
     }
     let chosen = rows.iter().find(|(_, row)| row.target.as_ref() == scene.chosen);
-    let way = chosen.or(rows.get(now)).map(|(call, _)| guards::diagram(scene, &call.note));
+    let way =
+        chosen.or(rows.get(now)).map(|(call, _)| api_call_diagram::diagram(scene, &call.note));
     let rows: Vec<Row> = rows.into_iter().rev().map(|(_, row)| row).collect();
     let empty = if scene.filter.text.is_empty() {
         word(W::NoCalls).to_owned()
     } else {
         W::NothingFits.fill(scene.lang, &[("filter", scene.filter.text.as_str())])
     };
-    let args = [("shown", form::count(scene.lang, rows.len() as u64))];
+    let args = [("shown", number_format::count(scene.lang, rows.len() as u64))];
     let prose = Text::new(Role::Faint, word(W::HowToRead));
     let list = [Block::Prose(vec![prose]), Block::Table(Table { columns, rows, empty })];
     let mut title = Text::new(Role::Faint, W::Shown.fill(scene.lang, &args));
     if renewals > 1 {
-        let args = [("count", form::count(scene.lang, renewals - 1))];
+        let args = [("count", number_format::count(scene.lang, renewals - 1))];
         title = title.and(Role::Faint, format!(" · {}", W::Folded.fill(scene.lang, &args)));
     }
     Page { title, blocks: way.map(Block::Diagram).into_iter().chain(list).collect() }
@@ -103,13 +104,13 @@ fn call_row(scene: &Scene<'_>, call: &Call) -> Row {
         _ => object(scene, note),
     };
     let cells = vec![
-        Text::new(Role::Faint, form::moment(scene.lang, call.at)),
-        Text::plain(guards::short_user(&note.user)),
+        Text::new(Role::Faint, number_format::moment(scene.lang, call.at)),
+        Text::plain(api_call_diagram::short_user(&note.user)),
         Text::plain(note.verb),
         Text::plain(kind(note)),
         Text::plain(name),
         outcome_in_list(scene, note),
-        Text::plain(form::span(scene.lang, note.took)),
+        Text::plain(number_format::span(scene.lang, note.took)),
     ];
     row(Target::Call(note.request), cells)
 }
@@ -158,9 +159,9 @@ pub(super) fn one(scene: &Scene<'_>, id: EventId) -> Page {
     };
     let heading = |key: W| Block::Heading(Text::new(Role::Title, key.text(scene.lang)));
     let note = &call.note;
-    let way = Diagram { target: Some(Target::Call(id)), ..guards::diagram(scene, note) };
+    let way = Diagram { target: Some(Target::Call(id)), ..api_call_diagram::diagram(scene, note) };
     let mut blocks = vec![Block::Diagram(way), Block::Pairs(pairs(scene, call))];
-    blocks.extend(super::way::change(scene, note));
+    blocks.extend(super::request_details::change(scene, note));
     blocks.extend([heading(W::Stages), stages(scene, note)]);
     if !note.admitted.is_empty() {
         blocks.extend([heading(W::Plugins), plugins(scene, note)]);
@@ -177,7 +178,7 @@ fn title(scene: &Scene<'_>, note: &CallNote) -> Text {
 /// Why a call ended as it did, and why it was made; none when it is no longer kept.
 pub(super) fn why(scene: &Scene<'_>, id: EventId) -> Option<Page> {
     let note = &scene.seen.tape.call(id)?.note;
-    let mut blocks = vec![Block::Prose(vec![guards::says(scene, note)])];
+    let mut blocks = vec![Block::Prose(vec![api_call_diagram::says(scene, note)])];
     let reasons = refusal(note).into_iter();
     blocks.push(Block::Pairs(
         reasons.map(|(key, text)| (key.text(scene.lang).to_owned(), text)).collect(),
@@ -197,14 +198,14 @@ fn refusal(note: &CallNote) -> Vec<(W, Text)> {
 
 fn pairs(scene: &Scene<'_>, call: &Call) -> Vec<(String, Text)> {
     let note = &call.note;
-    let moment = |at| Text::plain(form::moment(scene.lang, at));
+    let moment = |at| Text::plain(number_format::moment(scene.lang, at));
     let mut pairs = vec![
         (W::Outcome, outcome(scene, note)),
         (W::User, Text::plain(note.user.as_str())),
         (W::Server, Text::plain(scene.seen.directory.name(call.server).as_str())),
         (W::Arrived, moment(call.at.saturating_sub(note.took))),
         (W::Answered, moment(call.at)),
-        (W::Took, Text::plain(form::span(scene.lang, note.took))),
+        (W::Took, Text::plain(number_format::span(scene.lang, note.took))),
     ];
     // On a small screen the stages are worth more than where and when exactly.
     if scene.tier < Tier::Wide {
@@ -247,7 +248,7 @@ fn further(scene: &Scene<'_>, call: &Call) -> Vec<Link> {
     let link = |target: Target, at, text: String| Link {
         target: Some(target),
         depth: 0,
-        at: form::moment(scene.lang, at),
+        at: number_format::moment(scene.lang, at),
         text: Text::plain(text),
     };
     let message = W::ItsMessage.text(scene.lang).to_owned();
@@ -397,7 +398,8 @@ fn stages(scene: &Scene<'_>, note: &CallNote) -> Block {
     let rows = Stage::ALL.into_iter().map(|stage| {
         let (name, does) = stage.words();
         let (verdict, took) = verdict(scene, note, (stage, refused));
-        let took = took.map_or_else(|| "-".to_owned(), |took| form::span(scene.lang, took));
+        let took =
+            took.map_or_else(|| "-".to_owned(), |took| number_format::span(scene.lang, took));
         let name = Text::new(Role::Strong, word(name));
         let cells = vec![
             name.and(Role::Faint, format!("  {}", stage.code())),

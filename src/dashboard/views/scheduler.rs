@@ -5,19 +5,19 @@ use std::cmp::Reverse;
 use crate::api::{Kind, ObjectKey};
 use crate::cluster::Group;
 use crate::cluster::Role as Seat;
-use crate::dashboard::model::{Block, Column, Link, Page, Role, Row, Table, Target};
-use crate::dashboard::model::{Text, Tier};
-use crate::dashboard::scene::Scene;
+use crate::dashboard::page_model::{Block, Column, Link, Page, Role, Row, Table, Target};
+use crate::dashboard::page_model::{Text, Tier};
+use crate::dashboard::view_context::Scene;
 use crate::observe::{Fact, FactId, What};
-use crate::tell::form;
+use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::scheduler as words;
 use crate::texts::dashboard::views::scheduler::SchedulerWords as W;
 use crate::wire::Note;
-use crate::wire::note::{DecisionNote, NodeScore};
+use crate::wire::observer_notes::{DecisionNote, NodeScore};
 
 use super::View;
-use super::parts::{column, first_said, is_alive, number, numbers, row, shown};
+use super::common::{column, first_said, is_alive, number, numbers, row, shown};
 
 /// The most nodes of a table; the best and the first ones.
 const NODES_MAX: usize = 40;
@@ -109,7 +109,7 @@ fn list(scene: &Scene<'_>, decisions: &[(FactId, &Fact, &DecisionNote)]) -> Bloc
     ];
     let rows = decisions.iter().enumerate().map(|(place, (id, fact, note))| {
         let cells = vec![
-            Text::new(Role::Faint, form::moment(scene.lang, fact.at)),
+            Text::new(Role::Faint, number_format::moment(scene.lang, fact.at)),
             Text::plain(shown(&note.pod)),
             match &note.node {
                 Some(node) => Text::state(Role::Good, node, scene.ascii),
@@ -133,7 +133,7 @@ fn one(scene: &Scene<'_>, fact: &Fact, note: &DecisionNote) -> Page {
     let pod = Link {
         target: Some(Target::Object(Kind::Pod, note.pod.clone())),
         depth: 0,
-        at: form::moment(scene.lang, fact.at),
+        at: number_format::moment(scene.lang, fact.at),
         text: first_said(fact, scene),
     };
     let mut blocks = vec![Block::Chain(vec![pod])];
@@ -182,7 +182,7 @@ fn table_of(scene: &Scene<'_>, note: &DecisionNote) -> Vec<Block> {
     let mut rows: Vec<Row> =
         fates.iter().take(NODES_MAX).map(|fate| node_row(scene, fate, &plugins)).collect();
     if fates.len() > NODES_MAX {
-        let args = [("count", form::count(scene.lang, (fates.len() - NODES_MAX) as u64))];
+        let args = [("count", number_format::count(scene.lang, (fates.len() - NODES_MAX) as u64))];
         let mut cells = vec![Text::new(Role::Faint, W::More.fill(scene.lang, &args))];
         cells.resize(width, Text::default());
         rows.push(Row { target: None, cells, now: false });

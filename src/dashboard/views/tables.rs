@@ -15,13 +15,13 @@ use crate::api::ReplicaSet;
 use crate::api::Secret;
 use crate::api::Service;
 use crate::api::Time;
-use crate::dashboard::model::{Column, Role, Row, Target, Text, Tier};
-use crate::dashboard::scene::Scene;
+use crate::dashboard::page_model::{Column, Role, Row, Target, Text, Tier};
+use crate::dashboard::view_context::Scene;
 use crate::tell::sentence;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::objects::ObjectWords as W;
 
-use super::parts::{
+use super::common::{
     age, column, node_state, number, numbers, pod_state, ready_containers, restarts, row, shown,
 };
 

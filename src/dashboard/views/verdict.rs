@@ -1,10 +1,10 @@
 //! The verdict view, and the verdict in the map's headline.
 
-use crate::dashboard::model::{Block, Page, Role, Text};
+use crate::dashboard::page_model::{Block, Page, Role, Text};
 use crate::dashboard::picture::Headline;
-use crate::dashboard::scene::Scene;
+use crate::dashboard::view_context::Scene;
 use crate::lab::{Assumption, Cause, Report, Status, standing_caveat};
-use crate::tell::{demands, verdict};
+use crate::tell::{expectations, verdict};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::picture::Headline as Situation;
 use crate::texts::dashboard::views::verdict::{self as words, VerdictWords as W};
@@ -40,7 +40,7 @@ fn page(scene: &Scene<'_>) -> Page {
         if status == Status::Failed {
             return (status, verdict::sentence(&Cause::Expectation(number), run, &report, lang));
         }
-        (status, demands::title(expected, lang))
+        (status, expectations::title(expected, lang))
     };
     let expectations = run.plan().expect.iter().map(|own| &own.value).enumerate().map(expectation);
     let mut lines: Vec<_> =

@@ -1,20 +1,20 @@
 //! The causal chain view (Neden?): the causes of an object's state, a fact, a process or a message.
 
 use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Resource as _, reasons};
-use crate::dashboard::model::{Block, Link, Page, Role, Target, Text};
+use crate::dashboard::page_model::{Block, Link, Page, Role, Target, Text};
 use crate::dashboard::picture::Entry;
-use crate::dashboard::scene::Scene;
+use crate::dashboard::view_context::Scene;
 use crate::kernel::KernelNote;
 use crate::kernel::Slot;
 use crate::observe::{Fact, FactId, Reason, What, chain, explain_held};
-use crate::tell::form;
+use crate::tell::number_format;
+use crate::tell::object_state;
 use crate::tell::sentence;
-use crate::tell::state;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::why::WhyWords;
 use crate::wire::Note;
 
-use super::parts::{first_said, last_heartbeat};
+use super::common::{first_said, last_heartbeat};
 
 /// The page of reasons for `target`, the latest first.
 #[must_use]
@@ -42,7 +42,7 @@ pub fn why(scene: &Scene<'_>, target: &Target) -> Page {
     };
     // What the cluster itself wrote about it stands beside what Prova knows.
     let events = if let Target::Object(kind, key) = target {
-        super::detail::last_events(scene, *kind, key)
+        super::object_detail::last_events(scene, *kind, key)
     } else {
         Vec::new()
     };
@@ -54,7 +54,7 @@ fn of_view(scene: &Scene<'_>, target: &Target) -> Option<Page> {
     match target {
         Target::Call(id) => super::request::why(scene, *id),
         Target::Named(name) => {
-            let asked = [super::etcd::why, super::controllers::why, super::way::why];
+            let asked = [super::etcd::why, super::controllers::why, super::request_details::why];
             asked.iter().find_map(|why| why(scene, name))
         }
         Target::Object(kind, key) => super::map::why_by_hand(scene, *kind, key),
@@ -79,13 +79,13 @@ pub fn known_beside(scene: &Scene<'_>, target: Option<&Target>) -> Vec<Block> {
         && let Some(object) = scene.seen.model.get(*kind, key)
     {
         // What fills half the column says less than what it pushes out.
-        let rows = state::rows(object, &scene.seen.model, scene.lang).into_iter();
+        let rows = object_state::rows(object, &scene.seen.model, scene.lang).into_iter();
         let rows = rows.filter(|(_, value)| value.chars().count() <= LONG);
         let rows = rows.map(|(label, value)| (label.to_owned(), Text::plain(value)));
         blocks.push(Block::Heading(Text::new(Role::Title, sentence::object(*kind, key))));
         blocks.push(Block::Pairs(rows.collect()));
     }
-    let events = super::detail::recent_events(scene, EVENTS);
+    let events = super::object_detail::recent_events(scene, EVENTS);
     if !events.is_empty() {
         // Alone they have their name on the panel.
         let title = Text::new(Role::Title, WhyWords::Recent.text(scene.lang));
@@ -101,7 +101,7 @@ const LINES: usize = 40;
 /// The last Events of the cluster as a page of their own; none where there are none.
 #[must_use]
 pub fn last_events(scene: &Scene<'_>) -> Option<Page> {
-    let events = super::detail::recent_events(scene, LINES);
+    let events = super::object_detail::recent_events(scene, LINES);
     let title = Text::new(Role::Faint, WhyWords::Recent.text(scene.lang));
     (!events.is_empty()).then(|| Page { title, blocks: vec![Block::Prose(events)] })
 }
@@ -109,7 +109,7 @@ pub fn last_events(scene: &Scene<'_>) -> Option<Page> {
 /// The lines below the map, and those before them, the newest first; none before anything has happened.
 #[must_use]
 pub fn last_happened(scene: &Scene<'_>) -> Option<Page> {
-    let entries = super::map::log::last(scene, LINES).into_iter().rev();
+    let entries = super::map::recent_events::last(scene, LINES).into_iter().rev();
     let link =
         |one: Entry| Link { target: None, depth: 0, at: one.at, text: Text::plain(one.text) };
     let links: Vec<Link> = entries.map(link).collect();
@@ -172,7 +172,7 @@ fn links(scene: &Scene<'_>, reasons: &[Reason]) -> Vec<Link> {
         Some(Link {
             target: Some(Target::Fact(reason.fact)),
             depth: reason.depth,
-            at: form::moment(scene.lang, fact.at),
+            at: number_format::moment(scene.lang, fact.at),
             text: first_said(fact, scene),
         })
     };
@@ -195,13 +195,13 @@ fn silence(scene: &Scene<'_>, reason: &Reason) -> Option<Link> {
     let last = last_heartbeat(scene, &node.metadata.name).filter(|last| *last < fact.at)?;
     let grace = scene.run.sim().world().silence_allowed()?;
     let args = [
-        ("span", form::span(scene.lang, fact.at.since(last))),
-        ("grace", form::short(scene.lang, grace)),
+        ("span", number_format::span(scene.lang, fact.at.since(last))),
+        ("grace", number_format::short(scene.lang, grace)),
     ];
     Some(Link {
         target: None,
         depth: reason.depth + 1,
-        at: form::moment(scene.lang, last),
+        at: number_format::moment(scene.lang, last),
         text: Text::new(Role::Warning, WhyWords::Silence.fill(scene.lang, &args)),
     })
 }

@@ -21,7 +21,7 @@ use crate::wire::setting::SettingValue;
 use crate::wire::{Cx, Note};
 
 use super::authenticate::{Desk, Identity, recognise};
-use super::calls::Call;
+use super::in_flight::Call;
 use super::server::ApiServer;
 
 /// The version of policies that is read.
@@ -198,7 +198,7 @@ impl ApiServer {
         event.id.1 = call.cause;
         event.acts_as = acts_as;
         for notice in call.notices() {
-            if let crate::wire::note::Notice::Audit(key, text) = notice {
+            if let crate::wire::observer_notes::Notice::Audit(key, text) = notice {
                 event.annotations.push((key, text.clone()));
             }
         }

@@ -12,9 +12,9 @@ use crate::api::reasons::NS_KUBE_SYSTEM;
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::{Kind, ObjectKey, Str};
 use crate::wire::api::{Status, StatusReason};
-use crate::wire::login::{Credential, Login};
+use crate::wire::credentials::{Credential, Login};
 
-use super::status::refuse;
+use super::status_errors::refuse;
 
 pub(super) use authenticators::Desk;
 

@@ -5,10 +5,10 @@
 //! take anything from but by a new authority for certificates.
 
 mod abac;
-mod evidence;
+mod denial_details;
 mod node;
-mod service;
 mod webhook;
+mod webhook_service;
 
 use crate::api::Kind;
 use crate::api::rbac::{Policy, Target};
@@ -16,15 +16,15 @@ use crate::kernel::SimTime;
 use crate::wire::api::{ApiCall, ApiRequest, FieldSelector, Scope, Status};
 use crate::wire::authorizer::AccessReview;
 
-use super::access::Access;
+use super::auth_options::Access;
 use super::authenticate::{Class, Identity};
-use super::status::forbidden;
+use super::status_errors::forbidden;
 use super::watchcache::KindCache;
 
 pub(super) use abac::PolicyFile;
-pub(super) use evidence::evidence;
-pub use service::WebhookService;
+pub(super) use denial_details::evidence;
 pub(super) use webhook::{Remembered, Said};
+pub use webhook_service::WebhookService;
 
 /// What is to be touched.
 #[derive(Clone, Copy, Debug)]

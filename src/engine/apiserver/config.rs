@@ -9,10 +9,10 @@ use crate::setting;
 use crate::wire::setting::{Setting, read};
 use crate::wire::webhook::WebhookSaid;
 
-use super::access::Access;
 use super::audit::AuditPolicy;
+use super::auth_options::Access;
 use super::encryption::Encryption;
-use super::values::{Cidr, PluginNames, PortRange};
+use super::flag_types::{Cidr, PluginNames, PortRange};
 
 /// Everything about an API server that can be changed.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -23,7 +23,7 @@ use crate::wire::etcd::{
     PutRequest, RangeRequest, RequestOp, ResponseOp, TxnRequest,
 };
 
-use super::boot::SERVICE;
+use super::bootstrap::SERVICE;
 use super::etcd_client::Asker;
 use super::server::{ApiServer, timer};
 

@@ -15,7 +15,7 @@ use crate::kernel::SimTime;
 use crate::wire::api::{Status, StatusReason};
 
 use super::admission::{Attributes, Stop};
-use super::status::{forbidden, refuse};
+use super::status_errors::{forbidden, refuse};
 
 /// More evictions that the disruption controller has not seen yet are not allowed.
 /// Source: as above, `MaxDisruptedPodSize`.

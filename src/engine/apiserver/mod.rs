@@ -10,77 +10,80 @@
 //! |---|---|
 //! | `server` | the actor: state and message dispatch |
 //! | `connections` | client connections |
-//! | `calls` | in-flight requests, queues, notes for observers |
-//! | `work` `reading` `writing` `written` | request handling |
-//! | `access` `authenticate` `authorize` `policy` | authentication, authorization, RBAC |
-//! | `fairness` | API Priority and Fairness |
-//! | `door` | authentication, then authorization |
-//! | `permission` `reviews` | requests that wait for an authorization or admission webhook |
+//! | `in_flight` | in-flight requests, queues, notes for observers |
+//! | `handler` `reads` `writes` `txn_result` | request handling |
+//! | `auth_options` `authenticate` `authorize` `rbac_policy` | authentication, authorization, RBAC |
+//! | `flow_control` | API Priority and Fairness |
+//! | `auth_filter` | authentication, then authorization |
+//! | `pending_authorization` `webhook_calls` | requests that wait for an authorization or admission webhook |
 //! | `audit` | audit logging |
 //! | `admission` | mutating and validating admission plugins |
 //! | `eviction` | the Eviction API and PodDisruptionBudgets |
 //! | `registry` | the effect of each verb on an object |
-//! | `custom` | defaulting and validation of custom resources |
-//! | `specs` | interning of equal pod specs |
-//! | `claims` | allocation of cluster IPs and node ports |
-//! | `txn` `keys` | etcd transactions and keys |
+//! | `custom_resources` | defaulting and validation of custom resources |
+//! | `pod_spec_interning` | interning of equal pod specs |
+//! | `service_allocator` | allocation of cluster IPs and node ports |
+//! | `txn` `etcd_keys` | etcd transactions and keys |
 //! | `encryption` | encryption at rest |
-//! | `etcd_client` `sync` | the etcd client; keeping the caches in sync |
-//! | `watchcache` `watching` | current state, history, watchers |
-//! | `event_leases` `compaction` `boot` | TTL of Events, etcd compaction, bootstrap objects |
+//! | `etcd_client` `cache_sync` | the etcd client; keeping the caches in sync |
+//! | `watchcache` `watches` | current state, history, watchers |
+//! | `event_leases` `compaction` `bootstrap` | TTL of Events, etcd compaction, bootstrap objects |
 //! | `endpoint_leases` | the endpoints of the Service `kubernetes` |
-//! | `status` | `Status` errors with Kubernetes' messages |
-//! | `balancer` | the layer-4 load balancer in front of the servers, a separate actor |
+//! | `status_errors` | `Status` errors with Kubernetes' messages |
+//! | `load_balancer` | the layer-4 load balancer in front of the servers, a separate actor |
 //!
 //! Imports: kernel, api, wire
 //! Floor: 3
 
-mod access;
 mod admission;
 mod audit;
+mod auth_filter;
+mod auth_options;
 mod authenticate;
 mod authorize;
-mod balancer;
-mod boot;
-mod calls;
-mod claims;
+mod bootstrap;
+mod cache_sync;
 mod compaction;
 mod config;
 mod connections;
-mod custom;
-mod door;
+mod custom_resources;
 mod encryption;
 mod endpoint_leases;
 mod etcd_client;
+pub mod etcd_keys;
 mod event_leases;
 mod eviction;
-mod fairness;
-pub mod keys;
-mod permission;
-mod policy;
-mod reading;
+mod flag_types;
+mod flow_control;
+mod handler;
+mod in_flight;
+mod load_balancer;
+mod pending_authorization;
+mod pod_spec_interning;
+mod rbac_policy;
+mod reads;
 mod registry;
-mod reviews;
 mod server;
-mod specs;
-mod status;
-mod sync;
+mod service_allocator;
+mod status_errors;
 mod txn;
-mod values;
+mod txn_result;
 mod watchcache;
-mod watching;
-mod work;
-mod writing;
-mod written;
+mod watches;
+mod webhook_calls;
+mod writes;
+
+#[doc(hidden)]
+pub use crate::aliases::apiserver::*;
 
 pub use authorize::WebhookService;
-pub use balancer::{BALANCER_SETTINGS, Balancer, BalancerConfig};
-pub use boot::objects as first_objects;
+pub use bootstrap::objects as first_objects;
 pub use config::{Config, SETTINGS};
 pub use encryption::{Encryption, EncryptionRule};
-pub use reviews::Network;
+pub use flag_types::{Cidr, PluginNames, PortRange};
+pub use load_balancer::{BALANCER_SETTINGS, Balancer, BalancerConfig};
 pub use server::ApiServer;
-pub use values::{Cidr, PluginNames, PortRange};
+pub use webhook_calls::Network;
 
 /// The former place of these types.
 #[doc(hidden)]

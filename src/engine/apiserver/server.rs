@@ -14,21 +14,21 @@ use crate::wire::etcd::{EtcdIn, EtcdReply, EtcdRequest, Key, WatchRequest};
 
 use super::admission::{REGISTRATIONS, Registrations, Tolerations};
 use super::authorize::Remembered;
-use super::boot::Boot;
-use super::calls::Calls;
+use super::bootstrap::Boot;
 use super::compaction::Compactor;
 use super::config::Config;
 use super::connections::Connections;
 use super::encryption::Encryption;
 use super::etcd_client::{Asker, EtcdClient};
 use super::event_leases::EventLeases;
-use super::fairness::KINDS as FLOW_CONTROL;
-use super::permission::Parked;
-use super::reviews::Network;
-use super::specs::Specs;
+use super::flow_control::KINDS as FLOW_CONTROL;
+use super::in_flight::Calls;
+use super::pending_authorization::Parked;
+use super::pod_spec_interning::Specs;
 use super::txn::read;
 use super::watchcache::{KindCache, Sync};
-use super::watching::Watching;
+use super::watches::Watching;
+use super::webhook_calls::Network;
 
 /// Random numbers for uids.
 pub(super) const UID: Purpose = Purpose::named("uid");
@@ -88,7 +88,7 @@ pub struct ApiServer {
     /// Who else is asked about writes.
     pub(super) registrations: Arc<Registrations>,
     /// The numbers of watches at etcd that were given out, and what each is for.
-    pub(super) etcd_watches: FixedMap<i64, super::watching::Fed>,
+    pub(super) etcd_watches: FixedMap<i64, super::watches::Fed>,
     pub(super) next_etcd_watch: i64,
 }
 

@@ -6,7 +6,7 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `cloud` | the cloud provider |
+//! | `cloud_provider` | the cloud provider |
 //! | `cluster_snapshot` | its snapshot of the cluster |
 //! | `clusterstate` | upcoming machines, failed scale-ups, cluster health |
 //! | `predicates` `similar_pods` | simulated scheduling · cached results for equivalent pods |
@@ -23,7 +23,7 @@
 //! Imports: kernel, api, wire, client, scheduler
 
 mod actuation;
-mod cloud;
+mod cloud_provider;
 mod cluster_snapshot;
 mod clusterstate;
 mod config;
@@ -50,7 +50,7 @@ use actuation::Removal;
 use cluster_snapshot::ClusterSnapshot;
 use clusterstate::BackOff;
 
-pub use cloud::{Cloud, NodeGroup};
+pub use cloud_provider::{Cloud, NodeGroup};
 pub use config::{Config, SETTINGS};
 
 /// Its account in `kube-system`.

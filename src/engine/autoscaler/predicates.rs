@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use crate::api::{DaemonSet, Node, ObjectMeta, Pod, Quantity, Str, Uid, reasons};
 use crate::kernel::OrderedMap;
+use crate::scheduler::fit_error::Reason;
 use crate::scheduler::framework::Profile;
 use crate::scheduler::node_info::{NodeId, PodInfo};
 use crate::scheduler::snapshot::Snapshot;
-use crate::scheduler::verdict::Reason;
 
 /// Puts a pod on the first of `nodes` that suits it.
 ///

@@ -12,21 +12,21 @@ use crate::wire::api::{
     StatusReason,
 };
 use crate::wire::apiserver::ApiServerIn;
-use crate::wire::login::Login;
+use crate::wire::credentials::Login;
 
-use super::alarm::Alarm;
 use super::config::{CallOptions, ClientConfig, Signer};
 use super::connection::{Connection, Turn};
+use super::deadline_timer::Alarm;
 use super::events::EventsInput;
+use super::in_flight::UnderWay;
 use super::informer::{Feed, Informer, InformerId};
-use super::leader::LeaderInput;
+use super::leader_election::LeaderInput;
 use super::ratelimit::TokenBucket;
 use super::reflector::{Numbers, Reflector};
-use super::under_way::UnderWay;
 
-mod again;
-mod guests;
-mod watching;
+mod list_watch;
+mod proxied_calls;
+mod retry;
 
 /// What came of messages and timers; a component takes them one by one from [`ApiClient::next`].
 #[derive(Clone, Debug)]

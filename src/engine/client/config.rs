@@ -6,7 +6,7 @@ use crate::api::Str;
 use crate::api::reasons::NS_KUBE_SYSTEM;
 use crate::api::service_account::user_name;
 use crate::kernel::Span;
-use crate::wire::login::Login;
+use crate::wire::credentials::Login;
 
 use super::backoff::StepsConfig;
 

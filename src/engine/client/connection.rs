@@ -7,9 +7,9 @@ use crate::wire::api::{ApiReply, ClientTimer, Tally};
 use crate::wire::apiserver::ApiServerIn;
 use crate::wire::balancer::BalancerIn;
 
-use super::alarm::Alarm;
 use super::backoff::Steps;
 use super::config::ClientConfig;
+use super::deadline_timer::Alarm;
 
 /// After so many idle times a ping is due even on a busy connection; see [`Connection::look`].
 const AUDIT_IDLES: u64 = 2;

@@ -9,20 +9,20 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::api::meta::EPOCH_UNIX_SECS;
-use crate::api::misc::EventSource;
 use crate::api::reasons::NS_DEFAULT;
+use crate::api::small_kinds::EventSource;
 use crate::api::{Event, EventType, Kind, ObjectMeta, ObjectReference, Resource, Str, Time};
 use crate::kernel::{EventId, Purpose, Shared, SimTime, Span, Ticket};
 use crate::wire::Cx;
 use crate::wire::Note;
 use crate::wire::api::{ApiCall, ApiOk, ClientTimer, Patch, Status, StatusReason};
 
-use super::alarm::Alarm;
 use super::apiclient::{ApiClient, Origin};
 use super::config::Signer;
-use super::correlate::{CorrelateConfig, Correlated, Correlator};
+use super::deadline_timer::Alarm;
+use super::event_correlator::{CorrelateConfig, Correlated, Correlator};
+use super::in_flight::UnderWay;
 use super::ratelimit::TokenBucket;
-use super::under_way::UnderWay;
 
 /// What the client brings for the recorder.
 #[derive(Clone, Debug)]

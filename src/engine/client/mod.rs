@@ -4,13 +4,13 @@
 //! |---|---|
 //! | `apiclient` | [`ApiClient`]: tagged requests, rate limit, timeouts; `watching`: list/watch |
 //! | `connection` | one connection: dialing, keepalives, counts |
-//! | `under_way` | in-flight operations by sequence number |
+//! | `in_flight` | in-flight operations by sequence number |
 //! | `reflector` | the list-and-watch loop |
 //! | `informer` `lister` `store` | [`Informer`]: an indexed local cache and its deltas |
 //! | `workqueue` | [`WorkQueue`]: de-duplicating, delayed, rate-limited |
-//! | `backoff` `ratelimit` `alarm` | exponential backoff, token bucket, deadline timer |
-//! | `leader` | [`LeaderElector`]: leader election |
-//! | `events` `correlate` `lru` | [`EventRecorder`]: recording and correlating Events |
+//! | `backoff` `ratelimit` `deadline_timer` | exponential backoff, token bucket, deadline timer |
+//! | `leader_election` | [`LeaderElector`]: leader election |
+//! | `events` `event_correlator` `lru` | [`EventRecorder`]: recording and correlating Events |
 //! | `config` | defaults |
 //!
 //! A component owns one [`ApiClient`] and an [`Informer`] per kind it wants to know. Whatever
@@ -74,15 +74,16 @@
 //! Floor: 2
 //! Imports: kernel, api, wire
 
-mod alarm;
 mod apiclient;
 mod backoff;
 mod config;
 mod connection;
-mod correlate;
+mod deadline_timer;
+mod event_correlator;
 mod events;
+mod in_flight;
 mod informer;
-mod leader;
+mod leader_election;
 mod lister;
 mod lru;
 mod ratelimit;
@@ -92,17 +93,16 @@ mod store;
 pub mod testing;
 #[cfg(test)]
 mod tests;
-mod under_way;
 mod workqueue;
 
-pub use alarm::Alarm;
 pub use apiclient::{ApiClient, Incoming};
 pub use backoff::{BackOff, BackOffEntry, Steps, StepsConfig, jitter};
 pub use config::{CallOptions, ClientConfig, Signer};
-pub use correlate::CorrelateConfig;
+pub use deadline_timer::Alarm;
+pub use event_correlator::CorrelateConfig;
 pub use events::{EventRecorder, EventsConfig, EventsInput, Told};
 pub use informer::{Delta, Deltas, Feed, Informer, InformerId};
-pub use leader::{LeaderConfig, LeaderElector, LeaderInput, Leadership};
+pub use leader_election::{LeaderConfig, LeaderElector, LeaderInput, Leadership};
 pub use lister::{IndexFn, IndexId, IndexKey, Lister};
 pub use ratelimit::TokenBucket;
 

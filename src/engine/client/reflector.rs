@@ -5,9 +5,9 @@ use crate::kernel::{Purpose, SimTime, Span};
 use crate::wire::Cx;
 use crate::wire::api::{CallId, Pace, Scope, WatchChange, WatchEvent, WatchId};
 
-use super::alarm::Alarm;
 use super::backoff::Steps;
 use super::config::ClientConfig;
+use super::deadline_timer::Alarm;
 use super::informer::{Feed, InformerId};
 
 /// A watch that ends before this without any event has failed; upstream: "very short watch".

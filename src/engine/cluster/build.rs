@@ -36,9 +36,9 @@ use crate::traffic::Origin;
 use crate::traffic::Traffic;
 use crate::wire::runtime::Door;
 
+use super::actor_directory::{Counts, Directory, Machine, Role};
 use super::cloud::Provisioning;
-use super::deliver::Cluster;
-use super::directory::{Counts, Directory, Machine, Role};
+use super::dispatch::Cluster;
 use super::kubeadm;
 use super::settings::{Configs, SettingError};
 use super::snapshot::Snapshot;

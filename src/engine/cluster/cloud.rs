@@ -7,8 +7,8 @@ use crate::autoscaler::{Autoscaler, Cloud, Config, Group, NodeGroup};
 use crate::kernel::{OrderedSet, Sim, SimTime, Slot, Start};
 use crate::wire::Cx;
 
-use super::deliver::{Cluster, NodeActors};
-use super::directory::{Counts, Role};
+use super::actor_directory::{Counts, Role};
+use super::dispatch::{Cluster, NodeActors};
 use super::spec::{ClusterSpec, GroupSpec, NodeSpec};
 
 /// A cloud, and who orders from it.

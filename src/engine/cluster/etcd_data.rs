@@ -12,7 +12,7 @@ use crate::etcd::Member;
 use crate::etcd::store::Store;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Slot};
 use crate::wire::etcd::{Key, KeyRange, KeyValue, Revision, StoreImage, Value};
-use crate::wire::restored::{Forgotten, Lost, Restored};
+use crate::wire::etcd_restore::{Forgotten, Lost, Restored};
 
 use super::{Cluster, Role};
 

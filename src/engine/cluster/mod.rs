@@ -10,27 +10,27 @@
 //! | `spec` | the cluster specification |
 //! | `settings` | all configurable defaults of all components, by name |
 //! | `versions` | Kubernetes versions and the defaults that changed with them |
-//! | `directory` | the component and machine of each slot |
+//! | `actor_directory` | the component and machine of each slot |
 //! | `build` | builds the actors from a specification |
-//! | `deliver` | exhaustive message dispatch |
-//! | `names` | the choice between simulated and direct DNS lookups |
+//! | `dispatch` | exhaustive message dispatch |
+//! | `dns_lookups` | the choice between simulated and direct DNS lookups |
 //! | `cloud` | cloud-provisioned machines |
 //! | `kubeadm` | the workloads in `kube-system` |
 //! | `snapshot` | starting from an existing cluster |
-//! | `census` | read-only queries over the cluster |
+//! | `queries` | read-only queries over the cluster |
 //! | `etcd_data` | etcd's disks: encryption, snapshots, restore |
 //!
 //! Floor: 4
 //! Imports: kernel, api, raft, wire, apiserver, autoscaler, controllers, etcd, hosts, kubelet, metrics, kubectl, proxy, runtime, scheduler, traffic
 
+mod actor_directory;
 mod build;
-mod census;
 mod cloud;
-mod deliver;
-mod directory;
+mod dispatch;
+mod dns_lookups;
 mod etcd_data;
 mod kubeadm;
-mod names;
+mod queries;
 mod settings;
 mod snapshot;
 mod spec;
@@ -40,12 +40,12 @@ mod versions;
 
 pub use crate::apiserver::{Encryption, EncryptionRule};
 pub use crate::controllers::WallClock;
+pub use actor_directory::{Counts, Directory, Machine, Role};
 pub use build::{BuildError, build};
-pub use census::Group;
-pub use deliver::Cluster;
-pub use directory::{Counts, Directory, Machine, Role};
+pub use dispatch::Cluster;
 pub use etcd_data::Backup;
 pub use kubeadm::{SYSTEM_PODS, kube_system};
+pub use queries::Group;
 pub use settings::{Configs, SettingError, settings};
 pub use snapshot::Snapshot;
 pub use spec::{

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::api::devices::Offer;
+use crate::api::resource_claims::Offer;
 use crate::api::{Labels, Node, ObjectKey, Str, Taint};
 use crate::hosts::ByHand;
 use crate::kernel::{LinkSpec, OrderedMap, Span};

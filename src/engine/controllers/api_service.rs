@@ -14,8 +14,8 @@ use crate::api::service::{SERVICE_NAME_LABEL, ServiceType};
 use crate::api::{Condition, Conditions, EndpointSlice, Kind, Object, ObjectKey, Service, Stored};
 use crate::api::{ConditionStatus, Str};
 
-use super::caches::{Caches, Change};
 use super::config::Config;
+use super::informers::{Caches, Change};
 use super::reconcile::{Controller, Plan, Queue, View, write_status};
 
 /// The default of `spec.service.port`.

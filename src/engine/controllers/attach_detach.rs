@@ -27,9 +27,9 @@ use crate::api::{
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Patch};
 
-use super::caches::Change;
-use super::claim_users::claims;
 use super::config::Config;
+use super::informers::Change;
+use super::pods_by_pvc::claims;
 use super::reconcile::{Answer, Controller, Next, Plan, Queue, Said, View};
 
 /// How long a machine that does not answer keeps its disks.
@@ -308,7 +308,7 @@ impl Controller for AttachDetachController {
 
 #[cfg(test)]
 mod tests {
-    use super::super::rig::{Rig, key};
+    use super::super::test_harness::{Rig, key};
     use super::*;
     use crate::api::{Object, Taint, TaintEffect};
     use serde_json::{Value, json};

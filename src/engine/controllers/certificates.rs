@@ -16,8 +16,8 @@ use crate::api::{Kind, Object, ObjectKey, Stored, Time};
 use crate::kernel::Span;
 use crate::wire::api::{ApiCall, Spelling};
 
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Controller, Plan, Queue, View, write_status};
 
 /// Says yes to kubelets that ask for themselves.
@@ -119,8 +119,8 @@ impl Controller for CertificateSigner {
 
 #[cfg(test)]
 mod tests {
-    use super::super::rig::Rig;
     use super::super::runner::Runner;
+    use super::super::test_harness::Rig;
     use super::*;
     use crate::api::certificates::{request, sign_request, user_of};
 

@@ -21,11 +21,11 @@ use crate::client::RetryLimit;
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Part};
 
-use super::caches::Change;
-use super::claim::owner_reference;
 use super::config::Config;
-use super::endpoint_slice::packing::MANAGED_BY_LABEL;
+use super::controller_ref::owner_reference;
+use super::endpoint_slice::reconciler::MANAGED_BY_LABEL;
 use super::expectations::Expectations;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 const MANAGED_BY: Str = arcstr::literal!("endpointslicemirroring-controller.k8s.io");

@@ -9,13 +9,13 @@
 
 use serde_json::json;
 
-use crate::api::pod_sources::Volume;
+use crate::api::pod_env_and_volumes::Volume;
 use crate::api::{Kind, Object, ObjectKey, PersistentVolumeClaim, Pod};
 use crate::wire::api::ApiCall;
 
-use super::caches::Change;
-use super::claim::owner_reference;
 use super::config::Config;
+use super::controller_ref::owner_reference;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View, Voice};
 
 /// The ephemeral volume controller.
@@ -98,7 +98,7 @@ impl Controller for EphemeralVolumeController {
 
 #[cfg(test)]
 mod tests {
-    use super::super::rig::{Rig, key};
+    use super::super::test_harness::{Rig, key};
     use super::*;
 
     fn pod() -> Object {

@@ -25,8 +25,8 @@ use crate::api::{Kind, Object, ObjectKey, ObjectMeta, ObjectReference, OwnerRefe
 use crate::kernel::OrderedSet;
 use crate::wire::api::{ApiCall, DeleteOptions, Patch, Propagation, StatusReason};
 
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, Said, View, answered_object, is_failure};
 
 /// Finalizer of a foreground deletion.

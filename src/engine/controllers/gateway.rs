@@ -12,7 +12,7 @@
 //! Source: traefik/traefik:pkg/provider/kubernetes/gateway/kubernetes.go `loadConfigurationFromGateways`;
 //! kubernetes-sigs/gateway-api:apis/v1/{gatewayclass,gateway,shared}_types.go for conditions and reasons.
 
-mod report;
+mod status;
 
 use std::fmt::{Display, Formatter};
 use std::sync::Arc;
@@ -25,8 +25,8 @@ use crate::api::{EndpointSlice, Kind, Namespace, Object, ObjectKey, Pod, Service
 use crate::wire::api::ApiCall;
 use crate::wire::gateway::{GatewayProgram, GatewayTable};
 
-use super::caches::{Caches, Change};
 use super::config::Config;
+use super::informers::{Caches, Change};
 use super::reconcile::{Controller, Plan, Queue, View, write_status};
 
 /// The controller of the Gateway API.
@@ -110,7 +110,7 @@ impl Controller for GatewayController {
         for namespace in view.caches.all::<Namespace>().iter() {
             self.table.set_namespace(&namespace.metadata.name, Some(namespace));
         }
-        let report = report::Report { view, table: &self.table, program: &program };
+        let report = status::Report { view, table: &self.table, program: &program };
         let mut calls = Vec::new();
         let mut write = |kind: Kind, key: &ObjectKey, make: &dyn Fn(&Stored) -> Value| {
             if let Some(Object::Stored(own)) = view.caches.object(kind, key) {

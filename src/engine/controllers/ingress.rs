@@ -18,8 +18,8 @@ use crate::kernel::OrderedSet;
 use crate::wire::api::ApiCall;
 use crate::wire::ingress::{IngressTable, controller_of};
 
-use super::caches::{Caches, Change};
 use super::config::Config;
+use super::informers::{Caches, Change};
 use super::reconcile::{Controller, Plan, Queue, View, Voice, write_status};
 
 /// The controller of Ingresses.

@@ -13,8 +13,8 @@ use crate::api::{DaemonSet, Kind, Labels, Object, ObjectKey, Pod, Str};
 use crate::wire::api::{ApiCall, Patch, Spelling};
 use crate::wire::image_name::repository;
 
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Controller, Plan, Queue, View};
 
 /// What they listen for; each has a label and a Service.

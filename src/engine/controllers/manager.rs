@@ -16,8 +16,8 @@ use crate::wire::api::ClientTimer;
 use crate::wire::controllers::{ControllersIn, ControllersTimer};
 use crate::wire::metrics::{MetricsIn, Usage};
 
-use super::caches::{Caches, Change};
 use super::config::Config;
+use super::informers::{Caches, Change};
 use super::reconcile::{Answer, CONTROLLERS, Question, Said, View};
 use super::runner::{Desk, Place, Run};
 

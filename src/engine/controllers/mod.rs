@@ -11,27 +11,24 @@
 //! | `manager` | the process: its Lease, its caches, the identity of each controller |
 //! | `reconcile` | the controller interface and the list of controllers |
 //! | `runner` | runs one controller: work queue, workers, rate limit |
-//! | `caches` `others` `pod_counts` `claim_users` `change` | shared caches and indexes |
-//! | `causes` | the events that enqueued keys, for the observers |
+//! | `informers` `metadata_cache` `pod_counts` `pods_by_pvc` `cache_event` | shared caches and indexes |
+//! | `enqueue_causes` | the events that enqueued keys, for the observers |
 //! | `config` | the flags |
-//! | `key_names` | how their keys read |
-//! | `claim` `adoption` `expectations` `revisions` | what several controllers need |
+//! | `key_display` | how their keys read |
+//! | `controller_ref` `pod_control` `expectations` `controller_revisions` | what several controllers need |
 //! | `deployment` `replicaset` `statefulset` `daemonset` `job` `cronjob` `garbage_collector` `pod_gc` `namespace` `node_lifecycle` `taint_eviction` `endpoint_slice` `endpoint_slice_mirroring` `api_service` `hpa` `service_account` `service_account_token` `root_ca_publisher` `disruption` `resource_quota` `service_lb` `ingress` `gateway` `certificates` `volume_binder` `volume_provisioner` `attach_detach` `pvc_protection` `pv_protection` `ephemeral_volume` `resource_claim` `device_taint_eviction` | controllers |
 //! | `prometheus_operator` `longhorn_manager` | programs that people install, and whose manifests alone do not tell which pods there will be |
 //!
 //! Floor: 3
 //! Imports: kernel, api, wire, client
 
-pub mod adoption;
 mod api_service;
 pub mod attach_detach;
-pub mod caches;
-pub mod causes;
+mod cache_event;
 pub mod certificates;
-mod change;
-pub mod claim;
-pub mod claim_users;
 mod config;
+pub mod controller_ref;
+pub mod controller_revisions;
 pub mod cronjob;
 pub mod daemonset;
 pub mod deployment;
@@ -39,21 +36,25 @@ pub mod device_taint_eviction;
 pub mod disruption;
 pub mod endpoint_slice;
 mod endpoint_slice_mirroring;
+pub mod enqueue_causes;
 pub mod ephemeral_volume;
 pub mod expectations;
 pub mod garbage_collector;
 pub mod gateway;
 pub mod hpa;
+pub mod informers;
 pub mod ingress;
 pub mod job;
-mod key_names;
+mod key_display;
 pub mod longhorn_manager;
 mod manager;
+mod metadata_cache;
 pub mod namespace;
 pub mod node_lifecycle;
-mod others;
+pub mod pod_control;
 pub mod pod_counts;
 pub mod pod_gc;
+pub mod pods_by_pvc;
 pub mod prometheus_operator;
 pub mod pv_protection;
 pub mod pvc_protection;
@@ -61,9 +62,6 @@ pub mod reconcile;
 pub mod replicaset;
 pub mod resource_claim;
 pub mod resource_quota;
-pub mod revisions;
-#[cfg(test)]
-mod rig;
 pub mod root_ca_publisher;
 pub mod runner;
 pub mod service_account;
@@ -71,8 +69,13 @@ mod service_account_token;
 pub mod service_lb;
 pub mod statefulset;
 pub mod taint_eviction;
+#[cfg(test)]
+mod test_harness;
 pub mod volume_binder;
 pub mod volume_provisioner;
+
+#[doc(hidden)]
+pub use crate::aliases::controllers::*;
 
 use crate::wire::api::{ApiCall, Spelling, Status, StatusReason};
 

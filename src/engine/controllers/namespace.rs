@@ -12,15 +12,15 @@
 //! deletion/namespaced_resources_deleter.go}.
 
 #[doc(hidden)]
-pub use crate::api::misc::FINALIZER_KUBERNETES;
+pub use crate::api::small_kinds::FINALIZER_KUBERNETES;
 use crate::api::{Condition, Kind, Namespace, Object, ObjectKey, Str, Time};
 use crate::client::RetryLimit;
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Part, Patch, Scope, Spelling};
 
 use super::api_service;
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Next, Plan, Queue, View, answered_object, is_failure};
 
 /// How long it waits after a deletion was asked for, so that every API server knows of it.
@@ -252,7 +252,7 @@ fn count(view: &View<'_>, namespace: &Object, answers: &[Answer]) -> Plan<Doing>
 
 #[cfg(test)]
 mod tests {
-    use super::super::rig::{Rig, replica_set};
+    use super::super::test_harness::{Rig, replica_set};
     use super::*;
     use crate::api::{ConfigMap, ObjectMeta, Pod, ReplicaSet};
 

@@ -17,8 +17,8 @@ use crate::api::{Condition, Kind, Node, ObjectKey, Pod, PodPhase, Resource, Str,
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Patch, StatusReason};
 
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 /// How often it looks.
@@ -230,7 +230,7 @@ fn delete((key, uid): Doomed) -> ApiCall {
 
 #[cfg(test)]
 mod tests {
-    use super::super::rig::{Rig, key};
+    use super::super::test_harness::{Rig, key};
     use super::*;
     use crate::api::{ObjectMeta, Taint};
 

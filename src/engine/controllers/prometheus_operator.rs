@@ -13,15 +13,15 @@
 
 mod stateful_set;
 
-use crate::api::monitoring::{self, ALERTMANAGER, PROMETHEUS};
+use crate::api::prometheus_operator::{self, ALERTMANAGER, PROMETHEUS};
 use crate::api::service_account::user_of_pods;
 use crate::api::{Container, Deployment, Kind, Object, ObjectKey, StatefulSet, Str};
 use crate::kernel::OrderedSet;
 use crate::wire::api::{ApiCall, DeleteOptions, Part, StatusReason};
 use crate::wire::image_name::repository;
 
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 pub use stateful_set::{key as set_of, stateful_set, unknown_fields};
@@ -65,7 +65,9 @@ impl Controller for PrometheusOperator {
             if !is_ready || operator_in(change.object()).is_none() {
                 self.at_work.remove(&change.key());
             } else if self.at_work.insert(change.key()) {
-                let all = monitoring::KINDS.iter().flat_map(|kind| view.caches.all_stored(*kind));
+                let all = prometheus_operator::KINDS
+                    .iter()
+                    .flat_map(|kind| view.caches.all_stored(*kind));
                 all.for_each(|own| queue.add(stateful_set::key(own)));
             }
         } else if change.kind() != Kind::StatefulSet {

@@ -11,8 +11,8 @@ use crate::api::reasons::FINALIZER_PV_PROTECTION;
 use crate::api::{Kind, ObjectKey, PersistentVolume};
 use crate::wire::api::{ApiCall, Patch, Spelling};
 
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 /// The PV protection controller.

@@ -12,9 +12,9 @@ use crate::api::reasons::FINALIZER_PVC_PROTECTION;
 use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Pod};
 use crate::wire::api::{ApiCall, Patch, Spelling};
 
-use super::caches::Change;
-use super::claim_users::claims;
 use super::config::Config;
+use super::informers::Change;
+use super::pods_by_pvc::claims;
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 /// The PVC protection controller.
@@ -75,7 +75,7 @@ impl Controller for PvcProtectionController {
 
 #[cfg(test)]
 mod tests {
-    use super::super::rig::{Rig, key};
+    use super::super::test_harness::{Rig, key};
     use super::*;
     use crate::api::Object;
 

@@ -8,15 +8,15 @@
 
 use serde_json::json;
 
-use crate::api::devices::{
+use crate::api::resource_claims::{
     POD_CLAIM_NAME, PodClaim, is_extended_claim_of, is_made_for, named, pod_claims, with_status,
 };
 use crate::api::{Kind, Object, ObjectKey, Pod, Uid};
 use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Part, StatusReason};
 
-use super::caches::Change;
-use super::claim::owner_reference;
 use super::config::Config;
+use super::controller_ref::owner_reference;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View, Voice};
 
 /// The longest part of a name before its five random letters.
@@ -199,7 +199,7 @@ impl Controller for ResourceClaimController {
     fn resume(&mut self, view: &View<'_>, _: &Key, at: Key, answers: Vec<Answer>) -> Plan<Key> {
         let Key::Claim(key) = at else { return Plan::done() };
         let reserved = view.caches.object(Kind::ResourceClaim, &key);
-        let reserved = reserved.map(|own| crate::api::devices::reserved_for(&own));
+        let reserved = reserved.map(|own| crate::api::resource_claims::reserved_for(&own));
         // Everybody is gone whom the server does not know, or who only has the name of the one meant.
         let mut gone = reserved.unwrap_or_default();
         for answer in answers {
@@ -215,7 +215,7 @@ impl Controller for ResourceClaimController {
 
 #[cfg(test)]
 mod tests {
-    use super::super::rig::Rig;
+    use super::super::test_harness::Rig;
     use super::*;
 
     #[test]

@@ -8,13 +8,13 @@
 //! Source: kubernetes/kubernetes:pkg/controller/resourcequota/{resource_quota_controller,
 //! resource_quota_monitor}.go, pkg/quota/v1/install/update_filter.go.
 
-use crate::api::quota::{is_used_by, usage};
+use crate::api::quota_usage::{is_used_by, usage};
 use crate::api::{Kind, Object, ObjectKey, Resource, ResourceQuota};
 use crate::kernel::Span;
 use crate::wire::api::{ApiCall, Part};
 
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Controller, Plan, Queue, View};
 
 /// The quota controller.
@@ -91,7 +91,7 @@ impl Controller for ResourceQuotaController {
 
 #[cfg(test)]
 mod tests {
-    use super::super::rig::{Rig, key};
+    use super::super::test_harness::{Rig, key};
     use super::*;
     use serde_json::json;
 

@@ -9,8 +9,8 @@
 use crate::api::{ConfigMap, Kind, Labels, Namespace, ObjectKey, ObjectMeta, Str};
 use crate::wire::api::ApiCall;
 
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 /// The name of the ConfigMap.

@@ -14,9 +14,9 @@ use crate::kernel::{EventId, SimTime, Span};
 use crate::wire::api::{ApiCall, Spelling};
 use crate::wire::metrics::Usage;
 
-use super::caches::Change;
-use super::causes::Causes;
 use super::config::Config;
+use super::enqueue_causes::Causes;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Next, Plan, Question, Queue, Said, View, is_failure};
 
 /// How long a worker reads its caches and thinks when it goes through few objects.

@@ -13,8 +13,8 @@ use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::{Kind, Namespace, ObjectKey, ObjectMeta, ServiceAccount, Str};
 use crate::wire::api::ApiCall;
 
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 /// The accounts of `kube-system`, as kubeadm leaves it.
@@ -108,7 +108,7 @@ impl Controller for ServiceAccountController {
 
 #[cfg(test)]
 mod tests {
-    use super::super::rig::Rig;
+    use super::super::test_harness::Rig;
     use super::*;
 
     #[test]

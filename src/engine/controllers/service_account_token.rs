@@ -13,8 +13,8 @@ use std::sync::Arc;
 use crate::api::{Kind, ObjectKey, Secret, ServiceAccount, Str};
 use crate::wire::api::{ApiCall, DeleteOptions, Part, StatusReason};
 
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View, answered_object};
 
 /// The type of the Secrets.
@@ -156,7 +156,7 @@ impl Controller for ServiceAccountTokenController {
 
 #[cfg(test)]
 mod tests {
-    use super::super::rig::{Rig, key};
+    use super::super::test_harness::{Rig, key};
     use super::*;
     use crate::api::{Labels, ObjectMeta};
 

@@ -18,8 +18,8 @@ use crate::api::{Kind, ObjectKey, Service, Str, Time};
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, Part, Patch, Spelling};
 
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View, Voice, is_failure};
 
 /// Keeps a Service until its balancer is gone.
@@ -174,7 +174,7 @@ fn free_address(view: &View<'_>) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::super::rig::{Rig, key};
+    use super::super::test_harness::{Rig, key};
     use super::*;
 
     fn rig() -> Rig {

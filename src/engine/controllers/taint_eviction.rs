@@ -31,8 +31,8 @@ use crate::client::RetryLimit;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Patch};
 
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, Said, View, is_failure};
 
 /// How many pods are ended at once.

@@ -28,8 +28,8 @@ use crate::api::{
 use crate::kernel::Span;
 use crate::wire::api::{ApiCall, Part, Patch, Spelling};
 
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View, Voice, answered_object, is_failure};
 
 /// How often a claim without a volume is looked at again, by default.

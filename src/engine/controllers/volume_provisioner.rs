@@ -10,7 +10,7 @@
 //! Source: kubernetes-csi/external-provisioner:pkg/controller/controller.go,
 //! rancher/local-path-provisioner:provisioner.go.
 
-mod room;
+mod capacity;
 
 use serde_json::{Map, Value, json};
 
@@ -30,8 +30,8 @@ use crate::api::{
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Part, Patch};
 
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View, Voice, is_failure};
 
 /// How long it takes to make or delete a volume.
@@ -150,7 +150,7 @@ impl VolumeProvisioner {
         let mut volume = volume(view, name.clone(), (claim, class), node);
         volume.refer_to(meta);
         let refused = refusal(class, claim, node.is_some());
-        let taken = match refused.map_or_else(|| room::take(view, &mut volume, node), Err) {
+        let taken = match refused.map_or_else(|| capacity::take(view, &mut volume, node), Err) {
             Ok(taken) => taken,
             Err(why) => return self.fail((claim, class), why, voice),
         };
@@ -171,7 +171,7 @@ impl VolumeProvisioner {
             "ProvisioningFailed",
             format!("failed to provision volume with StorageClass \"{name}\": {why}"),
         );
-        if why == room::EXHAUSTED && class.waits() {
+        if why == capacity::EXHAUSTED && class.waits() {
             let patch = Box::new(Patch::Annotations(vec![(SELECTED_NODE, None)]));
             let call =
                 ApiCall::Patch { kind: Kind::PersistentVolumeClaim, key: claim.key(), patch };
@@ -234,7 +234,7 @@ impl VolumeProvisioner {
             let patch = Box::new(Patch::RemoveFinalizers(vec![FINALIZER]));
             calls.push(ApiCall::Patch { kind, key, patch });
         }
-        after(room::give_back(view, volume), calls, Some(meta.uid))
+        after(capacity::give_back(view, volume), calls, Some(meta.uid))
     }
 }
 

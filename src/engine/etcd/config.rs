@@ -1,7 +1,7 @@
 //! The configuration of an etcd member: each default once, with its source.
 
-use crate::etcd::check::RequestLimits;
 use crate::etcd::store::StoreConfig;
+use crate::etcd::validation::RequestLimits;
 use crate::kernel::{Dist, Span};
 use crate::raft;
 use crate::raft::NodeId;

@@ -15,10 +15,10 @@
 
 mod apply;
 mod defragment;
-mod forward;
+mod lease_forwarding;
+mod maintenance;
 mod membership;
-mod operate;
-mod peers;
+mod raft_ready;
 mod reads;
 mod requests;
 
@@ -38,7 +38,7 @@ use crate::wire::etcd::{
 };
 
 use defragment::Defragmentation;
-use forward::Forwards;
+use lease_forwarding::Forwards;
 use membership::Connections;
 use reads::Reads;
 use requests::Requests;

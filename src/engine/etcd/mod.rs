@@ -9,8 +9,8 @@
 //! | `store` | the multi-version store: revisions, ranges, transactions, compaction; pure and deterministic |
 //! | `lease` | leases and their expiry on the leader |
 //! | `watch` | this member's watchers, by key |
-//! | `check` | request validation before the log |
-//! | `route` | routing of requests to the log or the local store |
+//! | `validation` | request validation before the log |
+//! | `request_routing` | routing of requests to the log or the local store |
 //!
 //! Imports: kernel, raft, wire
 //! Floor: 3
@@ -20,11 +20,14 @@ mod disk;
 mod member;
 mod members;
 
-pub mod check;
 pub mod lease;
-pub mod route;
+pub mod request_routing;
 pub mod store;
+pub mod validation;
 pub mod watch;
+
+#[doc(hidden)]
+pub use crate::aliases::etcd::*;
 
 pub use config::{EtcdConfig, SETTINGS};
 pub use disk::Disk;

@@ -12,7 +12,7 @@ use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, RunState, RuntimeRe
 use crate::wire::hosts::{Address, Hand, HostsIn, HostsTimer, Listed, Table};
 use crate::wire::runtime::{Rules, RuntimeIn, ServiceRules};
 
-use super::plan::{ByHand, Script};
+use super::config::{ByHand, Script};
 use super::{Container, Seat, note};
 
 /// The one container of each of Docker's own.

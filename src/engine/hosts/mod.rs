@@ -7,18 +7,18 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `plan` | the containers to run and the administrator's schedule |
+//! | `config` | the containers to run and the administrator's schedule |
 //! | `docker` | the Docker engine of one machine, its network, its script |
-//! | `person` | the administrator: inspects and repairs, sequentially and not at night |
-//! | `watch` | the administrator's activity and beliefs, for observers |
+//! | `administrator` | the administrator: inspects and repairs, sequentially and not at night |
+//! | `observation` | the administrator's activity and beliefs, for observers |
 //!
 //! Floor: 3
 //! Imports: kernel, api, wire
 
+mod administrator;
+mod config;
 mod docker;
-mod person;
-mod plan;
-mod watch;
+mod observation;
 
 use std::sync::Arc;
 
@@ -29,10 +29,10 @@ use crate::wire::Note;
 use crate::wire::hosts::{Address, Hand, HandNote, HostsIn};
 use crate::wire::kubelet::KubeletIn;
 
+use administrator::Person;
+pub use config::{ByHand, Container, Script};
 use docker::Docker;
-use person::Person;
-pub use plan::{ByHand, Container, Script};
-pub use watch::{Doing, Known, Line, Watch};
+pub use observation::{Doing, Known, Line, Watch};
 
 /// Everybody of that world who has no successor in a cluster.
 #[derive(Clone, Debug)]

@@ -13,7 +13,7 @@ use std::collections::VecDeque;
 
 use serde_json::{Map, Value};
 
-use crate::api::custom::is_same_version;
+use crate::api::custom_resources::is_same_version;
 use crate::api::json::remove_nulls;
 use crate::api::reasons::ANNOTATION_LAST_APPLIED;
 use crate::api::{Kind, Object, ObjectKey, Str};

@@ -15,7 +15,7 @@ use crate::wire::api::{
 };
 use crate::wire::kubectl::DrainFlags;
 
-use super::jobs::Next;
+use super::commands::Next;
 
 /// Between two tries to evict a pod that its budget holds.
 /// Source: pkg/cmd/drain/drain.go, `EvictErrorRetryDelay`.

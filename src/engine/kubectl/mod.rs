@@ -8,25 +8,25 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `mod` | the actor: jobs, answers, retries, what is noted |
-//! | `jobs` | each command's program |
+//! | `commands` | each command's program |
 //! | `apply` `drain` | that of `kubectl apply`, and of `kubectl drain` |
 //! | `rollout` `overwrite` | what `rollout`, `taint` and `label` refuse in the wrong state |
 //! | `merge` | what an apply makes of three versions of an object |
 //! | `etcdctl` | questions to etcd itself |
-//! | `flood` | a careless program on the same machine |
+//! | `list_flood` | a careless program on the same machine |
 //!
 //! Floor: 3
 //! Imports: kernel, api, wire, client
 
 mod apply;
+mod commands;
 mod drain;
 mod etcdctl;
-mod flood;
-mod jobs;
+mod list_flood;
 pub mod merge;
 mod overwrite;
+mod pod_template;
 mod rollout;
-mod template;
 
 use std::sync::Arc;
 
@@ -39,13 +39,13 @@ use crate::kernel::{OrderedMap, Slot};
 use crate::wire::Cx;
 use crate::wire::Note;
 use crate::wire::api::{ApiCall, ApiOk, Status, StatusReason};
+use crate::wire::credentials::{Credential, Login};
 use crate::wire::etcd::EtcdReply;
 use crate::wire::kubectl::{Command, KubectlIn};
-use crate::wire::login::{Credential, Login};
 
+use commands::{Job, Next};
 use etcdctl::Etcdctl;
-use flood::Running;
-use jobs::{Job, Next};
+use list_flood::Running;
 
 /// kubectl's limit of calls per second.
 /// Source: kubernetes/kubectl:pkg/cmd/cmd.go (QPS 50, burst 300 since 1.24).

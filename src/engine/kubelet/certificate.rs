@@ -21,10 +21,10 @@ use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::{SimTime, Span, Ticket, Timer};
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, Status};
+use crate::wire::credentials::{CLUSTER_CA, Certificate, Credential, Login};
 use crate::wire::kubelet::{KubeletIn, KubeletTimer};
-use crate::wire::login::{CLUSTER_CA, Certificate, Credential, Login};
 
-use super::hub::Hub;
+use super::context::Hub;
 use super::node::NodeTag;
 
 /// How often it looks whether its request was signed.

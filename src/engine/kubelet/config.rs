@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::api::devices::Offer;
+use crate::api::resource_claims::Offer;
 use crate::api::{Labels, Node, Quantity, ResourceList, Str, Taint, quantity, reasons};
 use crate::kernel::{Slot, Span};
 use crate::setting;

@@ -9,7 +9,7 @@ use crate::api::pod::{
 use crate::api::{Container, Str, Time};
 use crate::wire::cri::RunState;
 
-use super::restart::LastRun;
+use super::restart_policy::LastRun;
 
 /// Exit code of a container whose end nobody saw; it reads as "killed".
 /// Simplified: upstream also words a message, which the play's objects do not carry.

@@ -4,16 +4,16 @@
 
 use std::sync::Arc;
 
-use crate::api::pod_sources::KeySelector;
+use crate::api::pod_env_and_volumes::KeySelector;
 use crate::api::{Container, Kind, Str};
 use crate::client::Told;
 use crate::wire::Cx;
 use crate::wire::cri::ContainerIndex;
 
-use super::hub::Hub;
-use super::sources::{Obstacle, View, has_text};
-use super::user;
-use super::worker::{Step, Worker};
+use super::config_cache::{Obstacle, View, has_text};
+use super::context::Hub;
+use super::pod_worker::{Step, Worker};
+use super::run_as_non_root;
 
 /// Looks whether everything is there that a container's environment is made of, in the order in
 /// which the kubelet puts it together.
@@ -58,7 +58,7 @@ impl Hub {
         index: ContainerIndex,
     ) {
         let reads = index.of(&worker.pod.spec).is_some_and(Container::reads_sources);
-        if !reads && user::check(&worker.pod, index).is_ok() {
+        if !reads && run_as_non_root::check(&worker.pod, index).is_ok() {
             return self.create(cx, worker, (index, None));
         }
         worker.extra_mut().asked_at = cx.now();
@@ -77,7 +77,7 @@ impl Hub {
         let Some(container) = index.of(&pod.spec) else { return };
         loop {
             let view = View { sources: &self.sources, namespace: &pod.metadata.namespace, since };
-            let user = || user::check(&pod, index).map_err(Obstacle::Wrong);
+            let user = || run_as_non_root::check(&pod, index).map_err(Obstacle::Wrong);
             match check(view, container).and_then(|()| user()) {
                 Ok(()) => {
                     let find = |kind, name: &Str| view.object((kind, name), Some(true)).ok()?;
@@ -103,7 +103,7 @@ impl Hub {
 
 #[cfg(test)]
 mod tests {
-    use super::super::sources::{Known, Source, Sources};
+    use super::super::config_cache::{Known, Source, Sources};
     use super::*;
     use crate::api::{ConfigMap, Labels, ObjectKey, Uid};
     use crate::kernel::SimTime;

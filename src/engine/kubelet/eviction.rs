@@ -17,13 +17,13 @@ use crate::kernel::{SimTime, Span, Ticket};
 use crate::wire::Cx;
 use crate::wire::cri::CriCall;
 use crate::wire::kubelet::{KubeletIn, KubeletTimer};
-use crate::wire::node_use::NodeUse;
+use crate::wire::stats_summary::NodeUse;
 
 use super::Kubelet;
 use super::admission::Rejection;
-use super::hub::Hub;
+use super::context::Hub;
+use super::pod_worker::{CutShort, Stage};
 use super::pressure::{Contender, Demand, IMMEDIATE, Resource, over_limit, rank, why_evicted};
-use super::worker::{CutShort, Stage};
 
 /// How often it is looked what the node has left.
 /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet.go `evictionMonitoringPeriod`.

@@ -10,30 +10,30 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `config` `kube_reserved` | defaults; what distinguishes a node |
-//! | `hub` | what all workers share: the API, the runtime, events |
-//! | `worker` | what is remembered of one pod |
-//! | `pods` | pods come, change and go |
-//! | `standing` | what a kubelet remembers that was at work before the run began |
-//! | `admission` `foreign` | whether a pod can run here; what no machine has by itself |
-//! | `sync` | what to do next for a pod |
-//! | `volumes` `files` | ConfigMaps and Secrets as files: FailedMount; files that follow them |
-//! | `start` | the steps of starting a container |
-//! | `image_name` `pulls` | image references; serial image pulls |
-//! | `environment` `user` | environment variables, `runAsNonRoot`: CreateContainerConfigError |
-//! | `sources` | the ConfigMaps and Secrets that pods refer to |
-//! | `hooks` | postStart |
+//! | `context` | what all workers share: the API, the runtime, events |
+//! | `pod_worker` | what is remembered of one pod |
+//! | `pod_updates` | pods come, change and go |
+//! | `initial_state` | what a kubelet remembers that was at work before the run began |
+//! | `admission` `unsupported` | whether a pod can run here; what no machine has by itself |
+//! | `sync_pod` | what to do next for a pod |
+//! | `volumes` `volume_refresh` | ConfigMaps and Secrets as files: FailedMount; files that follow them |
+//! | `start_container` | the steps of starting a container |
+//! | `image_name` `image_puller` | image references; serial image pulls |
+//! | `environment` `run_as_non_root` | environment variables, `runAsNonRoot`: CreateContainerConfigError |
+//! | `config_cache` | the ConfigMaps and Secrets that pods refer to |
+//! | `post_start` | postStart |
 //! | `static_pods` | static pods |
 //! | `network` | pod network readiness |
-//! | `stop` | graceful pod termination, with preStop |
+//! | `termination` | graceful pod termination, with preStop |
 //! | `pressure` `eviction` | node-pressure eviction: the rules; the eviction manager |
 //! | `resize` | in-place pod resize |
 //! | `restart_all` | `RestartAllContainers`, triggered by a container's restart rule |
-//! | `shutdown` | graceful node shutdown |
-//! | `relist` | the pod lifecycle event generator (PLEG) |
-//! | `probes` `thresholds` | probes |
-//! | `reports` | the status manager |
-//! | `phase` `restart` `container_status` `status` | status computation, as pure functions |
-//! | `words` | Go's formatting of lists and durations |
+//! | `node_shutdown` | graceful node shutdown |
+//! | `pleg` | the pod lifecycle event generator (PLEG) |
+//! | `probes` `probe_thresholds` | probes |
+//! | `status_manager` | the status manager |
+//! | `phase` `restart_policy` `container_status` `pod_status` | status computation, as pure functions |
+//! | `go_format` | Go's formatting of lists and durations |
 //! | `certificate` | the client certificate and its expiry |
 //! | `node` `node_status` | the Node object and its Lease; node status updates |
 //!
@@ -43,42 +43,42 @@
 mod admission;
 mod certificate;
 mod config;
+mod config_cache;
 mod container_status;
+mod context;
 mod environment;
 mod eviction;
-mod files;
-mod foreign;
-mod hooks;
-mod hub;
+mod go_format;
 mod image_name;
+mod image_puller;
+mod initial_state;
 mod kube_reserved;
 mod network;
 mod node;
+mod node_shutdown;
 mod node_status;
 mod phase;
-mod pods;
+mod pleg;
+mod pod_status;
+mod pod_updates;
+mod pod_worker;
+mod post_start;
 pub mod pressure;
+mod probe_thresholds;
 mod probes;
-mod pulls;
-mod relist;
-mod reports;
+mod pvc_volumes;
 mod resize;
-mod restart;
 mod restart_all;
-mod shutdown;
-mod sources;
-mod standing;
-mod start;
+mod restart_policy;
+mod run_as_non_root;
+mod start_container;
 mod static_pods;
-mod status;
-mod stop;
-mod storage;
-mod sync;
-mod thresholds;
-mod user;
+mod status_manager;
+mod sync_pod;
+mod termination;
+mod unsupported;
+mod volume_refresh;
 mod volumes;
-mod words;
-mod worker;
 
 use std::sync::Arc;
 
@@ -93,12 +93,12 @@ use crate::wire::kubelet::{KubeletIn, KubeletTimer};
 pub use admission::{Rejection, Requests, admit};
 pub use config::{Config, NodeFacts, SETTINGS};
 pub use container_status::{About, Known, container_status};
-use hub::{Hub, Tag};
+use context::{Hub, Tag};
 pub use phase::{has_started, is_sidecar, pod_phase};
-pub use restart::{LastRun, should_restart};
-pub use start::container_name;
-pub use thresholds::Thresholds;
-use worker::Worker;
+use pod_worker::Worker;
+pub use probe_thresholds::Thresholds;
+pub use restart_policy::{LastRun, should_restart};
+pub use start_container::container_name;
 
 const PODS: InformerId = InformerId(0);
 const OWN_NODE: InformerId = InformerId(1);

@@ -14,8 +14,8 @@ use crate::wire::cri::ContainerIndex;
 use crate::wire::image_name::repository;
 
 use super::Kubelet;
-use super::hub::Hub;
-use super::worker::Worker;
+use super::context::Hub;
+use super::pod_worker::Worker;
 
 /// What the kubelet hears from the runtime while nobody has set up a network.
 pub(super) const NOT_READY: Str = arcstr::literal!(

@@ -8,8 +8,8 @@
 
 use std::sync::Arc;
 
-use crate::api::misc::LeaseSpec;
 use crate::api::node::{NodeAddress, NodeSpec, NodeStatus, NodeSystemInfo};
+use crate::api::small_kinds::LeaseSpec;
 use crate::api::{
     Kind, Lease, Node, Object, ObjectKey, ObjectMeta, ObjectReference, OwnerReference, Str, Time,
     reasons,
@@ -21,7 +21,7 @@ use crate::wire::api::{ApiCall, ApiOk, Part, Status, StatusReason};
 use crate::wire::cri::CriCall;
 use crate::wire::kubelet::{KubeletIn, KubeletTimer};
 
-use super::hub::{Hub, SPREAD, Tag};
+use super::context::{Hub, SPREAD, Tag};
 
 /// What a call about the node was.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

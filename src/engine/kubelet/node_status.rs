@@ -17,7 +17,7 @@ use crate::wire::api::{ApiCall, ApiOk, Patch, Status, StatusReason};
 use crate::wire::cri::CriCall;
 use crate::wire::kubelet::{KubeletIn, KubeletTimer};
 
-use super::hub::Hub;
+use super::context::Hub;
 use super::node::{NodeTag, TRIES};
 use super::pressure::Resource;
 
@@ -126,7 +126,7 @@ impl Hub {
     /// The runtime is back: what did it do meanwhile?
     pub(super) fn runtime_back(&mut self, cx: &mut Cx<'_>) {
         self.node.runtime_silent = None;
-        self.pulls = super::pulls::Pulls::default();
+        self.pulls = super::image_puller::Pulls::default();
         self.cri(cx, CriCall::ListPodSandbox);
         if self.node.was_ready == Some(false) {
             self.arm_node_status(cx, Span::ZERO);

@@ -5,7 +5,7 @@
 use crate::api::pod::{ContainerStatus, PodStatus, RestartPolicy};
 use crate::api::{Container, PodPhase, PodSpec};
 
-use super::restart::starts_again;
+use super::restart_policy::starts_again;
 
 /// What the containers add up to.
 #[derive(Clone, Copy, Debug, Default)]

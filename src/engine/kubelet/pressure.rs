@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use crate::api::quantity::Format;
 use crate::api::{Container, PodSpec, Quantity, ResourceList, Str, Uid, reasons};
 use crate::kernel::{SimTime, Span, Timer};
-use crate::wire::node_use::{NodeUse, PodUse, Share};
+use crate::wire::stats_summary::{NodeUse, PodUse, Share};
 
 use super::config::Config;
 
@@ -283,7 +283,7 @@ fn exceeds(held: u64, limit: Quantity) -> bool {
 mod tests {
     use super::*;
     use crate::wire::cri::ContainerIndex;
-    use crate::wire::node_use::ContainerUse;
+    use crate::wire::stats_summary::ContainerUse;
 
     fn contender(pod: u64, priority: i32, used: u64, requested: u64) -> Contender {
         Contender { pod: Uid::new(pod), priority, used: Some(used), requested }

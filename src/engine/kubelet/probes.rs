@@ -10,11 +10,11 @@ use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, ProbeKind, ProbeOutcome, RunState};
 use crate::wire::kubelet::{KubeletIn, KubeletTimer};
 
-use super::hub::Hub;
-use super::restart::LastRun;
-use super::stop::grace;
-use super::sync::name_of;
-use super::worker::{Counters, Record, Stage, Worker};
+use super::context::Hub;
+use super::pod_worker::{Counters, Record, Stage, Worker};
+use super::restart_policy::LastRun;
+use super::sync_pod::name_of;
+use super::termination::grace;
 
 /// The probe of one kind, if the container has it.
 fn probe_of(container: &Container, kind: ProbeKind) -> Option<&Probe> {

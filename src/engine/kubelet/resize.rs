@@ -22,11 +22,11 @@ use crate::wire::cri::{ContainerIndex, CriCall};
 
 use super::Kubelet;
 use super::admission::{Requests, fits};
-use super::hub::Hub;
+use super::context::Hub;
 use super::phase::is_sidecar;
-use super::stop::grace;
-use super::sync::name_of;
-use super::worker::{Stage, Step, Worker};
+use super::pod_worker::{Stage, Step, Worker};
+use super::sync_pod::name_of;
+use super::termination::grace;
 
 /// What the resources of a pod are that were changed.
 #[derive(Clone, Debug)]

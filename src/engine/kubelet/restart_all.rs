@@ -11,10 +11,10 @@ use crate::kernel::Span;
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerIndex, CriCall};
 
-use super::hub::Hub;
-use super::restart::action;
-use super::sync::name_of;
-use super::worker::Worker;
+use super::context::Hub;
+use super::pod_worker::Worker;
+use super::restart_policy::action;
+use super::sync_pod::name_of;
 
 impl Hub {
     /// Begins anew if a container has ended whose rule says so; whether some container must still end.

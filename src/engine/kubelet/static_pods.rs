@@ -25,8 +25,8 @@ use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Status};
 
 use super::Kubelet;
-use super::hub::{Hub, Tag};
-use super::worker::{Patch, Stage, Worker};
+use super::context::{Hub, Tag};
+use super::pod_worker::{Patch, Stage, Worker};
 
 /// The annotation of a mirror: which version of the file it shows.
 const MIRROR: Str = arcstr::literal!("kubernetes.io/config.mirror");

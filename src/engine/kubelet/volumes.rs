@@ -5,18 +5,18 @@
 //! Source: kubernetes/kubernetes:pkg/volume/{configmap,secret,projected},
 //! pkg/kubelet/volumemanager.
 
-use crate::api::pod_sources::{KeyToPath, ProjectedVolumeSource, Volume};
+use crate::api::pod_env_and_volumes::{KeyToPath, ProjectedVolumeSource, Volume};
 use crate::api::{Kind, Pod, PodSpec, Str};
 use crate::client::Told;
 use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
 
 use super::config::NodeFacts;
-use super::foreign::unmountable;
-use super::hub::Hub;
-use super::sources::{Obstacle, View, has_key};
-use super::storage;
-use super::worker::{Step, Worker};
+use super::config_cache::{Obstacle, View, has_key};
+use super::context::Hub;
+use super::pod_worker::{Step, Worker};
+use super::pvc_volumes;
+use super::unsupported::unmountable;
 
 /// First and longest wait between two attempts to mount a volume.
 /// Source: kubernetes/kubernetes:pkg/util/goroutinemap/exponentialbackoff/exponential_backoff.go.
@@ -87,7 +87,7 @@ fn check(
     }
     if let Some(claim) = volume.claim_of(&pod.metadata.name) {
         let owner = Some(pod).filter(|_| !volume.ephemeral.is_none());
-        return storage::check(view, (&claim, owner), node);
+        return pvc_volumes::check(view, (&claim, owner), node);
     }
     if let Some(secret) = &volume.secret {
         check_items(view, (Kind::Secret, &secret.secret_name), &secret.items, secret.optional)?;
@@ -135,7 +135,7 @@ fn check_projected(view: View<'_>, projected: &ProjectedVolumeSource) -> Result<
 /// What the kubelet says of a volume that it cannot mount.
 fn failure(volume: &Volume, why: &str) -> String {
     if is_claimed(volume) {
-        return storage::failure(&volume.name, why);
+        return pvc_volumes::failure(&volume.name, why);
     }
     format!("MountVolume.SetUp failed for volume \"{}\" : {why}", volume.name)
 }
@@ -185,11 +185,11 @@ impl Hub {
                 }
                 Ok(false) => {
                     let since = mount.silent_since.unwrap_or(now);
-                    let speaks = now.since(since) >= storage::ATTACH_TIMEOUT;
+                    let speaks = now.since(since) >= pvc_volumes::ATTACH_TIMEOUT;
                     let silent_since = Some(if speaks { now } else { since });
                     worker.extra_mut().mounts[place] = Mount { silent_since, ..mount.later(now) };
                     if speaks {
-                        let message = storage::late(&volume.name);
+                        let message = pvc_volumes::late(&volume.name);
                         self.tell(cx, &pod, Told::warning("FailedMount", message));
                     }
                 }

@@ -10,8 +10,8 @@ use crate::api::{Kind, Namespace};
 use crate::client::{Feed, Informer, InformerId};
 use crate::wire::gateway::GatewayTable;
 
-use super::agent::version;
-use super::kept::{Kept, Mark};
+use super::network_agent::version;
+use super::untyped_cache::{Kept, Mark};
 
 /// The kinds that are followed, each with its number.
 pub(super) const KINDS: [(InformerId, Kind); 4] = [

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use crate::client::{Feed, InformerId};
 use crate::wire::ingress::IngressTable;
 
-use super::kept::{Kept, Mark};
+use super::untyped_cache::{Kept, Mark};
 
 pub(super) const INGRESSES: InformerId = InformerId(5);
 pub(super) const CLASSES: InformerId = InformerId(6);

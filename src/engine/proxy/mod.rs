@@ -9,23 +9,23 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `known` | a proxy's cache and the rules derived from it |
-//! | `learned` | recent cache updates, shared with proxies that get the same events |
-//! | `agent` `kept` | the network agent beside the proxy: network policies |
-//! | `guests` | API requests of programs in the node's pods |
+//! | `service_cache` | a proxy's cache and the rules derived from it |
+//! | `shared_updates` | recent cache updates, shared with proxies that get the same events |
+//! | `network_agent` `untyped_cache` | the network agent beside the proxy: network policies |
+//! | `pod_api_calls` | API requests of programs in the node's pods |
 //! | `ingresses` `gateways` | caches of the node's ingress and Gateway controllers |
 //!
 //! Floor: 3
 //! Imports: kernel, api, wire, client
 
-mod agent;
 mod config;
 mod gateways;
-mod guests;
 mod ingresses;
-mod kept;
-mod known;
-mod learned;
+mod network_agent;
+mod pod_api_calls;
+mod service_cache;
+mod shared_updates;
+mod untyped_cache;
 
 use std::sync::Arc;
 
@@ -33,17 +33,17 @@ use crate::api::{Kind, ObjectKey, Str};
 use crate::client::{ApiClient, ClientConfig, Incoming};
 use crate::kernel::{OrderedSet, Purpose, SimTime, Slot, Span, Start, Ticket, Timer};
 use crate::wire::api::Pace;
-use crate::wire::note::Note;
+use crate::wire::observer_notes::Note;
 use crate::wire::proxy::ProxyIn;
 use crate::wire::runtime::RuntimeIn;
 use crate::wire::{Cx, Msg};
 
 pub use config::{Config, NetworkPlugin, SETTINGS};
-pub use learned::Learned;
+pub use shared_updates::Learned;
 
-use agent::POLICIES;
 use ingresses::{CLASSES, INGRESSES};
-use known::{Changed, Known};
+use network_agent::POLICIES;
+use service_cache::{Changed, Known};
 
 /// Its account in `kube-system`.
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/proxy/manifests.go.
@@ -63,7 +63,7 @@ pub struct Proxy {
     node: Str,
     machine: Slot,
     /// Its own calls are lists and watches; those with a tag it carries for pods.
-    client: ApiClient<guests::Carried>,
+    client: ApiClient<pod_api_calls::Carried>,
     known: Arc<Known>,
     /// What changed and is not written yet.
     changed: Vec<Arc<Changed>>,

@@ -6,12 +6,12 @@
 mod candidate;
 mod follower;
 mod leader;
+mod leader_transfer;
 mod membership;
 mod output;
 mod read_index;
 mod replicate;
 mod status;
-mod transfer;
 
 use super::config::Config;
 use super::entry::{Data, Index, NodeId, Payload, Term};

@@ -8,7 +8,7 @@ use crate::wire::cri::{ContainerId, RuntimeReply};
 use crate::wire::runtime::{Behaviour, RuntimeFault};
 
 use super::Runtime;
-use super::calls::SIGKILLED;
+use super::cri_calls::SIGKILLED;
 use super::process::End;
 use super::usage::Written;
 

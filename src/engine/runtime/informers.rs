@@ -15,14 +15,14 @@ use crate::wire::Cx;
 use crate::wire::api::{ApiCall, Scope};
 use crate::wire::cri::ContainerId;
 use crate::wire::image_name::repository;
-use crate::wire::pod_calls::{Duty, Listing, PodCalls};
+use crate::wire::pod_api_calls::{Duty, Listing, PodCalls};
 use crate::wire::proxy::ProxyIn;
 use crate::wire::runtime::{Rules, RuntimeIn, RuntimeTimer};
 
 use super::Runtime;
-use super::duties::{NGINX, Reading, readings};
-use super::ends::Ends;
+use super::endpoints::Ends;
 use super::process::End;
+use super::required_watches::{NGINX, Reading, readings};
 
 /// When watches end.
 const WATCH_END: Purpose = Purpose::named("watch end");

@@ -5,14 +5,14 @@ use crate::api::{ObjectKey, PodSpec, Service};
 use crate::kernel::Purpose;
 use crate::wire::Cx;
 use crate::wire::gateway::{Course, GatewayProgram};
-use crate::wire::hop::{Choice, Chooser};
 use crate::wire::ingress::{Led, Url, controller_of};
-use crate::wire::note::RequestLost;
-use crate::wire::pod_calls::Duty;
+use crate::wire::observer_notes::RequestLost;
+use crate::wire::pod_api_calls::Duty;
+use crate::wire::request_hop::{Choice, Chooser};
 use crate::wire::runtime::Rules;
 
 use super::Runtime;
-use super::ends::Ends;
+use super::endpoints::Ends;
 
 /// Which pod behind a rule gets a request.
 const UPSTREAM: Purpose = Purpose::named("upstream");

@@ -12,21 +12,21 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `aboard` | the machine's actual state, for observers |
+//! | `inspect` | the machine's actual state, for observers |
 //! | `config` | latencies, images, behaviour of applications |
 //! | `images` | the image store and pulls |
 //! | `process` | one container: lifecycle, work, CPU, queue |
-//! | `program` | default assumptions about a program: memory, ports, hooks |
-//! | `programs` `shell` | a program's behavior; the analysis of its command |
+//! | `program_defaults` | default assumptions about a program: memory, ports, hooks |
+//! | `program_model` `shell` | a program's behavior; the analysis of its command |
 //! | `sandbox` | one pod's sandbox, addresses |
-//! | `standing` `proven` | pods that ran here before the run began; containers like theirs |
+//! | `initial_state` `proven` | pods that ran here before the run began; containers like theirs |
 //! | `usage` `oom_score` `tmpfs` | memory and disk that run short |
-//! | `calls` `asks` | CRI, call by call; probes and hooks |
-//! | `requests` | rules, connections, requests |
+//! | `cri_calls` `probes` | CRI, call by call; probes and hooks |
+//! | `data_plane` | rules, connections, requests |
 //! | `resize` | changing the limits of running containers |
-//! | `resolver` | DNS: the resolver's cache, queries to the cluster's DNS |
-//! | `ways` `ends` | connection routing: entry points, policies, proxy modes |
-//! | `informers` `duties` | programs that list and watch as their pod; the resources each needs |
+//! | `dns_resolver` | DNS: the resolver's cache, queries to the cluster's DNS |
+//! | `routing` `endpoints` | connection routing: entry points, policies, proxy modes |
+//! | `informers` `required_watches` | programs that list and watch as their pod; the resources each needs |
 //! | `ingress` | request routing in an ingress controller |
 //! | `webhook` | calls of an API server to a pod |
 //! | `kube_proxy` | its container, and the process that writes the rules |
@@ -36,33 +36,33 @@
 //! Floor: 3
 //! Imports: kernel, api, wire
 
-mod aboard;
-mod asks;
-mod calls;
 mod config;
-mod duties;
-mod ends;
+mod cri_calls;
+mod data_plane;
+mod dns_resolver;
+mod endpoints;
 mod faults;
 mod images;
 mod informers;
 mod ingress;
+mod initial_state;
+mod inspect;
 mod kube_proxy;
+mod model_cache;
 mod network_policy;
 mod oom_score;
-mod plain;
+mod probes;
 mod process;
-mod program;
-mod programs;
+mod program_defaults;
+mod program_model;
 mod proven;
-mod requests;
+mod required_watches;
 mod resize;
-mod resolver;
+mod routing;
 mod sandbox;
 pub mod shell;
-mod standing;
 mod tmpfs;
 mod usage;
-mod ways;
 mod webhook;
 
 use std::sync::Arc;
@@ -74,17 +74,17 @@ use crate::wire::cri::{ContainerId, RuntimeReply, SandboxId};
 use crate::wire::kubelet::KubeletIn;
 use crate::wire::runtime::{AppModel, Rules, RuntimeIn, RuntimeTimer, ServiceRules};
 
-pub use crate::wire::routes::Routes;
-pub use aboard::Life;
+pub use crate::wire::pod_routes::Routes;
 pub use config::{AppModels, Config, ImageModel, ImageSpec, SETTINGS};
+pub use dns_resolver::Lookups;
 use images::Images;
 #[doc(hidden)]
 pub use images::matches_image;
+pub use inspect::Life;
 pub use kube_proxy::is_kube_proxy;
 use process::Process;
-pub use program::listens;
+pub use program_defaults::listens;
 pub(crate) use proven::Proven;
-pub use resolver::Lookups;
 use sandbox::Sandbox;
 pub use usage::Stock;
 
@@ -126,7 +126,7 @@ pub struct Runtime {
     last_id: u32,
     /// Behaviour set by faults, over that of the configuration.
     models: OrderedMap<Str, Arc<AppModel>>,
-    plain: plain::PlainPrograms,
+    plain: model_cache::PlainPrograms,
     proven: Proven,
     sandboxes: OrderedMap<SandboxId, Shared<Sandbox>>,
     containers: OrderedMap<ContainerId, Shared<Process>>,
@@ -134,8 +134,8 @@ pub struct Runtime {
     asking: OrderedSet<ContainerId>,
     last_host: u8,
     rules: Arc<Rules>,
-    memory: ways::Memory,
-    names: resolver::Cache,
+    memory: routing::Memory,
+    names: dns_resolver::Cache,
     daemon_up: bool,
     /// The kubelet was told that something runs short, and has not looked since.
     told_scarce: bool,
@@ -153,15 +153,15 @@ impl Runtime {
             images: Images::default(),
             last_id: 0,
             models: OrderedMap::new(),
-            plain: plain::PlainPrograms::default(),
+            plain: model_cache::PlainPrograms::default(),
             proven: Proven::default(),
             sandboxes: OrderedMap::new(),
             containers: OrderedMap::new(),
             asking: OrderedSet::new(),
             last_host: 1,
             rules: Arc::default(),
-            memory: ways::Memory::default(),
-            names: resolver::Cache::default(),
+            memory: routing::Memory::default(),
+            names: dns_resolver::Cache::default(),
             daemon_up: true,
             told_scarce: false,
             untold: Vec::new(),
@@ -214,8 +214,8 @@ impl Runtime {
         self.containers.clear();
         self.asking.clear();
         self.rules = Arc::default();
-        self.memory = ways::Memory::default();
-        self.names = resolver::Cache::default();
+        self.memory = routing::Memory::default();
+        self.names = dns_resolver::Cache::default();
         self.untold.clear();
         self.images.crash();
         self.daemon_up = true;

@@ -12,7 +12,7 @@ use crate::wire::runtime::{Dial, Door, Rules, Target};
 use crate::wire::traffic::TrafficIn;
 
 use super::Runtime;
-use super::ends::Ends;
+use super::endpoints::Ends;
 
 /// How clients outside are numbered: 198.51.100.0/24 is kept for examples.
 /// Source: RFC 5737.

@@ -13,9 +13,9 @@ use crate::kernel::{SimTime, Slot, Span, Timer};
 use crate::wire::cri::{ContainerIndex, ProbeKind, ProbeOutcome, RunState, SandboxId};
 use crate::wire::runtime::{AppModel, Rules};
 
-use super::duties::Unsynced;
 use super::informers::{Informers, Knows};
-use super::program;
+use super::program_defaults;
+use super::required_watches::Unsynced;
 use super::shell::Course;
 
 /// A container.
@@ -104,7 +104,7 @@ impl Process {
         model: Arc<AppModel>,
         (spec, machine_milli): (&Container, u64),
     ) -> Self {
-        let memory = model.memory.unwrap_or_else(|| program::memory(spec));
+        let memory = model.memory.unwrap_or_else(|| program_defaults::memory(spec));
         let besides = model.idle_cpu_milli;
         Process {
             pod,
@@ -214,7 +214,7 @@ impl Process {
     pub(super) fn opens(&self, container: &Container, port: i32) -> bool {
         match &self.model.ports {
             Some(ports) => ports.contains(&port),
-            None => program::listens(container, port).unwrap_or(true),
+            None => program_defaults::listens(container, port).unwrap_or(true),
         }
     }
 

@@ -8,10 +8,10 @@ use std::sync::Arc;
 use crate::api::ObjectKey;
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, RuntimeReply};
-use crate::wire::node_use::{ContainerUse, NodeUse, PodUse, Share};
+use crate::wire::stats_summary::{ContainerUse, NodeUse, PodUse, Share};
 
 use super::Runtime;
-use super::calls::SIGKILLED;
+use super::cri_calls::SIGKILLED;
 use super::oom_score::{oom_score_adj, permille};
 use super::process::{End, Process};
 use super::sandbox::Sandbox;

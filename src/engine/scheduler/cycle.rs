@@ -6,12 +6,12 @@
 
 use crate::kernel::{OrderedMap, Stream};
 
+use super::fit_error::{FitError, Reason, Rejection};
 use super::framework::{FilterStates, PluginId, PluginSet, Profile, ScoreTable, left_out};
-use super::memory::Memory;
 use super::node_info::{NodeId, PodInfo};
 use super::preemption::fits;
+use super::result_cache::Memory;
 use super::snapshot::Snapshot;
-use super::verdict::{FitError, Reason, Rejection};
 
 /// A cluster with fewer suitable nodes is looked at whole.
 /// Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go `minFeasibleNodesToFind`.

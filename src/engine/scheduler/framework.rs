@@ -7,8 +7,8 @@
 //! To add a plugin: a file in `plugins/`, a variant in [`PluginId`], a line in [`PLUGINS`] (both in
 //! `plugin_list`), a line at each extension point below.
 
-use super::events::ClusterEvent;
-use super::memory::Memory;
+use super::cluster_events::ClusterEvent;
+use super::fit_error::{Reason, Rejection};
 use super::node_info::{NodeId, NodeInfo, PodInfo};
 pub use super::plugin_list::{PLUGINS, PluginEntry, PluginId, PluginSet, Point};
 use super::plugins::dynamic_resources::DynamicResources;
@@ -27,8 +27,8 @@ use super::plugins::taint_toleration::TaintToleration;
 use super::plugins::volume_binding::VolumeBinding;
 use super::plugins::volume_restrictions::VolumeRestrictions;
 use super::plugins::volume_zone::VolumeZone;
+use super::result_cache::Memory;
 use super::snapshot::Snapshot;
-use super::verdict::{Reason, Rejection};
 
 /// The highest score of a node after normalising.
 pub const MAX_NODE_SCORE: i64 = 100;

@@ -8,9 +8,9 @@ use std::sync::Arc;
 use crate::api::pod::{PodSpec, RestartPolicy};
 use crate::api::{Container, Labels, Node, Pod, Str, Taint, Uid};
 
-use super::claims::claimed;
 use super::resource::{PodRequests, Resources};
 use super::topology::{KeyId, ValueId};
+use super::volume_binder::claimed;
 
 /// The place of a node in the snapshot; reused after the node and all its pods are gone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -16,12 +16,12 @@ use std::sync::Arc;
 use crate::api::Uid;
 use crate::kernel::{FixedMap, OrderedMap, OrderedSet, SimTime, Span};
 
-use super::events::ClusterEvent;
+use super::cluster_events::ClusterEvent;
 use super::framework::{PluginSet, Profile};
 use super::node_info::PodInfo;
 use super::plugins::priority_sort::{SortKey, sort_key};
 
-mod held;
+mod gating;
 
 /// First back-off. Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/defaults.go.
 pub const POD_INITIAL_BACKOFF: Span = Span::secs(1);

@@ -12,15 +12,15 @@ use std::sync::Arc;
 use crate::api::{Labels, Node, Pod, Str, Uid};
 use crate::kernel::{FixedMap, OrderedMap, OrderedSet};
 
-use super::claims::Claims;
+use super::default_selectors::Selectors;
 use super::devices::Devices;
-use super::images::Images;
+use super::image_index::Images;
 use super::node_info::{NodeId, NodeInfo, PodInfo};
 use super::node_order::NodeOrder;
 use super::plugins::inter_pod_affinity::{has_likings, keeps_others_away};
-use super::selectors::Selectors;
 use super::spread_index::{ClassId, GroupId, SpreadIndex};
 use super::topology::{KeyId, Topology, ValueId};
+use super::volume_binder::Claims;
 use crate::api::LabelSelector;
 
 /// A pod on a node.

@@ -7,8 +7,8 @@
 //! Floor: 3
 //! Imports: kernel, api, wire
 
-mod balancer;
 mod config;
+mod load_balancer;
 mod stats;
 
 use std::collections::VecDeque;
@@ -19,12 +19,12 @@ use crate::kernel::{Dist, Purpose, SimTime, Slot, Span, Start, Ticket, Timer};
 use crate::wire::Cx;
 use crate::wire::ingress::{Led, Url};
 use crate::wire::network_policies::Barred;
-use crate::wire::note::{Note, RequestLost, RequestNote};
+use crate::wire::observer_notes::{Note, RequestLost, RequestNote};
 use crate::wire::runtime::{Dial, Door, RuntimeIn};
 use crate::wire::traffic::{RateCurve, TrafficIn, TrafficTimer};
 
-use balancer::Balancer;
 pub use config::{Config, SETTINGS};
+use load_balancer::Balancer;
 pub use stats::Stats;
 
 /// When requests come.

@@ -1,7 +1,7 @@
 //! A client's statistics: requests served, requests lost by reason, and latencies.
 
 use crate::kernel::Span;
-use crate::wire::note::RequestLost;
+use crate::wire::observer_notes::RequestLost;
 
 /// Buckets of the histogram: eight per power of two of microseconds, up to half an hour.
 const BUCKETS: usize = 256;

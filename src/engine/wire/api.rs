@@ -16,9 +16,9 @@ use crate::api::conditions::Condition;
 use crate::api::{Kind, LabelSelector, Object, ObjectKey, ResourceList, Str, Taint, Uid};
 use crate::kernel::{Digest, Span, Ticket};
 
-use super::login::{Login, TokenRequest};
+use super::credentials::{Login, TokenRequest};
 
-pub use super::reply::{ApiOk, ApiReply, ApiResponse, Retry, Tally, WatchChange, WatchEvent};
+pub use super::api_reply::{ApiOk, ApiReply, ApiResponse, Retry, Tally, WatchChange, WatchEvent};
 pub use super::status::{Status, StatusReason};
 
 /// A call's number, chosen by the client; unique per client.

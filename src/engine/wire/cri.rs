@@ -12,7 +12,7 @@ use crate::api::{Container, Pod, PodSpec, Str, Uid};
 use crate::kernel::{Shared, SimTime, Span};
 
 use super::metrics::PodSample;
-use super::node_use::NodeUse;
+use super::stats_summary::NodeUse;
 
 /// A pod's sandbox on one node: the network namespace that its containers share.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]

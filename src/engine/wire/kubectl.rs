@@ -10,8 +10,8 @@ use crate::api::{Kind, Object, ObjectKey, ResourceList, Str, Taint};
 use crate::kernel::{Digest, Slot, Span};
 
 use super::api::{ApiReply, ClientTimer};
+use super::credentials::{Login, TokenRequest};
 use super::etcd::EtcdRequest;
-use super::login::{Login, TokenRequest};
 
 /// The inbox of kubectl.
 #[derive(Clone, Debug)]

@@ -7,7 +7,7 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `api` `reply` `status` | the API server's protocol: requests · responses and events · errors |
+//! | `api` `api_reply` `status` | the API server's protocol: requests · responses and events · errors |
 //! | `apiserver` `etcd` `scheduler` `controllers` `kubelet` `runtime` `proxy` `traffic` `metrics` `kubectl` | inboxes |
 //! | `audit` | audit events |
 //! | `authorizer` | inbox: the external authorization webhook |
@@ -16,19 +16,19 @@
 //! | `dns` | DNS records, queries and answers for Services |
 //! | `etcdctl` | `etcdctl` commands |
 //! | `gateway` | Gateway API routing |
-//! | `hop` | one machine's routing of a connection: name, rule, pod |
+//! | `request_hop` | one machine's routing of a connection: name, rule, pod |
 //! | `hosts` | inboxes without Kubernetes: an administrator, and Docker on each machine |
 //! | `image_facts` | the table of well-known images' programs |
 //! | `image_name` | parsing of image references |
 //! | `image_options` | the options of well-known servers |
 //! | `image_user` | the default users of well-known images |
 //! | `ingress` | Ingress routing |
-//! | `login` | credentials and impersonation |
-//! | `node_use` | the stats summary of a node and its pods |
-//! | `note` | facts for the observers |
+//! | `credentials` | credentials and impersonation |
+//! | `stats_summary` | the stats summary of a node and its pods |
+//! | `observer_notes` | facts for the observers |
 //! | `network_policies` | a node's NetworkPolicy table |
-//! | `restored` | the changes lost in an etcd restore |
-//! | `routes` | the machine of each node name |
+//! | `etcd_restore` | the changes lost in an etcd restore |
+//! | `pod_routes` | the machine of each node name |
 //! | `setting` | named settings that override defaults |
 //! | `webhook` | admission webhook calls and responses |
 //!
@@ -43,12 +43,13 @@ pub mod autoscaler;
 pub mod balancer;
 pub mod cloud;
 pub mod controllers;
+pub mod credentials;
 pub mod cri;
 pub mod dns;
 pub mod etcd;
+pub mod etcd_restore;
 pub mod etcdctl;
 pub mod gateway;
-pub mod hop;
 pub mod hosts;
 pub mod image_facts;
 pub mod image_name;
@@ -57,28 +58,30 @@ pub mod image_user;
 pub mod ingress;
 pub mod kubectl;
 pub mod kubelet;
-pub mod login;
 pub mod metrics;
 pub mod network_policies;
-pub mod node_use;
-pub mod note;
-pub mod pod_calls;
+pub mod observer_notes;
+pub mod pod_api_calls;
+pub mod pod_routes;
 pub mod proxy;
-pub mod restored;
-pub mod routes;
+pub mod request_hop;
 pub mod runtime;
 pub mod scheduler;
 pub mod setting;
+pub mod stats_summary;
 pub mod traffic;
 pub mod webhook;
 
+mod api_reply;
 mod msg;
-mod reply;
 mod status;
 mod subresource;
 
+#[doc(hidden)]
+pub use crate::aliases::wire::*;
+
 pub use msg::Msg;
-pub use note::{FaultEffect, Note};
+pub use observer_notes::{FaultEffect, Note};
 
 /// The hands of a handler, over this vocabulary.
 pub type Cx<'a> = crate::kernel::Cx<'a, Msg, Note>;

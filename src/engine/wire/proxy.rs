@@ -3,7 +3,7 @@
 use crate::kernel::{Digest, Ticket};
 
 use super::api::{ApiReply, ClientTimer};
-use super::pod_calls::PodCalls;
+use super::pod_api_calls::PodCalls;
 use super::setting::SettingValue;
 
 /// The inbox of a node's kube-proxy.

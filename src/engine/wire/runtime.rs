@@ -9,7 +9,7 @@
 //!
 //! The CRI calls themselves stand in [`super::cri`].
 
-mod app;
+mod app_model;
 
 use std::sync::Arc;
 
@@ -21,10 +21,10 @@ use super::dns::Query;
 use super::gateway::GatewayTable;
 use super::ingress::{IngressTable, Url};
 use super::network_policies::{Caller, Policies};
-use super::pod_calls::{Duty, Listing};
+use super::pod_api_calls::{Duty, Listing};
 use super::webhook::Review;
 
-pub use app::{AppModel, AppSaid};
+pub use app_model::{AppModel, AppSaid};
 
 /// The inbox of a node's machine.
 #[derive(Clone, Debug)]

@@ -5,7 +5,7 @@ use crate::kernel::{Digest, Slot, Span, Ticket};
 
 use super::ingress::Led;
 use super::network_policies::Barred;
-use super::note::RequestLost;
+use super::observer_notes::RequestLost;
 
 /// The inbox of a client of Services.
 #[derive(Clone, Debug)]

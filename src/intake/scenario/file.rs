@@ -8,11 +8,11 @@
 //! `ready(of: "deployment/web", replicas: 3)`; both mean the same everywhere.
 
 mod autoscale;
-mod by_hand;
 mod devices;
 mod manifests;
 mod traffic;
 mod webhooks;
+mod without_kubernetes;
 
 use serde::Deserialize;
 
@@ -21,16 +21,16 @@ use crate::kernel::OrderedMap;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::steps::Action;
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::{Cpu, Duration, Ratio, Size};
 
 pub use autoscale::Autoscale;
-pub use by_hand::{BeforeKubernetes, HandRun, HandScript, Night};
 pub use devices::Devices;
 pub(crate) use devices::offers;
 pub use manifests::{Apply, Dump, Many};
 pub use traffic::{Cycle, Ramp, Rate, RatePoint, Traffic};
 pub use webhooks::Webhook;
+pub use without_kubernetes::{BeforeKubernetes, HandRun, HandScript, Night};
 
 /// The version of the language that this program reads.
 pub const LANGUAGE_VERSION: u32 = 1;

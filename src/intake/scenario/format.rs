@@ -7,7 +7,7 @@ use crate::texts::diagnostics::CodeText;
 use super::diagnostic::{Diagnostic, Diagnostics};
 use super::ron;
 use super::source::{FileId, Files, Place, Span};
-use super::tree::Node;
+use super::syntax_tree::Node;
 
 /// A format version above the one that this program reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

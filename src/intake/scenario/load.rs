@@ -2,14 +2,14 @@
 
 mod advice;
 mod arguments;
-mod standing;
+mod from_dump;
+mod inline;
 mod texts;
-mod words;
 
 use crate::kernel::OrderedMap;
+use crate::scenario::caveats::{Doubt, Turn};
 use crate::scenario::check::{self, Check, World};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
-use crate::scenario::doubt::{Doubt, Turn};
 use crate::scenario::dump::Standing;
 use crate::scenario::expect::Expectation;
 use crate::scenario::file::{Apply, LANGUAGE_VERSION, Scenario, Step};
@@ -18,12 +18,12 @@ use crate::scenario::manifest::{self, Manifest};
 use crate::scenario::plan::{Plan, applied};
 use crate::scenario::source::{FileId, Files, Place, ReadError, Sources, Span, join};
 use crate::scenario::steps::Action;
-use crate::scenario::tree::de::{self, Cx};
-use crate::scenario::tree::spanned::Spanned;
-use crate::scenario::{bare, doubt, limits, ron};
-use crate::texts::diagnostics::{files as file_texts, input, names, physics};
+use crate::scenario::syntax_tree::de::{self, Cx};
+use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::scenario::{caveats, implicit, limits, ron};
+use crate::texts::diagnostics::{files as file_texts, input, names, timeline};
 
-pub use words::{action, action_now, action_with_objects, predicate};
+pub use inline::{action, action_now, action_with_objects, predicate};
 
 /// What a load brought: the value, if the texts were good enough, and all findings.
 #[derive(Clone, Debug)]
@@ -223,9 +223,9 @@ impl<'s> Loading<'s> {
     fn bare(&mut self, names: &[&str], overrides: &Overrides) -> Option<Plan> {
         let others = self.dump(names);
         let manifests = self.manifests(&others, overrides);
-        let mut scenario = bare::scenario(names, &manifests);
+        let mut scenario = implicit::scenario(names, &manifests);
         if let Some((standing, _)) = &self.standing {
-            scenario.expect.extend(bare::stays(standing, &manifests));
+            scenario.expect.extend(implicit::stays(standing, &manifests));
         }
         self.stand(&mut scenario.cluster);
         let file = self.overrides(&mut scenario, overrides);
@@ -233,7 +233,7 @@ impl<'s> Loading<'s> {
         self.check(&scenario, &manifests, &later, file.unwrap_or_default());
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
         manifest::note_stored_only(&all, &mut self.found);
-        let mut doubts = doubt::find(&all);
+        let mut doubts = caveats::find(&all);
         doubts.retain(Doubt::holds_pods_back);
         let plan = Plan::new(scenario, &manifests, &later);
         Some(self.plan(Plan { is_bare: true, doubts, ..plan }))
@@ -247,11 +247,11 @@ impl<'s> Loading<'s> {
     ) -> OrderedMap<usize, Vec<Manifest>> {
         let all: Vec<&Manifest> = manifests.iter().collect();
         let mut later = OrderedMap::new();
-        for made in doubt::made::secrets(&all) {
+        for made in caveats::generated_secrets::secrets(&all) {
             let text = made.manifest();
             let manifest = self.read_manifest(made.name.clone(), text.clone());
             later.insert(scenario.steps.len(), vec![manifest]);
-            scenario.steps.push(bare::brought((text, &made.namespace), manifests));
+            scenario.steps.push(implicit::brought((text, &made.namespace), manifests));
         }
         later
     }
@@ -303,17 +303,17 @@ impl<'s> Loading<'s> {
         self.check(&scenario, &manifests, &later, id);
         self.name_invisible(id);
         let is_bare = scenario.expect.is_empty();
-        bare::leave_out_what_never_comes(&mut scenario);
+        implicit::leave_out_what_never_comes(&mut scenario);
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
         manifest::note_stored_only(&all, &mut self.found);
-        let mut doubts = doubt::find(&all);
+        let mut doubts = caveats::find(&all);
         let objects: Vec<_> =
             all.iter().flat_map(|manifest| &manifest.objects).map(|it| &it.object).collect();
-        doubts.extend(doubt::doors::beside(&objects, &scenario.traffic));
-        doubts.extend(doubt::network::strangers(&objects, &scenario.traffic));
-        doubts.extend(doubt::requests::hindered(&objects, &scenario.traffic));
+        doubts.extend(caveats::ingress::beside(&objects, &scenario.traffic));
+        doubts.extend(caveats::network_policies::strangers(&objects, &scenario.traffic));
+        doubts.extend(caveats::client_requests::hindered(&objects, &scenario.traffic));
         let steps: Vec<_> = scenario.steps.iter().map(|step| &step.action.value).collect();
-        doubts.extend(doubt::accounts::deleted(&steps));
+        doubts.extend(caveats::service_accounts::deleted(&steps));
         doubts.retain(|it| if is_bare { it.holds_pods_back() } else { it.is_asked() });
         doubts.retain(|it| it.is_called(&scenario.traffic) && it.turn != Turn::Answers);
         Some(self.plan(Plan { is_bare, doubts, ..Plan::new(scenario, &manifests, &later) }))
@@ -339,7 +339,7 @@ impl<'s> Loading<'s> {
             (copies.fold(1, u64::saturating_mul), Place { file: from.1, span: apply.span });
         if copies > limits::COPIES {
             let most = limits::COPIES.to_string();
-            self.found.push(Diagnostic::error(&physics::TOO_MANY_COPIES, place).arg("most", most));
+            self.found.push(Diagnostic::error(&timeline::TOO_MANY_COPIES, place).arg("most", most));
             return Vec::new();
         }
         if copies.saturating_mul(text.len() as u64) > limits::COPIES_BYTES as u64 {
@@ -401,7 +401,7 @@ impl<'s> Loading<'s> {
                 }
             }
             Apply::Many(_) => {
-                self.found.push(Diagnostic::error(&physics::MANY_IN_MANY, place));
+                self.found.push(Diagnostic::error(&timeline::MANY_IN_MANY, place));
                 None
             }
         }
@@ -409,7 +409,7 @@ impl<'s> Loading<'s> {
 
     /// Puts the command line's words in place of the file's; slips are shown as a text of their own.
     fn overrides(&mut self, scenario: &mut Scenario, overrides: &Overrides) -> Option<FileId> {
-        bare::apply_overrides(scenario, overrides, (&mut self.files, &mut self.found))
+        implicit::apply_overrides(scenario, overrides, (&mut self.files, &mut self.found))
     }
 
     fn check(

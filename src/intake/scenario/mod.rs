@@ -1,6 +1,6 @@
 //! Loads and checks scenarios and manifests, which describe what a run should do.
 //!
-//! Manifests (Kubernetes YAML) and scenarios (RON) become trees with places ([`tree`]), trees
+//! Manifests (Kubernetes YAML) and scenarios (RON) become trees with places ([`syntax_tree`]), trees
 //! become typed values, values are checked against each other, and out comes a plan that the
 //! laboratory executes, or every error at once, each at its very word.
 //!
@@ -12,26 +12,25 @@
 //! | `file` `target` `values` | the scenario language |
 //! | `faults` `steps` `expect` | its words, one file each |
 //! | `format` | recognizes a file of a later format version |
-//! | `hands` | what a step can do to a running cluster |
+//! | `context` | what a step can do to a running cluster |
 //! | `check` | names, moments, contradictions |
-//! | `plan` `bare` | what the laboratory gets; a scenario for manifests that come alone |
+//! | `plan` `implicit` | what the laboratory gets; a scenario for manifests that come alone |
 //! | `dump` | a cluster that was there before, as `kubectl get` prints it |
 //! | `settings` | a name from a scenario finds its constant |
 //! | `manifest` | Kubernetes YAML, strictly |
-//! | `yaml` `ron` `tree` | texts become trees with places, trees become values |
+//! | `yaml` `ron` `syntax_tree` | texts become trees with places, trees become values |
 //! | `encoding` `lookalike` `limits` | bytes become text; characters that look like others; all limits on input |
-//! | `splice` `cut` | one more entry in a text, and one less |
-//! | `written` | the text of a scenario that plays what the command line named |
-//! | `source` `diagnostic` `suggest` `render` | places, findings, did-you-mean, how they are shown |
+//! | `insert_entry` `remove_entry` | one more entry in a text, and one less |
+//! | `generate` | the text of a scenario that plays what the command line named |
+//! | `source` `diagnostic` `suggest` `render_diagnostics` | places, findings, did-you-mean, how they are shown |
 //!
 //! Imports: api, cluster, controllers, hosts, kernel, runtime, texts, wire
 //! Floor: 5
 
-pub mod bare;
+pub mod caveats;
 pub mod check;
-pub mod cut;
+pub mod context;
 pub mod diagnostic;
-pub mod doubt;
 pub mod dump;
 #[doc(hidden)]
 pub mod encoding;
@@ -40,25 +39,29 @@ pub mod faults;
 pub mod file;
 #[doc(hidden)]
 pub mod format;
-pub mod hands;
+pub mod generate;
+pub mod implicit;
+pub mod insert_entry;
 #[doc(hidden)]
 pub mod limits;
 pub mod load;
 mod lookalike;
 pub mod manifest;
 pub mod plan;
-pub mod render;
+pub mod remove_entry;
+pub mod render_diagnostics;
 pub mod ron;
 pub mod settings;
 pub mod source;
-pub mod splice;
 pub mod steps;
 pub mod suggest;
+pub mod syntax_tree;
 pub mod target;
-pub mod tree;
 pub mod values;
-pub mod written;
 pub mod yaml;
+
+#[doc(hidden)]
+pub use crate::aliases::scenario::*;
 
 pub use load::{
     Besides, Loaded, Overrides, action, action_now, action_with_objects, findings, load, manifests,

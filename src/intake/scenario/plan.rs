@@ -3,18 +3,18 @@
 //! The laboratory builds the cluster from it, carries the steps out at their moments and holds the
 //! run against the expectations. Nothing in a plan can fail for being misspelt.
 
-mod entry;
+mod entry_point;
 
 use std::sync::Arc;
 
-use crate::api::devices::Offer;
+use crate::api::resource_claims::Offer;
 use crate::api::{Object, ObjectMeta, Service, Taint};
 use crate::cluster::Version;
 use crate::cluster::{DEFAULT_ZONE, NodeSpec, Snapshot};
 use crate::hosts::ByHand;
 use crate::kernel::{OrderedMap, SimTime, Span as TimeSpan};
+use crate::scenario::caveats::{Doubt, Turn};
 use crate::scenario::check::{machine_names, spare_names, split_service};
-use crate::scenario::doubt::{Doubt, Turn};
 use crate::scenario::dump::Standing;
 use crate::scenario::expect::Expectation;
 use crate::scenario::file::{
@@ -24,9 +24,9 @@ use crate::scenario::file::{
 use crate::scenario::manifest::{Definitions, Manifest, further_applies};
 use crate::scenario::settings;
 use crate::scenario::steps::Action;
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 
-pub use entry::Entry;
+pub use entry_point::Entry;
 
 /// When the plan's manifests are applied: the cluster has its leaders and nodes by then. A command
 /// before that finds nothing.

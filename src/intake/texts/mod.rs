@@ -21,16 +21,19 @@ pub mod diagnostics;
 #[doc(hidden)]
 pub mod escape;
 pub mod learn;
+pub mod learner_program;
 pub mod narration;
 #[doc(hidden)]
 pub mod output;
 #[doc(hidden)]
 pub mod panics;
-pub mod program;
+pub mod request_path;
 #[doc(hidden)]
 pub mod settings;
 pub mod verdict;
-pub mod way;
+
+#[doc(hidden)]
+pub use crate::aliases::texts::*;
 
 use std::fmt::Write as _;
 

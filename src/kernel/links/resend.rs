@@ -11,8 +11,8 @@
 
 use super::super::OrderedMap;
 use super::super::actor::{Event, Slot};
-use super::super::chance::{Chance, Purpose};
 use super::super::queue::Queue;
+use super::super::random::{Chance, Purpose};
 use super::super::time::SimTime;
 use super::{CutId, Lane, Links, Passage, RETRANSMIT_AFTER};
 

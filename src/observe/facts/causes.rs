@@ -6,10 +6,10 @@ use crate::cluster::Directory;
 use crate::kernel::{KernelNote, Noted, SimTime};
 use crate::wire::Note;
 use crate::wire::etcd::Revision;
-use crate::wire::note::{CallNote, RaftNote, RaftRole, RequestLost, RequestNote};
+use crate::wire::observer_notes::{CallNote, RaftNote, RaftRole, RequestLost, RequestNote};
 
 use super::{Fact, FactId, Facts, What};
-use crate::observe::harm::runtime_of;
+use crate::observe::fault_impact::runtime_of;
 use crate::observe::model::Change;
 use crate::observe::notable::is_ready;
 

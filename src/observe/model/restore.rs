@@ -2,7 +2,7 @@
 
 use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::{OrderedMap, SharedMap, SimTime};
-use crate::wire::restored::Restored;
+use crate::wire::etcd_restore::Restored;
 
 use super::{Change, Model, passes, pod_of};
 

@@ -3,11 +3,11 @@
 use crate::kernel::OrderedMap;
 use crate::scenario::Loaded;
 use crate::scenario::source::Sources;
-use crate::scenario::tree::{Node, Value};
+use crate::scenario::syntax_tree::{Node, Value};
 use crate::scenario::values::Duration;
 use crate::texts::fold;
 
-use super::read::Reading;
+use super::deserialize::Reading;
 
 /// One answer.
 #[derive(Clone, Debug, PartialEq)]

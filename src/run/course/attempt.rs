@@ -9,9 +9,9 @@ use crate::scenario::plan::Plan;
 use crate::texts::Lang;
 
 use super::exercise::{Exercise, Kind};
-use super::judge::{self, Line, Verdict, Work};
-use super::questions;
-use super::scenario_texts::Texts;
+use super::grading::{self, Line, Verdict, Work};
+use super::predictions;
+use super::scenario_translations::Texts;
 
 /// The seed on which a repair is judged first.
 pub const FIRST_SEED: u64 = 1;
@@ -70,12 +70,12 @@ pub fn first_seed(exercise: &Exercise) -> Option<u64> {
 ///
 /// Errors: why no run could be made, a mistake of the exercise.
 pub fn attempt(exercise: &Exercise, work: Work, lang: Lang) -> Result<Attempt, String> {
-    let verdict = judge::judge(exercise, &work, first_seed(exercise), lang)?;
+    let verdict = grading::judge(exercise, &work, first_seed(exercise), lang)?;
     let runs = match &work {
         // Who has not predicted yet does not see the outcome.
         Work::Answers(_) if exercise.kind == Kind::T && !verdict.open.is_empty() => Vec::new(),
         Work::Answers(_) => {
-            let (file, plan) = (questions::path(exercise), questions::plan(exercise)?);
+            let (file, plan) = (predictions::path(exercise), predictions::plan(exercise)?);
             vec![Stretch { case: None, file, plan: Arc::new(plan) }]
         }
         Work::Scenario(both) => stretches(exercise, &both.0),
@@ -88,7 +88,7 @@ fn stretches(exercise: &Exercise, plan: &Plan) -> Vec<Stretch> {
     let cases = exercise.cases.iter().map(|case| Some(case.name.clone()));
     let texts = Texts::of(exercise.lang);
     let stretch = |case: Option<String>| {
-        let mut plan = judge::staged(exercise, plan, case.as_deref());
+        let mut plan = grading::staged(exercise, plan, case.as_deref());
         texts.put_into(&mut plan);
         plan.seed = FIRST_SEED;
         Stretch { case, file: exercise.desk_file(), plan: Arc::new(plan) }
@@ -106,13 +106,13 @@ pub fn on_seed(
     lang: Lang,
 ) -> Result<Vec<Line>, String> {
     let Work::Scenario(both) = work else { return Ok(Vec::new()) };
-    judge::checked(exercise, &both.0, Some(seed), lang)
+    grading::checked(exercise, &both.0, Some(seed), lang)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::course::{exercise, judge::shelved};
+    use crate::course::{exercise, grading::shelved};
     use crate::lab::{Options, Timeline};
     use crate::tell::cause;
 

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::scenario::Loaded;
 
-use super::read;
+use super::deserialize;
 
 /// A correction of the notes.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
@@ -54,5 +54,5 @@ pub enum Verdict {
 /// Reads the file of the corrections.
 #[must_use]
 pub fn parse(name: &str, text: &str) -> Loaded<Vec<Correction>> {
-    read::one(name, text, "corrections")
+    deserialize::one(name, text, "corrections")
 }

@@ -8,7 +8,7 @@ use crate::texts::{Lang, fold};
 
 use super::answer::{Answer, Answers};
 use super::exercise::{Exercise, Truth};
-use super::{read, shelf};
+use super::{assets, deserialize};
 
 /// What stands in an `en.ron`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
@@ -40,8 +40,8 @@ pub struct English {
 /// Reads the English of an exercise; none when there is none.
 #[must_use]
 pub fn english(id: &str) -> Option<Loaded<English>> {
-    let path = shelf::path_of(id, "en.ron");
-    Some(read::one(&path, shelf::text(&path)?, "english"))
+    let path = assets::path_of(id, "en.ron");
+    Some(deserialize::one(&path, assets::text(&path)?, "english"))
 }
 
 /// Where the field of this name begins in a file of answers; comments have none.

@@ -8,13 +8,13 @@ use crate::scenario::expect::Expectation;
 use crate::scenario::expect::count::Events;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::file::Step;
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::Duration;
 use crate::texts::Lang;
 
-use super::program::Part as Role;
-use super::variants::Variant;
-use super::{english, prose, read, shelf};
+use super::learner_program::Part as Role;
+use super::solution_variants::Variant;
+use super::{assets, deserialize, english, markdown};
 
 /// What the learner does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
@@ -365,12 +365,12 @@ impl Exercise {
     /// The file that the learner edits, from the folder where Prova was started.
     #[must_use]
     pub fn desk_file(&self) -> String {
-        format!("{}/{}/{}", shelf::DESK, self.id, self.kind.file())
+        format!("{}/{}/{}", assets::DESK, self.id, self.kind.file())
     }
 
     /// The task as blocks of text.
     #[must_use]
-    pub fn blocks(&self) -> Vec<prose::Block> {
+    pub fn blocks(&self) -> Vec<markdown::Block> {
         // In Turkish `60.` is an ordinal; no task is a numbered list.
         let lines = self.text().lines().map(|line| {
             let begun = line.trim_start_matches(['-', '*', ' ']);
@@ -382,13 +382,13 @@ impl Exercise {
                 Some(_) | None => format!("{line}\n"),
             }
         });
-        prose::blocks(&lines.collect::<String>())
+        markdown::blocks(&lines.collect::<String>())
     }
 
     /// The task.
     #[must_use]
     pub fn text(&self) -> &'static str {
-        let file = |name: &str| shelf::text(&shelf::path_of(&self.id, name));
+        let file = |name: &str| assets::text(&assets::path_of(&self.id, name));
         let own = if self.lang == Lang::En { file("text.en.md") } else { None };
         own.or_else(|| file("text.md")).unwrap_or_default()
     }
@@ -396,7 +396,7 @@ impl Exercise {
     /// The file that the learner gets.
     #[must_use]
     pub fn start_text(&self) -> String {
-        self.worded(shelf::text(&shelf::path_of(&self.id, "start.ron")).unwrap_or_default())
+        self.worded(assets::text(&assets::path_of(&self.id, "start.ron")).unwrap_or_default())
     }
 
     /// A file of the shelf with its titles and notes in the exercise's own language.
@@ -413,7 +413,7 @@ impl Exercise {
 /// Reads an `exercise.ron`.
 #[must_use]
 pub fn parse(name: &str, text: &str) -> Loaded<Exercise> {
-    read::one(name, text, "exercise")
+    deserialize::one(name, text, "exercise")
 }
 
 /// An exercise that travels with the program; none when there is no such id.
@@ -425,8 +425,8 @@ pub fn exercise(id: &str) -> Option<Loaded<Exercise>> {
 /// The same with its texts in a language.
 #[must_use]
 pub fn spoken(id: &str, lang: Lang) -> Option<Loaded<Exercise>> {
-    let path = shelf::path_of(id, "exercise.ron");
-    let mut loaded = parse(&path, shelf::text(&path)?);
+    let path = assets::path_of(id, "exercise.ron");
+    let mut loaded = parse(&path, assets::text(&path)?);
     // The id names the learner's folder, so a file must not choose it.
     if let Some(exercise) = &mut loaded.value {
         id.clone_into(&mut exercise.id);

@@ -5,7 +5,7 @@ use crate::scenario::values::Duration;
 
 use super::answer::Answer;
 use super::exercise::{Exercise, Misconception, When};
-use super::judge::{Verdict, Work};
+use super::grading::{Verdict, Work};
 
 /// The first misconception that a failure shows.
 pub(super) fn told<'e>(

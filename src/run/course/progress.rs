@@ -8,12 +8,12 @@ use crate::scenario::Loaded;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::format::LaterVersion;
 use crate::scenario::source::{Place, SourceFile};
-use crate::scenario::tree::{Entry, Node, Value};
+use crate::scenario::syntax_tree::{Entry, Node, Value};
 use crate::texts::diagnostics::course as codes;
 
 use super::answer::Answer;
-use super::judge::{Verdict, Work};
-use super::read::Reading;
+use super::deserialize::Reading;
+use super::grading::{Verdict, Work};
 
 /// The version of the file.
 pub const VERSION: i128 = 1;

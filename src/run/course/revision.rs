@@ -12,16 +12,16 @@ use std::fmt::Write as _;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::file::Scenario;
 use crate::scenario::source::{Sources, join};
-use crate::scenario::tree::{Name, Node, Value};
+use crate::scenario::syntax_tree::{Name, Node, Value};
 use crate::texts::compatibility::Compatibility;
 use crate::texts::{Key as _, Lang, fold};
 
 use super::answer::{Answer, Answers};
+use super::deserialize::{self, Reading};
 use super::exercise::{Exercise, Truth};
-use super::judge::{self, Line, Verdict, Work};
+use super::grading::{self, Line, Verdict, Work};
 use super::progress::{self, Record, State};
-use super::read::{self, Reading};
-use super::{questions, shelf};
+use super::{assets, predictions};
 
 /// The file with the fingerprint, in the learner's folder of an exercise.
 pub const FINGERPRINT_FILE: &str = "revision.txt";
@@ -72,7 +72,7 @@ impl Revision {
             Err(_) if exercise.program.is_none() => return Revision::Current,
             Ok(_) | Err(_) => {}
         }
-        let is_own = |file: &&str| shelf::is_own(&shelf::path_of(&exercise.id, file));
+        let is_own = |file: &&str| assets::is_own(&assets::path_of(&exercise.id, file));
         if ["exercise.ron", "start.ron"].iter().any(is_own) {
             return Revision::Unknown;
         }
@@ -139,7 +139,7 @@ impl Revision {
 /// The path of a file in the learner's folder of an exercise.
 #[must_use]
 pub fn beside(exercise: &Exercise, file: &str) -> String {
-    format!("{}/{}/{file}", shelf::DESK, exercise.id)
+    format!("{}/{}/{file}", assets::DESK, exercise.id)
 }
 
 /// Whether a text holds the current task, in either language. The learner may have added notes.
@@ -148,7 +148,7 @@ pub fn is_current_task(exercise: &Exercise, text: &str) -> bool {
     let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     let files = ["text.md", "text.en.md"].iter();
     let tasks: Vec<&str> =
-        files.filter_map(|file| shelf::text(&shelf::path_of(&exercise.id, file))).collect();
+        files.filter_map(|file| assets::text(&assets::path_of(&exercise.id, file))).collect();
     let text = words(text);
     tasks.is_empty() || tasks.iter().any(|task| text.contains(&words(task)))
 }
@@ -159,7 +159,7 @@ pub fn is_current_task(exercise: &Exercise, text: &str) -> bool {
 /// Invariant: learners' folders hold these values, so the way in which they are made never changes.
 #[must_use]
 pub fn fingerprint(exercise: &Exercise) -> String {
-    let path = |file: &str| shelf::path_of(&exercise.id, file);
+    let path = |file: &str| assets::path_of(&exercise.id, file);
     let mut text = String::new();
     if let Some(root) = tree(&path("exercise.ron")) {
         for (field, value) in JUDGED.iter().filter_map(|field| Some((field, root.get(field)?))) {
@@ -167,7 +167,7 @@ pub fn fingerprint(exercise: &Exercise) -> String {
             canonical(value, &path("exercise.ron"), &mut text);
         }
     }
-    let asked_about = exercise.kind.answers().then(|| questions::path(exercise));
+    let asked_about = exercise.kind.answers().then(|| predictions::path(exercise));
     for file in std::iter::once(path("start.ron")).chain(asked_about) {
         if let Some(root) = tree(&file) {
             canonical(&root, &file, &mut text);
@@ -178,7 +178,7 @@ pub fn fingerprint(exercise: &Exercise) -> String {
 
 fn tree(path: &str) -> Option<Node> {
     let mut reading = Reading::default();
-    let id = reading.add(path, shelf::text(path)?);
+    let id = reading.add(path, assets::text(path)?);
     reading.tree(id)
 }
 
@@ -194,7 +194,7 @@ fn canonical(node: &Node, file: &str, out: &mut String) {
         Value::Tuple(word, _) | Value::Fields(word, _) => name(word).unwrap_or_default(),
         Value::Str(text) => {
             let is_manifest = [".yaml", ".yml", ".json"].iter().any(|end| text.ends_with(end));
-            let manifest = is_manifest.then(|| shelf::text(&join(file, text))).flatten();
+            let manifest = is_manifest.then(|| assets::text(&join(file, text))).flatten();
             without_comments(manifest.unwrap_or(text))
         }
     };
@@ -225,8 +225,8 @@ fn changed_part(line: &Line) -> Option<&str> {
 
 /// Whether a scenario has the parts of `start` that the exercise wants kept.
 fn keeps(exercise: &Exercise, start: &str, learner: &Scenario) -> bool {
-    read::one::<Scenario>("start.ron", start, "scenario").value.is_some_and(|start| {
-        let lines = judge::not_kept(exercise, &start, learner, Lang::En);
+    deserialize::one::<Scenario>("start.ron", start, "scenario").value.is_some_and(|start| {
+        let lines = grading::not_kept(exercise, &start, learner, Lang::En);
         lines.iter().all(|line| changed_part(line).is_none())
     })
 }
@@ -250,7 +250,7 @@ fn fits_current(exercise: &Exercise, work: &Work) -> bool {
     let answers = match work {
         Work::Answers(answers) => exercise.understood(answers),
         Work::Scenario(both) => {
-            let start = shelf::text(&shelf::path_of(&exercise.id, "start.ron"));
+            let start = assets::text(&assets::path_of(&exercise.id, "start.ron"));
             return start.is_none_or(|start| keeps(exercise, start, &both.1));
         }
     };
@@ -267,12 +267,12 @@ fn fits_current(exercise: &Exercise, work: &Work) -> bool {
 fn fits_earlier(exercise: &Exercise, work: &Work) -> bool {
     let numbered = (2..).map(|number| format!("earlier-{number}.ron"));
     let files = std::iter::once("earlier.ron".to_owned()).chain(numbered);
-    let text = |file: &str| shelf::text(&shelf::path_of(&exercise.id, file));
+    let text = |file: &str| assets::text(&assets::path_of(&exercise.id, file));
     let mut samples = files.map_while(|file| Some((text(&file)?, file)));
     samples.any(|(text, file)| match work {
         Work::Scenario(both) => keeps(exercise, text, &both.1),
         Work::Answers(answers) => matches!(
-            judge::shelved(exercise, &file).value,
+            grading::shelved(exercise, &file).value,
             Some(Work::Answers(earlier)) if form(&earlier) == form(answers)
         ),
     })

@@ -15,8 +15,8 @@ use crate::texts::course::Course;
 use super::attempt::first_seed;
 use super::english::english;
 use super::exercise::{self, Exercise, Truth};
-use super::judge::{self, Work, judge, more_seeds};
-use super::{chapter, questions, quiz, read, shelf, variants};
+use super::grading::{self, Work, judge, more_seeds};
+use super::{assets, chapter, deserialize, predictions, quiz, solution_variants};
 
 /// Rungs of a hint.
 const HINTS: usize = 4;
@@ -38,7 +38,7 @@ pub fn verify(ids: &[&str], seeds: u64, lang: Lang) -> Vec<String> {
             continue;
         };
         let Some(exercise) = &loaded.value else {
-            wrong.push(format!("{id}: {}", read::errors(&loaded, lang).trim_end()));
+            wrong.push(format!("{id}: {}", deserialize::errors(&loaded, lang).trim_end()));
             continue;
         };
         let demands = format!("{:?}{:?}{:?}", exercise.checks, exercise.cases, exercise.questions);
@@ -55,13 +55,13 @@ pub fn verify(ids: &[&str], seeds: u64, lang: Lang) -> Vec<String> {
 #[must_use]
 pub fn own_lessons(lang: Lang) -> Vec<String> {
     let own = |paths: Vec<String>| {
-        let paths = paths.into_iter().filter(|path| shelf::is_own(path));
-        paths.filter_map(|path| Some((shelf::text(&path)?, path)))
+        let paths = paths.into_iter().filter(|path| assets::is_own(path));
+        paths.filter_map(|path| Some((assets::text(&path)?, path)))
     };
-    let lessons =
-        own(shelf::chapters()).map(|(text, path)| read::errors(&chapter::parse(&path, text), lang));
-    let quizzes =
-        own(shelf::quizzes()).map(|(text, path)| read::errors(&quiz::parse(&path, text), lang));
+    let lessons = own(assets::chapters())
+        .map(|(text, path)| deserialize::errors(&chapter::parse(&path, text), lang));
+    let quizzes = own(assets::quizzes())
+        .map(|(text, path)| deserialize::errors(&quiz::parse(&path, text), lang));
     lessons.chain(quizzes).filter(|wrong| !wrong.trim().is_empty()).collect()
 }
 
@@ -72,22 +72,22 @@ fn one(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec<String> {
             wrong.push(text);
         }
     };
-    let path = shelf::path_of(id, "exercise.ron");
-    let written = shelf::text(&path).and_then(|text| exercise::parse(&path, text).value);
+    let path = assets::path_of(id, "exercise.ron");
+    let written = assets::text(&path).and_then(|text| exercise::parse(&path, text).value);
     let written = written.map(|exercise| exercise.id).unwrap_or_default();
     demand(written == id, Course::WrongId.fill(lang, &[("id", written.as_str())]));
     demand(exercise.hints.len() == HINTS, Course::FourHints.text(lang).to_owned());
     // A teacher's own exercise needs no second language and no near-misses; what it has is tried.
-    let ours = !shelf::is_own(&shelf::path_of(id, "exercise.ron"));
+    let ours = !assets::is_own(&assets::path_of(id, "exercise.ron"));
     for name in ["text.md"].into_iter().chain(ours.then_some("text.en.md")) {
-        let text = shelf::text(&shelf::path_of(id, name)).unwrap_or_default();
+        let text = assets::text(&assets::path_of(id, name)).unwrap_or_default();
         let fits = text.lines().count() <= LINES_MAX
             && text.lines().all(|line| line.width() <= COLUMNS_MAX)
             && !text.trim().is_empty();
         demand(fits, Course::LongText.fill(lang, &[("file", name)]));
     }
     let english = english(id);
-    let told = english.as_ref().map(|loaded| (read::errors(loaded, lang), &loaded.value));
+    let told = english.as_ref().map(|loaded| (deserialize::errors(loaded, lang), &loaded.value));
     let untold = match told {
         Some((_, Some(english))) => exercise.untold(english).join(", "),
         Some((wrong, None)) => wrong,
@@ -126,7 +126,7 @@ fn one(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec<String> {
 fn names(exercise: &Exercise, lang: Lang) -> Vec<String> {
     let mut wrong = Vec::new();
     let mut hold = |file: &str, steps: &[Step], expect: &[Expectation]| {
-        let found = findings(file, Besides { steps, expect }, &shelf::Shelf);
+        let found = findings(file, Besides { steps, expect }, &assets::Shelf);
         for one in found.iter().filter(|one| one.severity == Severity::Error) {
             let args = [("file", file.to_owned()), ("what", one.message(lang))];
             wrong.push(Course::NotInScenario.fill(lang, &args));
@@ -135,9 +135,9 @@ fn names(exercise: &Exercise, lang: Lang) -> Vec<String> {
     if exercise.kind.answers() {
         let truths = exercise.questions.iter().map(|question| &question.is);
         let expect: Vec<Expectation> = truths
-            .flat_map(|truth| questions::demands(truth).into_iter().chain(counted(truth)))
+            .flat_map(|truth| predictions::demands(truth).into_iter().chain(counted(truth)))
             .collect();
-        hold(&questions::path(exercise), &[], &expect);
+        hold(&predictions::path(exercise), &[], &expect);
         return wrong;
     }
     let plain = (None, &[][..]);
@@ -145,7 +145,7 @@ fn names(exercise: &Exercise, lang: Lang) -> Vec<String> {
     for (case, steps) in std::iter::once(plain).chain(cases) {
         let own = exercise.checks.iter().filter(|check| check.case.as_ref() == case);
         let expect: Vec<Expectation> = own.map(|check| check.that.clone()).collect();
-        hold(&shelf::path_of(&exercise.id, "solution.ron"), steps, &expect);
+        hold(&assets::path_of(&exercise.id, "solution.ron"), steps, &expect);
     }
     wrong
 }
@@ -165,13 +165,13 @@ fn counted(truth: &Truth) -> Option<Expectation> {
 }
 
 /// The verdict on a file of the exercise.
-fn passes(exercise: &Exercise, file: &str, lang: Lang) -> Result<judge::Verdict, String> {
+fn passes(exercise: &Exercise, file: &str, lang: Lang) -> Result<grading::Verdict, String> {
     judge(exercise, &loaded(exercise, file, lang)?, first_seed(exercise), lang)
 }
 
 fn loaded(exercise: &Exercise, file: &str, lang: Lang) -> Result<Work, String> {
-    let loaded: Loaded<Work> = judge::shelved(exercise, file);
-    let wrong = read::errors(&loaded, lang);
+    let loaded: Loaded<Work> = grading::shelved(exercise, file);
+    let wrong = deserialize::errors(&loaded, lang);
     loaded.value.ok_or(wrong)
 }
 
@@ -214,8 +214,8 @@ fn solution(exercise: &Exercise, seeds: u64, lang: Lang) -> Vec<String> {
         Err(why) => wrong.push(why),
     }
     wrong.extend(without_difficulty(exercise, &work, lang));
-    wrong.extend(variants::lax(exercise, &work, lang));
-    wrong.extend(variants::wrong(exercise, seeds.div_ceil(VARIANT_SHARE), lang));
+    wrong.extend(solution_variants::lax(exercise, &work, lang));
+    wrong.extend(solution_variants::wrong(exercise, seeds.div_ceil(VARIANT_SHARE), lang));
     wrong
 }
 
@@ -239,13 +239,13 @@ fn without_difficulty(exercise: &Exercise, work: &Work, lang: Lang) -> Option<St
 #[doc(hidden)]
 #[must_use]
 pub fn verify_all(seeds: u64, lang: Lang) -> Vec<String> {
-    verify(&shelf::exercise_ids(), seeds, lang)
+    verify(&assets::exercise_ids(), seeds, lang)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::tree::spanned::Spanned;
+    use crate::scenario::syntax_tree::spanned::Spanned;
 
     fn known(id: &str) -> Exercise {
         exercise::exercise(id).and_then(|loaded| loaded.value).expect("an exercise of the shelf")

@@ -10,10 +10,10 @@ use crate::observe::Observation;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::plan::Plan;
 
-use super::actions::UserActions;
+use super::parallel::{at_once, each};
 use super::predicate::holds;
 use super::run::{Options, Run};
-use super::threads::{at_once, each};
+use super::user_actions::UserActions;
 
 /// When a predicate held in one run.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
+use super::parallel::let_go;
 use super::run::Run;
-use super::threads::let_go;
 
 /// Steps between two checkpoints at first: what is played again in a few milliseconds.
 const SPACING: u64 = 10_000;

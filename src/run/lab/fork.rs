@@ -5,8 +5,8 @@ use std::sync::Arc;
 use crate::cluster::BuildError;
 use crate::scenario::plan::Plan;
 
-use super::actions::UserAction;
 use super::timeline::Timeline;
+use super::user_actions::UserAction;
 
 /// What is changed.
 #[derive(Clone, Debug, PartialEq)]

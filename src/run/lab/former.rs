@@ -6,8 +6,8 @@ use std::sync::Arc;
 use crate::cluster::BuildError;
 use crate::kernel::SimTime;
 use crate::scenario::expect::predicate::Predicate;
+use crate::scenario::insert_entry::with_entries;
 use crate::scenario::plan::Plan;
-use crate::scenario::splice::with_entries;
 
 use super::by_seed::{RunsBySeed, SeedLine};
 use super::run::{Options, Run};

@@ -2,20 +2,20 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `stage` | from a checked plan to a cluster's specification |
+//! | `cluster_spec` | from a checked plan to a cluster's specification |
 //! | `run` | one run: the plan's agenda against the kernel's queue |
 //! | `judge` | expectations over time |
 //! | `verdict` | passed, failed or inconclusive, with reasons and assumptions |
 //! | `drains` | drains that have not finished |
-//! | `end` `fallen` | what is down at the end, where nobody wrote expectations; the same without Kubernetes |
+//! | `final_health` `host_failures` | what is down at the end, where nobody wrote expectations; the same without Kubernetes |
 //! | `predicate` `linearizable` | whether something holds now; whether etcd's answers fit into one order |
 //! | `record` | what a recording holds, and comparing two runs |
 //! | `measure` | quantities of a finished run, by name |
 //! | `timeline` `checkpoints` | a run with its past and future; its checkpoints |
-//! | `journey` | incremental seeking, searching, and inspection of another point in time |
-//! | `fork` `actions` | forks; user actions outside the plan |
+//! | `seek` | incremental seeking, searching, and inspection of another point in time |
+//! | `fork` `user_actions` | forks; user actions outside the plan |
 //! | `compare` `by_seed` | comparison of two states; one predicate over many seeds |
-//! | `sweep` `threads` | many seeds on all cores, same result for any number of threads |
+//! | `sweep` `parallel` | many seeds on all cores, same result for any number of threads |
 //! | `former` | names from before 0.1.0 |
 //! | `shrink` | the fewest steps with which a seed still fails |
 //!
@@ -24,54 +24,54 @@
 //! Floor: 6
 //! Imports: kernel, api, wire, runtime, controllers, cluster, scenario, observe
 
-mod actions;
 mod by_seed;
 mod checkpoints;
+mod cluster_spec;
 mod compare;
 pub(crate) mod drains;
-mod end;
-mod fallen;
+mod final_health;
 mod fork;
 mod former;
-mod journey;
+mod host_failures;
 mod judge;
-mod kept;
 mod linearizable;
 mod measure;
+mod operating_cost;
+mod parallel;
 mod predicate;
 mod record;
 mod run;
 #[cfg(test)]
-mod saturation;
+mod saturation_tests;
+mod seek;
 mod shrink;
-mod stage;
 mod sweep;
-mod threads;
 mod timeline;
+mod user_actions;
 pub(crate) mod verdict;
 
-pub use actions::{UserAction, UserActions};
 pub use by_seed::{RunsBySeed, SeedLine};
+pub use cluster_spec::stage;
 pub use compare::{Difference as FieldDifference, ObjectDifference, compare, differing_fields};
-pub use end::{Failure, Halt, Missing, Why, down, failed, halt};
-pub use fallen::{Aboard, Fallen, aboard, fallen, unanswered};
+pub use final_health::{Failure, Halt, Missing, Why, down, failed, halt};
 pub use fork::Change;
 #[doc(hidden)]
 pub use former::{Entry, Journal, strip};
-pub use journey::{Found, Goal, Scout, Search};
+pub use host_failures::{Aboard, Fallen, aboard, fallen, unanswered};
 pub use judge::{Finding, Judge, Outcome};
-pub use kept::Kept;
 pub use measure::{MEASURES, Measure, measure};
+pub use operating_cost::Kept;
+pub use parallel::each;
+#[doc(hidden)]
+pub use parallel::running_seed;
 pub use predicate::{can, event_fits, holds, policy_of, rule_target};
 pub use record::{
     CHECKPOINT_EVERY, Checkpoint, Difference, Recording, checkpoint, first_difference, record,
 };
 pub use run::{Options, Report, Run};
+pub use seek::{Found, Goal, Scout, Search};
 pub use shrink::shrink;
-pub use stage::stage;
 pub use sweep::{Distribution, Sample, Sweep, quantiles, sweep};
-pub use threads::each;
-#[doc(hidden)]
-pub use threads::running_seed;
 pub use timeline::{Mark, MarkKind, Moment, Timeline};
+pub use user_actions::{UserAction, UserActions};
 pub use verdict::{Assumption, Cause, Reason, Status, Verdict, standing_caveat};

@@ -28,7 +28,7 @@ use crate::scenario::target::Election;
 use crate::scenario::values::ObjectRef;
 use crate::wire::audit::AuditEvent;
 
-use super::stage::service_key;
+use super::cluster_spec::service_key;
 use label::label;
 use tally::Tally;
 

@@ -4,8 +4,8 @@
 //! clone is a checkpoint, with its agenda, its observation and its judge.
 
 mod agenda;
-mod applies;
 mod bookmarks;
+mod initial_applies;
 
 use std::sync::{Arc, OnceLock};
 
@@ -25,15 +25,15 @@ use crate::kernel::Standstill;
 use crate::kernel::{Detail, OrderedMap};
 use crate::observe::Observation;
 use crate::observe::Violation;
-use crate::scenario::hands::{ActiveFaults, Hands};
+use crate::scenario::context::{ActiveFaults, Hands};
 use crate::scenario::plan::Plan;
 use crate::wire::proxy::ProxyIn;
 
-use super::actions::{UserAction, UserActions};
-use super::judge::{Judge, Outcome};
-use super::stage::{
+use super::cluster_spec::{
     has, is_flow_control, is_gateway, is_ingress, is_network_policy, is_registration, stage,
 };
+use super::judge::{Judge, Outcome};
+use super::user_actions::{UserAction, UserActions};
 use super::verdict::{Status, Verdict};
 use agenda::{Due, Rank};
 use bookmarks::Waiting;

@@ -11,8 +11,8 @@ use crate::kernel::Digest;
 use crate::scenario::plan::Plan;
 
 use super::measure::Measure;
+use super::parallel::each_seed;
 use super::run::{Options, Run};
-use super::threads::each_seed;
 use super::verdict::{Assumption, Cause, Status, Verdict};
 
 /// What one seed gave.

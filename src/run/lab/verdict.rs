@@ -11,12 +11,12 @@ pub(crate) mod subject;
 use crate::api::{Kind, ObjectKey};
 use crate::kernel::OrderedSet;
 use crate::observe::Violation;
-use crate::scenario::doubt::Doubt;
+use crate::scenario::caveats::Doubt;
 use crate::scenario::expect::Expectation;
 
 use super::drains::{self, Drain};
-use super::end::{Failure, Halt, Why, down_and_exempt, failed, halt};
-use super::fallen::{Fallen, fallen, unanswered};
+use super::final_health::{Failure, Halt, Why, down_and_exempt, failed, halt};
+use super::host_failures::{Fallen, fallen, unanswered};
 use super::judge::Outcome;
 use super::run::Run;
 pub use assumptions::Assumption;

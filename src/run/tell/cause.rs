@@ -12,7 +12,7 @@ use crate::texts::Lang;
 use crate::wire::FaultEffect;
 use crate::wire::Note;
 
-use super::demands;
+use super::expectations;
 use super::sentence::one_sentence;
 
 /// What most likely stands behind an expectation that was broken at a moment, by an object where one
@@ -28,8 +28,9 @@ pub fn nearest_cause(
         let (kind, key) = about?;
         behind(*kind, key, at, seen)
     };
-    let of_node = || fault_on(demands::node_of(expectation)?, at, seen);
-    let of_object = || demands::object_of(expectation).and_then(|of| object_cause(of, at, seen));
+    let of_node = || fault_on(expectations::node_of(expectation)?, at, seen);
+    let of_object =
+        || expectations::object_of(expectation).and_then(|of| object_cause(of, at, seen));
     of_finding().or_else(of_node).or_else(of_object).or_else(|| {
         let before = seen.facts.iter().take_while(|(_, fact)| fact.at <= at);
         before.filter(|(_, fact)| is_fault(fact)).map(|(id, _)| id).last()

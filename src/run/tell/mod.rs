@@ -6,41 +6,44 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `tone` | the severity of a line: symbol and label |
+//! | `severity` | the severity of a line: symbol and label |
 //! | `sentence` | one fact as one sentence |
 //! | `fault` | the target of a fault |
-//! | `restored` | the data lost by an etcd restore |
-//! | `state` | the state of an object |
+//! | `etcd_restore` | the data lost by an etcd restore |
+//! | `object_state` | the state of an object |
 //! | `storage` | the reason why a pod is waiting for storage |
-//! | `demands` | an expectation as a sentence |
+//! | `expectations` | an expectation as a sentence |
 //! | `verdict` | a verdict, its reasons and assumptions |
 //! | `drain` | drains that wait or have failed |
 //! | `cause` | the most likely cause of a failed expectation |
-//! | `sights` | the observed values of a finding |
-//! | `keys` | etcd's keys as a tree |
-//! | `way` | a request's whole way: name, rule, pod, answer |
+//! | `observed_values` | the observed values of a finding |
+//! | `etcd_keys` | etcd's keys as a tree |
+//! | `request_path` | a request's whole way: name, rule, pod, answer |
 //! | `shorten` | folds repeats and bounds the length of lines |
-//! | `form` | times and numbers as a language writes them |
+//! | `number_format` | times and numbers as a language writes them |
 //!
 //! Floor: 6
 //! Imports: kernel, api, wire, scenario, observe, lab, texts
 
 pub mod cause;
-pub mod demands;
 pub mod drain;
+pub mod etcd_keys;
+mod etcd_restore;
+pub mod expectations;
 mod fault;
-pub mod form;
-pub mod keys;
-mod restored;
+pub mod number_format;
+pub mod object_state;
+pub mod observed_values;
+pub mod request_path;
 pub mod sentence;
+mod severity;
 #[doc(hidden)]
 pub mod shorten;
-pub mod sights;
-pub mod state;
 mod storage;
-mod tone;
 #[doc(hidden)]
 pub mod verdict;
-pub mod way;
 
-pub use tone::Tone;
+#[doc(hidden)]
+pub use crate::aliases::tell::*;
+
+pub use severity::Tone;

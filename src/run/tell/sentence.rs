@@ -8,9 +8,9 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::narration::Narration;
 
+use super::etcd_restore;
 use super::fault;
-use super::restored;
-use super::tone::Tone;
+use super::severity::Tone;
 
 /// A fact's sentence with its mood.
 pub fn one_sentence(told: &Told, lang: Lang) -> (Tone, String) {
@@ -18,7 +18,7 @@ pub fn one_sentence(told: &Told, lang: Lang) -> (Tone, String) {
         return fault::sentence(field(told, "name"), field(told, "target"), lang);
     }
     if told.what == "etcd.restored" {
-        return restored::sentence(told, lang);
+        return etcd_restore::sentence(told, lang);
     }
     let (tone, key) = key_of(told);
     if key == Narration::Unknown {

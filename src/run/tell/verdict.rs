@@ -4,12 +4,12 @@ mod fold;
 mod object;
 
 use crate::lab::{Assumption, Cause, Failure, Halt, Outcome, Report, Run, Status, Verdict};
-use crate::scenario::doubt::{Doubt, Turn};
+use crate::scenario::caveats::{Doubt, Turn};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::{Results, Verdict as W};
 
-use super::{cause, demands, sights, state};
+use super::{cause, expectations, object_state, observed_values};
 
 /// The first line of a verdict.
 #[must_use]
@@ -97,10 +97,11 @@ pub fn main_reason(run: &Run, report: &Report, lang: Lang) -> Option<String> {
 pub fn sentence(cause: &Cause, run: &Run, report: &Report, lang: Lang) -> String {
     match cause {
         Cause::Expectation(number) => {
-            let title = run.plan().expect.get(*number).map(|own| demands::title(&own.value, lang));
+            let title =
+                run.plan().expect.get(*number).map(|own| expectations::title(&own.value, lang));
             let title = title.unwrap_or_default();
             let Some(Outcome::Broken(finding)) = report.outcomes.get(*number) else { return title };
-            let args = [("what", title), ("seen", sights::sentence(&finding.seen, lang))];
+            let args = [("what", title), ("seen", observed_values::sentence(&finding.seen, lang))];
             Results::NotMet.fill(lang, &args)
         }
         Cause::Invariant(violation) => format!("{}: {}", violation.law, violation.seen),
@@ -113,7 +114,7 @@ pub fn sentence(cause: &Cause, run: &Run, report: &Report, lang: Lang) -> String
         }
         Cause::DownInDump(objects) => {
             let names: Vec<String> =
-                objects.iter().map(|(kind, key)| state::name(*kind, key)).collect();
+                objects.iter().map(|(kind, key)| object_state::name(*kind, key)).collect();
             let names = fold::listed(names.iter().map(String::as_str), names.len(), lang);
             Results::DownInDump.fill(lang, &[("names", names)])
         }

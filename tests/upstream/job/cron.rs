@@ -1,9 +1,9 @@
 //! Start times of CronJobs, and the order of their Jobs.
 
 use prova::api::Job;
-use prova::api::schedule::Schedule;
+use prova::api::cron_schedule::Schedule;
 use prova::api::time_zone::{Unix, Zone, days};
-use prova::controllers::cronjob::{by_start, missed};
+use prova::controllers::cronjob::{by_start, schedule_times};
 use prova::kernel::Span;
 use serde_json::{Value, json};
 
@@ -29,7 +29,7 @@ pub(super) fn recent(input: &Value, expect: &Value) -> Result<(), String> {
     let (schedule, since, now) = schedule(input)?;
     let considered = input["deadline_considered"] != json!(false);
     let deadline = input["startingDeadlineSeconds"].as_i64().filter(|_| considered);
-    let starts = missed::starts(&schedule, since, deadline, now);
+    let starts = schedule_times::starts(&schedule, since, deadline, now);
     if expect["error"] == json!(true) || expect["error"].is_string() {
         return same("error", &starts.is_err(), &true);
     }
@@ -37,10 +37,14 @@ pub(super) fn recent(input: &Value, expect: &Value) -> Result<(), String> {
     if let Some(wanted) = expect["missed"].as_array() {
         // The last one is due; the older form lists all.
         same("recent", &starts.recent, &wanted.last().and_then(moment))?;
-        return same("several", &(starts.missed != missed::Missed::None), &(wanted.len() > 1));
+        return same(
+            "several",
+            &(starts.missed != schedule_times::Missed::None),
+            &(wanted.len() > 1),
+        );
     }
     if let Some(too_many) = expect["too_many"].as_bool() {
-        return same("too many", &(starts.missed == missed::Missed::Many), &too_many);
+        return same("too many", &(starts.missed == schedule_times::Missed::Many), &too_many);
     }
     same("earliest", &Some(starts.earliest), &moment(&expect["earliest"]))?;
     same("recent", &starts.recent, &moment(&expect["most_recent"]))?;
@@ -50,10 +54,10 @@ pub(super) fn recent(input: &Value, expect: &Value) -> Result<(), String> {
 
 pub(super) fn next(input: &Value, expect: &Value) -> Result<(), String> {
     let (schedule, since, now) = schedule(input)?;
-    let wait = missed::next(&schedule, since, now).map(|next| next - now);
+    let wait = schedule_times::next(&schedule, since, now).map(|next| next - now);
     same("wait", &wait, &expect["wait_s"].as_i64())?;
     let delta = expect["plus_delta_s"].as_f64().unwrap_or_default();
-    same("delta", &missed::DELTA.as_secs_f64(), &delta)
+    same("delta", &schedule_times::DELTA.as_secs_f64(), &delta)
 }
 
 pub(super) fn order(input: &Value, expect: &Value) -> Result<(), String> {

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use prova::api::job::{CompletionMode, JobStatus, PodReplacementPolicy};
 use prova::api::{Condition, Conditions, Job, Pod, PodPhase, Time, Uid};
 use prova::controllers::job::backoff::Failures;
-use prova::controllers::job::course::{Course, Known, Outcome, Work, is_tracked};
-use prova::controllers::job::per_index;
+use prova::controllers::job::backoff_per_index;
+use prova::controllers::job::plan::{Course, Known, Outcome, Work, is_tracked};
 use prova::kernel::{OrderedSet, Span};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -107,7 +107,7 @@ fn described(place: u64, of: &Value) -> Pod {
     }
     if let Some(count) = optional(&of["failures"]) {
         let annotations = &mut pod.metadata.annotations;
-        *annotations = annotations.with(per_index::FAILURE_COUNT, count.to_string());
+        *annotations = annotations.with(backoff_per_index::FAILURE_COUNT, count.to_string());
     }
     // A container's name, its exit code, and when it ended, if that is known.
     let container = |of: &Value| {

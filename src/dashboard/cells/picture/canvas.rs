@@ -7,10 +7,10 @@ use ratatui::style::{Modifier, Style};
 use crate::dashboard::app::Focus;
 use crate::dashboard::cells::line::width;
 use crate::dashboard::cells::{Hit, What};
-use crate::dashboard::inks::{Inks, Tint};
-use crate::dashboard::model::Target;
+use crate::dashboard::colors::{Inks, Tint};
+use crate::dashboard::page_model::Target;
 use crate::dashboard::screen::Motion;
-use crate::dashboard::stops::Stop;
+use crate::dashboard::selectable_lines::Stop;
 use crate::texts::Lang;
 
 /// A part of the screen that is drawn on cell by cell.

@@ -3,7 +3,7 @@
 
 use crate::dashboard::cells::line::{cut, width};
 use crate::dashboard::cells::{Hit, What};
-use crate::dashboard::inks::Tint;
+use crate::dashboard::colors::Tint;
 use crate::dashboard::picture::{Cluster, Entry, Headline};
 use crate::dashboard::screen::{Screen, Strip};
 use crate::kernel::{SimTime, Span};
@@ -13,7 +13,7 @@ use crate::texts::Lang;
 use crate::texts::dashboard::views::picture::Label;
 
 use super::canvas::Canvas;
-use super::history::{self, history};
+use super::time_axis::{self, history};
 
 /// The rows that are left for the picture itself.
 #[derive(Clone, Copy, Debug)]
@@ -55,7 +55,7 @@ fn headline(canvas: &mut Canvas<'_>, screen: &Screen, head: &Headline, strip: &S
 
 /// A moment with as many decimals as it needs, at least one: `62,5 s`.
 fn clock(lang: Lang, at: SimTime) -> String {
-    let text = crate::tell::form::moment(lang, at);
+    let text = crate::tell::number_format::moment(lang, at);
     let number = text.trim_end_matches(" s");
     let short = number.trim_end_matches('0');
     let short = if short.ends_with([',', '.']) { format!("{short}0") } else { short.to_owned() };
@@ -95,14 +95,14 @@ pub(super) fn around(
         tabs(canvas, screen, high - 1);
     }
     let tall = high >= 33 && !screen.projector;
-    let chart = if tall { high - 9 } else { high - 1 - history::ROWS };
+    let chart = if tall { high - 9 } else { high - 1 - time_axis::ROWS };
     let track = history(canvas, chart, strip, seconds);
     let number = |value: usize| u16::try_from(value).unwrap_or(0);
     let area = ratatui::layout::Rect {
         x: canvas.area.x + number(track.from),
         y: canvas.area.y + number(chart),
         width: number(track.width),
-        height: number(history::ROWS),
+        height: number(time_axis::ROWS),
     };
     canvas.hits.push(Hit { area, what: What::Strip });
     if tall {
@@ -143,10 +143,10 @@ pub(super) fn customers(canvas: &mut Canvas<'_>, y: usize, cluster: &Cluster) {
     let wide = canvas.width().saturating_sub(4);
     canvas.fill((2, y), (wide, 1), Tint::Band);
     let x = canvas.put(4, y, Label::Customers.text(canvas.lang), Tint::Quiet);
-    let rate = crate::tell::form::rate(canvas.lang, it.rate);
+    let rate = crate::tell::number_format::rate(canvas.lang, it.rate);
     let x = canvas.put(x + 2, y, &Label::Rate.fill(canvas.lang, &[("rate", rate)]), Tint::Text);
     if it.lost > 0 {
-        let count = crate::tell::form::count(canvas.lang, it.lost);
+        let count = crate::tell::number_format::count(canvas.lang, it.lost);
         let text = format!("✖ {}", Label::Lost.fill(canvas.lang, &[("count", count)]));
         // Losses that are over are news no more.
         let tint = if it.late.lost > 0 { Tint::Lost } else { Tint::Quiet };

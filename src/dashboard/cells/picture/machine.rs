@@ -1,7 +1,7 @@
 //! Draws the actual state of a machine and its pods.
 
 use crate::dashboard::cells::line::{cut, width};
-use crate::dashboard::inks::Tint;
+use crate::dashboard::colors::Tint;
 use crate::dashboard::picture::{Fault, Node, Pod, PodLook};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::picture::Label;
@@ -50,10 +50,10 @@ pub(super) fn machine(canvas: &mut Canvas<'_>, at: Place, node: &Node, room: boo
         canvas.put(end, at.y, &format!("{} ", Label::Cordoned.text(canvas.lang)), Tint::Quiet);
     }
     if canvas.large {
-        return super::large::state(canvas, at, node);
+        return super::large_font::state(canvas, at, node);
     }
     if room && !down {
-        super::room::cores(canvas, at, node);
+        super::capacity::cores(canvas, at, node);
     } else {
         pods(canvas, at, &node.pods);
     }

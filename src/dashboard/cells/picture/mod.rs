@@ -4,34 +4,34 @@
 //! |---|---|
 //! | `canvas` | characters with a meaning and a background; cut connections |
 //! | `frame` | the surrounding headline, events and other views |
-//! | `history` | the time axis with answered and lost requests |
-//! | `few` `some` `many` `small` | layouts by the number of machines and the size of the screen |
-//! | `band` | the node status that Kubernetes reports |
-//! | `person` | the administrator's knowledge, without Kubernetes |
-//! | `ways` | heartbeats, cut connections, unschedulable pods |
-//! | `large` | a large font for lecture halls |
-//! | `machine` `room` | machines with their pods, by name or by resource requests |
-//! | `rain` | requests |
-//! | `ballot` | an election |
-//! | `futures` `figures` | the outcomes of two branches; the same in numbers |
+//! | `time_axis` | the time axis with answered and lost requests |
+//! | `boxes` `cards` `grid` `small_screen` | layouts by the number of machines and the size of the screen |
+//! | `node_status` | the node status that Kubernetes reports |
+//! | `administrator` | the administrator's knowledge, without Kubernetes |
+//! | `connections` | heartbeats, cut connections, unschedulable pods |
+//! | `large_font` | a large font for lecture halls |
+//! | `machine` `capacity` | machines with their pods, by name or by resource requests |
+//! | `requests` | requests |
+//! | `election` | an election |
+//! | `branches` `branch_figures` | the outcomes of two branches; the same in numbers |
 
-mod ballot;
-mod band;
+mod administrator;
+mod boxes;
+mod branch_figures;
+mod branches;
 mod canvas;
-mod few;
-mod figures;
+mod capacity;
+mod cards;
+mod connections;
+mod election;
 mod frame;
-mod futures;
-mod history;
-mod large;
+mod grid;
+mod large_font;
 mod machine;
-mod many;
-mod person;
-mod rain;
-mod room;
-mod small;
-mod some;
-mod ways;
+mod node_status;
+mod requests;
+mod small_screen;
+mod time_axis;
 
 use crate::dashboard::picture::Picture;
 use crate::dashboard::screen::Screen;
@@ -52,19 +52,19 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, screen: &Screen, picture: &Picture) 
             let count = cluster.room();
             let fits = canvas.width() >= LEAST.0 && canvas.height() >= LEAST.1;
             match (fits, count) {
-                (true, 0..=NAMED_MAX) => few::few(canvas, frame, cluster),
-                (true, _) if !cluster.is_crowded() => some::some(canvas, frame, cluster),
-                (_, count) if count > NAMED_MAX => many::many(canvas, frame, cluster),
-                (_, _) => small::small(canvas, frame, cluster),
+                (true, 0..=NAMED_MAX) => boxes::few(canvas, frame, cluster),
+                (true, _) if !cluster.is_crowded() => cards::some(canvas, frame, cluster),
+                (_, count) if count > NAMED_MAX => grid::many(canvas, frame, cluster),
+                (_, _) => small_screen::small(canvas, frame, cluster),
             }
         }
         Picture::Ballot(ballot) => {
             let frame = frame::around(canvas, screen, &ballot.head, (&[], &ballot.events));
-            ballot::ballot(canvas, frame, ballot);
+            election::ballot(canvas, frame, ballot);
         }
         Picture::Futures(both) => {
             frame::sentences(canvas, screen, &both.head);
-            futures::futures(canvas, 3, both);
+            branches::futures(canvas, 3, both);
         }
     }
 }

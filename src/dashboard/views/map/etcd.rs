@@ -1,10 +1,10 @@
 //! Collects the state of etcd's members, and whether writes are possible.
 
 use crate::cluster::{Group, Role as Seat};
-use crate::dashboard::model::Target;
+use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{Member, Shut, Standing};
-use crate::dashboard::scene::Scene;
-use crate::dashboard::views::parts::is_alive;
+use crate::dashboard::view_context::Scene;
+use crate::dashboard::views::common::is_alive;
 use crate::kernel::{ActorState, Slot};
 use crate::raft::{Role as RaftRole, VoterSet};
 use crate::wire::etcd::AlarmType;

@@ -7,43 +7,43 @@
 //! | `nodes` | the reported and the actual state of every machine |
 //! | `pods` | running and pending pods |
 //! | `rollout` | Deployment rollouts and the autoscaler |
-//! | `short` | pods whose creation is rejected, and blocked drains |
+//! | `missing_pods` | pods whose creation is rejected, and blocked drains |
 //! | `etcd` | the members, and whether writes are possible |
-//! | `strain` | degradation of the control plane |
-//! | `situation` | the headline |
-//! | `step` `deed` | a sentence that describes the last step |
-//! | `shop` | machines without Kubernetes, and their administrator |
-//! | `by_hand` | the same as a table; the state of one machine and its causes |
-//! | `log` | the latest events |
+//! | `degradation` | degradation of the control plane |
+//! | `headline` | the headline |
+//! | `last_step` `message_text` | a sentence that describes the last step |
+//! | `without_kubernetes` | machines without Kubernetes, and their administrator |
+//! | `host_tables` | the same as a table; the state of one machine and its causes |
+//! | `recent_events` | the latest events |
 
-mod by_hand;
-mod deed;
+mod degradation;
 mod etcd;
-pub(super) mod log;
+mod headline;
+mod host_tables;
+pub(super) mod last_step;
+mod message_text;
+mod missing_pods;
 mod nodes;
 mod pods;
+pub(super) mod recent_events;
 mod rollout;
-mod shop;
-mod short;
-mod situation;
-pub(super) mod step;
-mod strain;
+mod without_kubernetes;
 
 use crate::api::Kind;
 use crate::api::ObjectKey;
 use crate::api::reasons;
 use crate::cluster::Group;
-use crate::dashboard::model::{Block, Page, Target, Text};
+use crate::dashboard::page_model::{Block, Page, Target, Text};
 use crate::dashboard::picture::{CARDS_MAX, Cluster, Customers, Office, Picture, PodLook};
-use crate::dashboard::scene::Scene;
+use crate::dashboard::view_context::Scene;
 use crate::texts::dashboard::views::map as words;
 
-pub(super) use by_hand::why as why_by_hand;
 pub(super) use etcd::{is_cut, leader, standing};
+pub(super) use host_tables::why as why_by_hand;
 
 use super::View;
+use super::common::is_alive;
 use super::machines;
-use super::parts::is_alive;
 
 pub(super) const VIEW: View = View::new("map", Some('1'), (words::NAME, words::HINT), page)
     .opening(inside)
@@ -52,7 +52,7 @@ pub(super) const VIEW: View = View::new("map", Some('1'), (words::NAME, words::H
 /// The same as lines: all machines, or those of one zone, with everything that runs there.
 fn inside(scene: &Scene<'_>, target: &Target) -> Option<Page> {
     if let Some(plan) = &scene.run.plan().by_hand {
-        return by_hand::inside(scene, plan, target);
+        return host_tables::inside(scene, plan, target);
     }
     let Target::Named(name) = target else { return None };
     match name.strip_prefix("zone/") {
@@ -64,8 +64,10 @@ fn inside(scene: &Scene<'_>, target: &Target) -> Option<Page> {
 fn page(scene: &Scene<'_>) -> Page {
     let mut cluster = match &scene.run.plan().by_hand {
         None => cluster(scene),
-        Some(plan) if scene.run.plan().cluster.nodes.len() <= CARDS_MAX => shop::shop(scene, plan),
-        Some(_) => return by_hand::page(scene),
+        Some(plan) if scene.run.plan().cluster.nodes.len() <= CARDS_MAX => {
+            without_kubernetes::shop(scene, plan)
+        }
+        Some(_) => return host_tables::page(scene),
     };
     super::verdict::show_in(&mut cluster.head, scene);
     let title = Text::plain(cluster.head.says.as_str());
@@ -83,12 +85,12 @@ fn cluster(scene: &Scene<'_>) -> Cluster {
         zones: nodes::zones(scene, &versions),
         waiting,
         queue,
-        short: short::short(scene),
-        held: short::held(scene),
+        short: missing_pods::short(scene),
+        held: missing_pods::held(scene),
         rollout: rollout::rollout(scene, &sets, &versions),
         customers: customers(scene),
         seconds: scene.seen.flow.seconds().collect(),
-        log: log::entries(scene),
+        log: recent_events::entries(scene),
         etcd,
         shut,
         ..Cluster::default()
@@ -96,21 +98,21 @@ fn cluster(scene: &Scene<'_>) -> Cluster {
     cluster.ailing = pods::ailing(scene, cluster.is_crowded());
     // Pods that wait for a node say already that not all work.
     if cluster.queue == 0 || !cluster.is_crowded() {
-        cluster.missing = short::missing(scene);
+        cluster.missing = missing_pods::missing(scene);
     }
     let full = overloaded(&cluster);
     cluster.scaler = rollout::scaler(scene, full.as_deref());
     // Who cannot write cannot keep a Lease: that is no trouble of its own.
     if cluster.shut.is_none() {
         cluster.idle = idle(scene);
-        cluster.strains = strain::strains(scene, &cluster.etcd);
+        cluster.strains = degradation::strains(scene, &cluster.etcd);
     }
     if cluster.customers.is_some_and(|own| own.late.lost > 0) {
-        cluster.loss = log::last_loss(scene);
+        cluster.loss = recent_events::last_loss(scene);
     }
-    cluster.news = log::news(scene, &cluster);
-    cluster.head = situation::headline(scene, &cluster);
-    cluster.head.step = step::sentence(scene);
+    cluster.news = recent_events::news(scene, &cluster);
+    cluster.head = headline::headline(scene, &cluster);
+    cluster.head.step = last_step::sentence(scene);
     cluster
 }
 

@@ -7,9 +7,9 @@ use crate::api::Resource as _;
 use crate::api::Str;
 use crate::api::reasons;
 use crate::api::{Event, Kind, PodPhase, Time};
-use crate::dashboard::model::Target;
+use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{Ailing, Fault, Lack, Pod, PodLook, Waiting};
-use crate::dashboard::scene::Scene;
+use crate::dashboard::view_context::Scene;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::observe::{Asked, Health, PodState, is_of_system};
 use crate::runtime::Life;
@@ -152,7 +152,7 @@ fn name(scene: &Scene<'_>, told: &Told) -> String {
             let owner = format!("{}/{}", owner.kind.name(), owner.name);
             workload_of(Kind::Pod, &key, Some(&owner), scene.seen)
         }
-        None => crate::dashboard::views::parts::shown(&key),
+        None => crate::dashboard::views::common::shown(&key),
     }
 }
 

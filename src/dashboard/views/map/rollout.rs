@@ -9,8 +9,8 @@ use crate::api::Resource as _;
 use crate::api::Str;
 use crate::api::reasons;
 use crate::dashboard::picture::{Rollout, Scaler};
-use crate::dashboard::scene::Scene;
-use crate::dashboard::views::parts::shown;
+use crate::dashboard::view_context::Scene;
+use crate::dashboard::views::common::shown;
 use crate::kernel::OrderedMap;
 
 use super::pods::Versions;

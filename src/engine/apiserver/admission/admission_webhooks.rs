@@ -10,8 +10,8 @@ use crate::kernel::Span;
 use crate::wire::api::StatusReason;
 use crate::wire::runtime::Target;
 
-use super::super::status::refuse;
-use super::merge::patched;
+use super::super::status_errors::refuse;
+use super::patch::patched;
 use super::registrations::{Answer, Webhook, is_exempt};
 use super::{Attributes, Plugin, Stop};
 

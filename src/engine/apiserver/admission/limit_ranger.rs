@@ -7,7 +7,7 @@
 
 use crate::api::{Kind, LimitRange, Object};
 
-use super::super::status::forbidden;
+use super::super::status_errors::forbidden;
 use super::{Attributes, Operation, Plugin, Stop};
 
 /// The plugin.

@@ -13,10 +13,10 @@ mod admission_webhooks;
 mod default_storage_class;
 mod default_toleration_seconds;
 mod limit_ranger;
-mod merge;
 mod mutating_admission_policy;
 mod namespace_lifecycle;
 mod node_restriction;
+mod patch;
 mod persistent_volume_claim_resize;
 mod pod_resize_validator;
 mod pod_security;
@@ -35,11 +35,11 @@ use std::sync::{Arc, LazyLock};
 use crate::api::{Kind, Object, ObjectKey, Resource, Str, Time};
 use crate::kernel::Span;
 use crate::wire::api::{ApiCall, Status};
-use crate::wire::note::{Notice, PluginNote};
+use crate::wire::observer_notes::{Notice, PluginNote};
 
 use super::authenticate::Identity;
 use super::authorize::Rights;
-use super::values::PluginNames;
+use super::flag_types::PluginNames;
 use super::watchcache::KindCache;
 
 pub(super) use admission_webhooks::Asked;
@@ -247,7 +247,7 @@ fn admit_once(
         is_changed |= is_outside && change.is_some();
         if let Some(told) = told {
             let remarks = if is_outside { plugin.remarks(call, now) } else { Vec::new() };
-            let changes = change.map(|(before, now)| merge::differences(before, now));
+            let changes = change.map(|(before, now)| patch::differences(before, now));
             told.extend(note(name, &verdict, (changes.unwrap_or_default(), remarks)));
         }
         verdict?;

@@ -3,11 +3,11 @@
 //!
 //! Source: kubernetes/apiserver:pkg/admission/plugin/namespace/lifecycle/admission.go.
 
-use crate::api::misc::NamespacePhase;
+use crate::api::small_kinds::NamespacePhase;
 use crate::api::{Kind, Namespace, Object, ObjectKey};
 use crate::wire::api::Status;
 
-use super::super::status::{forbidden, not_found};
+use super::super::status_errors::{forbidden, not_found};
 use super::{Attributes, Operation, Plugin, Stop};
 
 /// Namespaces that cannot be deleted.

@@ -10,7 +10,7 @@
 
 use crate::api::{Kind, Labels, Node, Object, Pod, Resource as _};
 
-use super::super::status::forbidden;
+use super::super::status_errors::forbidden;
 use super::{Attributes, Operation, Plugin, Stop};
 
 /// The annotation of a mirror of a static pod.

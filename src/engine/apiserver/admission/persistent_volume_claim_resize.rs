@@ -4,7 +4,7 @@
 
 use crate::api::{Kind, Object, ObjectKey, PersistentVolumeClaim, Resource as _, StorageClass};
 
-use super::super::status::forbidden;
+use super::super::status_errors::forbidden;
 use super::{Attributes, Operation, Plugin, Stop};
 
 /// The plugin.

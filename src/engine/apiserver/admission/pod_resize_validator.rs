@@ -5,7 +5,7 @@
 
 use crate::api::{Kind, Node, Object, ObjectKey, Pod, Quantity, Resource as _};
 
-use super::super::status::forbidden;
+use super::super::status_errors::forbidden;
 use super::{Attributes, Plugin, Stop};
 
 /// The plugin.

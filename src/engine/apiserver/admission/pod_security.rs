@@ -9,9 +9,9 @@ use serde_json::Value;
 
 use crate::api::pod_security::{self, Level, Policy, Violation};
 use crate::api::{Kind, Labels, Namespace, Object, ObjectKey, Pod, Resource, Str};
-use crate::wire::note::Notice;
+use crate::wire::observer_notes::Notice;
 
-use super::super::status::{forbidden, invalid};
+use super::super::status_errors::{forbidden, invalid};
 use super::{Attributes, Operation, Plugin, Stop};
 
 /// Subresources of pods that do not change what a pod may do.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use crate::api::{Kind, Object, ObjectKey, Pod, PriorityClass, Str};
 
-use super::super::status::forbidden;
+use super::super::status_errors::forbidden;
 use super::{Attributes, Plugin, Stop};
 
 /// The plugin.

@@ -9,7 +9,7 @@
 
 use crate::api::{Kind, Object, ResourceQuota};
 
-use super::super::status::forbidden;
+use super::super::status_errors::forbidden;
 use super::{Attributes, Operation, Plugin, Stop};
 
 /// Whether quotas with the scope `Terminating` count a pod. With a deadline it comes from one sort of

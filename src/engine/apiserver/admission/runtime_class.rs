@@ -9,7 +9,7 @@ use serde::de::DeserializeOwned;
 
 use crate::api::{Kind, Labels, Object, ObjectKey, Pod, ResourceList, Toleration, toleration};
 
-use super::super::status::forbidden;
+use super::super::status_errors::forbidden;
 use super::{Attributes, Plugin, Stop};
 
 const OTHER_OVERHEAD: &str =

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::{Kind, Object, ObjectKey, Pod, ServiceAccount, Str};
 
-use super::super::status::forbidden;
+use super::super::status_errors::forbidden;
 use super::{Attributes, Plugin, Stop};
 
 /// The annotation of a mirror of a static pod.

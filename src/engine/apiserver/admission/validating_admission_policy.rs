@@ -7,9 +7,9 @@ use serde_json::json;
 
 use crate::api::Object;
 use crate::wire::api::{Status, StatusReason};
-use crate::wire::note::Notice;
+use crate::wire::observer_notes::Notice;
 
-use super::super::status::forbidden;
+use super::super::status_errors::forbidden;
 use super::registrations::{Binding, Input, Policy, is_exempt};
 use super::{Attributes, Plugin, Stop};
 

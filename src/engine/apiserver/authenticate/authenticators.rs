@@ -5,9 +5,9 @@
 
 use crate::api::{Kind, ObjectKey, Str, Time};
 use crate::kernel::{SimTime, Span};
-use crate::wire::login::{Claims, Credential};
+use crate::wire::credentials::{Claims, Credential};
 
-use super::super::access::{Access, Oidc};
+use super::super::auth_options::{Access, Oidc};
 use super::super::watchcache::KindCache;
 use super::Identity;
 
@@ -200,7 +200,7 @@ fn oidc_user(flags: &Oidc, claims: &Claims) -> Result<Str, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::wire::login::{CLUSTER_CA, Certificate};
+    use crate::wire::credentials::{CLUSTER_CA, Certificate};
 
     /// Who it is after an hour, with his groups, or what the log says.
     fn look(access: &Access, shown: Credential) -> Result<String, String> {
@@ -268,7 +268,7 @@ mod tests {
 
     #[test]
     fn claims_become_a_user_as_the_flags_say() {
-        let word = |text: &str| crate::apiserver::access::Word(text.into());
+        let word = |text: &str| crate::apiserver::auth_options::Word(text.into());
         let mut access = Access::default();
         access.oidc.issuer = word("https://login");
         access.oidc.client_id = word("kube");

@@ -8,7 +8,7 @@
 use crate::kernel::{OrderedMap, SimTime};
 use crate::wire::authorizer::AccessReview;
 
-use super::super::access::Access;
+use super::super::auth_options::Access;
 use super::super::authenticate::Identity;
 use super::{Attributes, Decision, Rights};
 

@@ -8,7 +8,7 @@ use crate::api::reasons::POD_SCHEDULED;
 use crate::api::{Condition, Object, Str, Uid};
 use crate::wire::api::Status;
 
-use super::super::status::{conflict, refuse};
+use super::super::status_errors::{conflict, refuse};
 use super::{Env, Outcome};
 
 /// How messages name the subresource.

@@ -7,7 +7,7 @@ use crate::api::{Object, Str, Uid};
 use crate::kernel::Stream;
 use crate::wire::api::Status;
 
-use super::super::status::{bad_request, invalid};
+use super::super::status_errors::{bad_request, invalid};
 use super::{Env, strategy};
 
 /// The letters of generated names: no vowels, so that no words come out, and nothing that looks
@@ -100,7 +100,7 @@ mod tests {
         let metadata = ObjectMeta::named("", "shop");
         let object = born(Namespace { metadata, ..Namespace::default() }).expect("a namespace");
         let Object::Namespace(namespace) = object else { panic!("another kind") };
-        assert_eq!(namespace.spec.finalizers, [crate::api::misc::FINALIZER_KUBERNETES]);
+        assert_eq!(namespace.spec.finalizers, [crate::api::small_kinds::FINALIZER_KUBERNETES]);
     }
 
     #[test]

@@ -5,13 +5,13 @@
 
 use std::sync::Arc;
 
-use crate::api::misc::NamespacePhase;
 use crate::api::reasons::DISRUPTION_TARGET;
+use crate::api::small_kinds::NamespacePhase;
 use crate::api::{Condition, Object, ObjectMeta, Pod, Str, Time};
 use crate::kernel::Span;
 use crate::wire::api::{DeleteOptions, Propagation, Status};
 
-use super::super::status::wrong_uid;
+use super::super::status_errors::wrong_uid;
 use super::update::namespace_finalizers;
 use super::{Env, Outcome};
 

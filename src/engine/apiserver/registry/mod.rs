@@ -29,7 +29,7 @@ use crate::api::{Object, ObjectKey, Time};
 use crate::kernel::{SimTime, Stream};
 use crate::wire::api::{ApiCall, Status};
 
-use super::status::not_found;
+use super::status_errors::not_found;
 
 pub(super) use create::create;
 

@@ -12,7 +12,7 @@ use crate::api::pod_resize::is_of_resize;
 use crate::api::{Condition, Labels, Node, Object, OwnerReference, Str, Taint, Uid};
 use crate::wire::api::{Part, Patch, Status};
 
-use super::super::status::{bad_request, no_such_resource, wrong_uid};
+use super::super::status_errors::{bad_request, no_such_resource, wrong_uid};
 use super::Outcome;
 use super::resize::resized;
 use super::update::{complete, update};

@@ -11,7 +11,7 @@ use crate::api::validation::FieldError;
 use crate::api::{Object, Pod, ResourceList, Str};
 use crate::wire::api::Status;
 
-use super::super::status::{invalid, no_such_resource};
+use super::super::status_errors::{invalid, no_such_resource};
 
 /// The pod with other amounts for the container called `name` (empty: for the pod as a whole); what is
 /// not named stays.

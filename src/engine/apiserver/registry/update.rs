@@ -8,7 +8,7 @@ use crate::api::validation::{self, FieldError};
 use crate::api::{Kind, Object, ObjectMeta, Str};
 use crate::wire::api::{Part, Status};
 
-use super::super::status::{
+use super::super::status_errors::{
     bad_request, invalid, invalid_resource, no_such_resource, stale, wrong_uid,
 };
 use super::{Outcome, strategy};

@@ -5,7 +5,7 @@
 //!
 //! Source: kubernetes/apiserver:pkg/storage/cacher/{cacher,watch_cache}.go.
 
-mod gathering;
+mod batching;
 mod history;
 mod scope;
 mod watchers;
@@ -20,7 +20,7 @@ use crate::wire::api::{FieldSelector, Scope, WatchChange, WatchId};
 use crate::wire::etcd::{Key, KeyValue};
 
 use super::connections::Connections;
-use super::keys;
+use super::etcd_keys;
 use super::txn::{decode, version};
 
 pub(super) use history::{Change, History};
@@ -146,7 +146,7 @@ impl KindCache {
     }
 
     fn remove(&mut self, pair: &KeyValue, at: u64) -> Option<Change> {
-        let key = keys::object(self.kind, &pair.key)?;
+        let key = etcd_keys::object(self.kind, &pair.key)?;
         let old = self.entries.remove(&key)?.object;
         self.index_node(&key, node_name(&old), None);
         self.order.remove(&key);
@@ -346,7 +346,7 @@ mod tests {
 
     fn pair(object: impl Into<Object>, revision: i64) -> Arc<KeyValue> {
         let object = object.into();
-        let key = keys::key(object.kind(), &object.key());
+        let key = etcd_keys::key(object.kind(), &object.key());
         let value = Value::Object(object).written_at(revision);
         let (create_revision, mod_revision, version, lease) = (revision, revision, 1, 0);
         Arc::new(KeyValue { key, value, create_revision, mod_revision, version, lease })

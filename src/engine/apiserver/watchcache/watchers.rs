@@ -13,7 +13,7 @@ use crate::wire::apiserver::ApiServerTimer;
 
 use super::super::connections::Connections;
 use super::super::server::timer;
-use super::gathering::{Gathering, together};
+use super::batching::{Gathering, together};
 use super::history::Change;
 use super::scope::{in_namespace, is_everything, is_picky, matches, stamped};
 

@@ -10,8 +10,8 @@ use crate::kubelet::{Kubelet, NodeFacts};
 use crate::proxy::Proxy;
 use crate::runtime::{Routes, Runtime, Stock, is_kube_proxy};
 
-use super::super::deliver::NodeActors;
-use super::super::directory::Role;
+use super::super::actor_directory::Role;
+use super::super::dispatch::NodeActors;
 use super::super::kubeadm;
 use super::super::spec::{NodeSpec, PODS_MAX};
 use super::Actors;

@@ -14,22 +14,22 @@ mod objects;
 
 use std::sync::Arc;
 
+use crate::api::deployment::{ReplicaSetSpec, ReplicaSetStatus};
 use crate::api::pod::{ContainerState, ContainerStateRunning, ContainerStatus, PodStatus};
 use crate::api::service::dns_service;
-use crate::api::workload::{ReplicaSetSpec, ReplicaSetStatus};
 use crate::api::{
     Condition, DaemonSet, Deployment, Kind, Labels, Object, ObjectMeta, Pod, PodPhase, ReplicaSet,
     Resource as _, Service, ServiceAccount, Str, TaintEffect, Time, Toleration, reasons,
 };
-use crate::controllers::claim::owner_reference;
+use crate::controllers::controller_ref::owner_reference;
 use crate::controllers::daemonset::eligibility::Mould;
 use crate::controllers::deployment::status::rollout;
-use crate::controllers::deployment::template::{compute_hash, safe_encode};
+use crate::controllers::deployment::template_hash::{compute_hash, safe_encode};
 use crate::controllers::deployment::util::{ANNOTATION_DESIRED_REPLICAS, ANNOTATION_MAX_REPLICAS};
 use crate::setting;
 use crate::wire::setting::Setting;
 
-use super::deliver::Cluster;
+use super::dispatch::Cluster;
 use super::settings::Configs;
 use super::snapshot::{Snapshot, identity};
 use super::spec::ClusterSpec;

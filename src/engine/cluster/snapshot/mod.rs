@@ -4,15 +4,15 @@
 //! every kubelet has its pods in hand. What no list of objects holds but every cluster has is added
 //! (`missing`), so that no controller finds anything to do.
 
+mod implied_objects;
 mod load;
-mod missing;
 
 use std::sync::Arc;
 
 use crate::api::{
     ConditionStatus, Container, Kind, Node, Object, Pod, Resource, Str, Uid, reasons,
 };
-use crate::apiserver::keys;
+use crate::apiserver::etcd_keys;
 use crate::etcd::store::Store;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::kubelet::container_name;
@@ -20,9 +20,9 @@ use crate::runtime::Proven;
 use crate::wire::cri::{ContainerId, ContainerIndex};
 use crate::wire::runtime::AppSaid;
 
-use super::deliver::Cluster;
+use super::dispatch::Cluster;
 
-pub(super) use missing::identity;
+pub(super) use implied_objects::identity;
 
 /// What was there before the run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -96,11 +96,11 @@ impl Snapshot {
         if let Some(metrics) = &mut cluster.metrics {
             metrics.share(load::of_workloads(&self.objects));
         }
-        missing::tell_apart(&mut objects);
-        missing::add(&mut objects, first);
+        implied_objects::tell_apart(&mut objects);
+        implied_objects::add(&mut objects, first);
         // A Namespace comes before what lies in it, as it was made.
         objects.sort_by_key(|object| object.kind() != Kind::Namespace);
-        let image = Store::beginning(objects.iter().flat_map(keys::pairs));
+        let image = Store::beginning(objects.iter().flat_map(etcd_keys::pairs));
         cluster.etcd = cluster.etcd.clone().restored(&image);
     }
 }

@@ -6,13 +6,16 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `missed` | due and missed schedule times |
-//! | `look` | the state machine of one sync |
+//! | `schedule_times` | due and missed schedule times |
+//! | `sync` | the state machine of one sync |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/cronjob/cronjob_controllerv2.go.
 
-mod look;
-pub mod missed;
+pub mod schedule_times;
+mod sync;
+
+#[doc(hidden)]
+pub use crate::aliases::controllers_cronjob::*;
 #[cfg(test)]
 mod tests;
 
@@ -20,12 +23,12 @@ use crate::api::time_zone::Unix;
 use crate::api::{CronJob, Job, Kind, ObjectKey, Time};
 use crate::kernel::{SimTime, Span};
 
-use super::adoption::owner_of;
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
+use super::pod_control::owner_of;
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
-pub use look::{Look, by_start};
+pub use sync::{Look, by_start};
 
 /// The CronJob controller.
 #[derive(Clone, Debug)]
@@ -115,7 +118,7 @@ fn since(wall: Wall, cron: &CronJob) -> Unix {
 fn until_next(view: &View<'_>, cron: &CronJob) -> Option<Span> {
     let wall = Wall::of(view.config);
     let schedule = cron.spec.times().ok()?;
-    let next = missed::next(&schedule, since(wall, cron), wall.unix(view.now))?;
-    let at = wall.time(next).0 + missed::DELTA;
+    let next = schedule_times::next(&schedule, since(wall, cron), wall.unix(view.now))?;
+    let at = wall.time(next).0 + schedule_times::DELTA;
     Some(at.since(view.now.0).max(Span::millis(1)))
 }

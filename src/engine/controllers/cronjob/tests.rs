@@ -7,7 +7,7 @@ use crate::api::cron_job::ConcurrencyPolicy;
 use crate::api::job::{COMPLETE, FAILED};
 use crate::api::pod::RestartPolicy;
 
-use super::super::rig::{Rig, key};
+use super::super::test_harness::{Rig, key};
 use super::*;
 
 /// The rig begins at 1000 s, which is 00:16:40.

@@ -20,8 +20,8 @@ use crate::api::{
     Toleration,
 };
 
-use super::super::claim::owner_reference;
-use super::super::revisions::LABEL_REVISION;
+use super::super::controller_ref::owner_reference;
+use super::super::controller_revisions::LABEL_REVISION;
 
 /// Taint: the node's network is not set up. Source: kubernetes/api:core/v1/well_known_taints.go.
 const TAINT_NETWORK_UNAVAILABLE: Str = arcstr::literal!("node.kubernetes.io/network-unavailable");

@@ -11,16 +11,16 @@
 //! |---|---|
 //! | `eligibility` | eligible nodes; the pod for one node |
 //! | `plan` | pods to create and delete; rolling updates |
-//! | `counts` `tally` | each node's status counts; their cache between syncs |
-//! | `look` | the state machine of one sync |
+//! | `status` `status_cache` | each node's status counts; their cache between syncs |
+//! | `sync` | the state machine of one sync |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/daemon.
 
-mod counts;
 pub mod eligibility;
-mod look;
 pub mod plan;
-mod tally;
+mod status;
+mod status_cache;
+mod sync;
 #[cfg(test)]
 mod tests;
 
@@ -30,15 +30,15 @@ use crate::api::{DaemonSet, Kind, Node, ObjectKey, Pod, Resource};
 use crate::client::BackOff;
 use crate::kernel::{OrderedMap, Span};
 
-use super::adoption::{concerned, matters, owner_of};
-use super::caches::Change;
 use super::config::Config;
 use super::expectations::Expectations;
+use super::informers::Change;
+use super::pod_control::{concerned, matters, owner_of};
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 use eligibility::Eligibility;
-pub use look::Look;
-use look::Memory;
+pub use sync::Look;
+use sync::Memory;
 
 /// How long a failed pod stays at first, and at most.
 /// Source: kubernetes/kubernetes:cmd/kube-controller-manager/app/apps.go

@@ -9,10 +9,10 @@ use crate::api::daemon_set::{DaemonSetStatus, RollingUpdateDaemonSet};
 use crate::api::stateful_set::UpdateStrategyType;
 use crate::api::{DaemonSet, IntOrString, Node, Pod, PodPhase, Str, Time};
 
+use super::super::controller_revisions::LABEL_REVISION;
 use super::super::replicaset::status::is_available;
-use super::super::revisions::LABEL_REVISION;
-use super::counts::{Counts, Standing};
 use super::eligibility::{Eligibility, Verdict, target_node};
+use super::status::{Counts, Standing};
 
 /// The pod of the present template, and the one of an older.
 type NewAndOld = (Option<Arc<Pod>>, Option<Arc<Pod>>);

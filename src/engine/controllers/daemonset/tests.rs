@@ -4,7 +4,7 @@ use crate::api::daemon_set::RollingUpdateDaemonSet;
 use crate::api::stateful_set::UpdateStrategyType;
 use crate::api::{IntOrString, PodPhase, Taint, TaintEffect};
 
-use super::super::rig::{Rig, key, make_ready, set_image};
+use super::super::test_harness::{Rig, key, make_ready, set_image};
 use super::eligibility::target_node;
 use super::*;
 

@@ -9,8 +9,8 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `sync` | the state machine of one sync, with sequential writes |
-//! | `revision` | finding or creating the new ReplicaSet |
-//! | `template` | the template hash and the ReplicaSet that matches it |
+//! | `new_replica_set` | finding or creating the new ReplicaSet |
+//! | `template_hash` | the template hash and the ReplicaSet that matches it |
 //! | `rolling` `recreate` | the two strategies |
 //! | `scale` | proportional scaling during a rollout |
 //! | `status` | counts, conditions, the progress deadline |
@@ -20,25 +20,28 @@
 //! Source: kubernetes/kubernetes:pkg/controller/deployment/deployment_controller.go.
 
 pub mod history;
+mod new_replica_set;
 pub mod recreate;
-mod revision;
 pub mod rolling;
 pub mod scale;
 pub mod status;
 mod sync;
-pub mod template;
+pub mod template_hash;
 pub mod util;
+
+#[doc(hidden)]
+pub use crate::aliases::controllers_deployment::*;
 
 #[cfg(test)]
 mod tests;
 
 use std::sync::Arc;
 
-use crate::api::workload::StrategyType;
+use crate::api::deployment::StrategyType;
 use crate::api::{Deployment, Kind, ObjectKey, Pod, ReplicaSet, Resource};
 
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 pub use sync::Look;

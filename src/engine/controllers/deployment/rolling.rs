@@ -134,7 +134,7 @@ mod tests {
     use super::*;
     use crate::api::IntOrString;
     use crate::api::Uid;
-    use crate::api::workload::RollingUpdate;
+    use crate::api::deployment::RollingUpdate;
 
     fn set(uid: u64, replicas: i32, available: i32) -> Arc<ReplicaSet> {
         let mut rs = ReplicaSet::default();

@@ -6,8 +6,8 @@
 
 use std::sync::Arc;
 
+use crate::api::deployment::DeploymentStatus;
 use crate::api::reasons::{AVAILABLE, PROGRESSING, REPLICA_FAILURE};
-use crate::api::workload::DeploymentStatus;
 use crate::api::{Condition, ConditionStatus, Conditions, Deployment, ReplicaSet, Str, Time};
 use crate::kernel::Span;
 

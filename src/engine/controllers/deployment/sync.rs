@@ -9,19 +9,19 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use crate::api::deployment::{DeploymentStatus, StrategyType};
 use crate::api::reasons::PROGRESSING;
-use crate::api::workload::{DeploymentStatus, StrategyType};
 use crate::api::{
     ConditionStatus, Deployment, Kind, Object, ObjectReference, Pod, ReplicaSet, Resource, Str,
 };
 use crate::wire::api::{ApiCall, DeleteOptions, Part};
 
-use super::super::claim::{Claims, claim};
+use super::super::controller_ref::{Claims, claim};
 use super::super::reconcile::{Answer, Plan, Said, View, answered_object, is_failure};
 use super::scale::{self, Resize};
 use super::status::{self, reason};
 use super::util::{max_replicas, replicas_annotations_need_update, set_replicas_annotations};
-use super::{history, recreate, rolling, template};
+use super::{history, recreate, rolling, template_hash};
 
 /// Reason of the Event about a new size.
 const SCALING_REPLICA_SET: Str = arcstr::literal!("ScalingReplicaSet");
@@ -226,8 +226,8 @@ impl Look {
 
     /// The ReplicaSet of the template, and all others.
     pub(super) fn split(&self) -> (Option<Arc<ReplicaSet>>, Vec<Arc<ReplicaSet>>) {
-        let new_rs = template::find_new(&self.deployment, &self.sets).cloned();
-        let old = template::find_old(&self.sets, new_rs.as_ref());
+        let new_rs = template_hash::find_new(&self.deployment, &self.sets).cloned();
+        let old = template_hash::find_old(&self.sets, new_rs.as_ref());
         (new_rs, old)
     }
 

@@ -2,15 +2,15 @@
 
 use proptest::prelude::*;
 
+use crate::api::deployment::{RollingUpdate, StrategyType};
 use crate::api::reasons::{AVAILABLE, PROGRESSING};
-use crate::api::workload::{RollingUpdate, StrategyType};
 use crate::api::{ConditionStatus, Deployment, IntOrString, Kind, Pod, ReplicaSet, Resource, Str};
 use crate::kernel::Span;
 
 use super::super::replicaset::ReplicaSetController;
-use super::super::replicaset::ranking::is_active;
-use super::super::rig::{Rig, key, make_ready, play_kubelet, set_image, web};
+use super::super::replicaset::deletion_order::is_active;
 use super::super::runner::Runner;
+use super::super::test_harness::{Rig, key, make_ready, play_kubelet, set_image, web};
 use super::history::{ANNOTATION_REVISION_HISTORY, revision};
 use super::util::{max_replicas, max_unavailable, min_available};
 use super::*;
@@ -213,8 +213,8 @@ fn recreate_waits_for_the_last_old_pod() {
 fn two_templates_with_one_hash_are_kept_apart() {
     let mut rig = rig();
     let stranger = {
-        let mut other = super::super::rig::replica_set("x", 0);
-        let hash = template::compute_hash(&web(1, "a").spec.template, None);
+        let mut other = super::super::test_harness::replica_set("x", 0);
+        let hash = template_hash::compute_hash(&web(1, "a").spec.template, None);
         other.metadata.name = format!("web-{hash}").into();
         other
     };

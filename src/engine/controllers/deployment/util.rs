@@ -9,7 +9,7 @@
 use std::cmp::{Ordering, Reverse};
 use std::sync::Arc;
 
-use crate::api::workload::{RollingUpdate, StrategyType};
+use crate::api::deployment::{RollingUpdate, StrategyType};
 use crate::api::{Deployment, IntOrString, ReplicaSet, Str};
 
 /// Annotation: how many replicas the Deployment wanted when it last sized this ReplicaSet.

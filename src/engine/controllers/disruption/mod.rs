@@ -8,7 +8,10 @@
 //! all, since an eviction here writes both at once.
 //! Source: kubernetes/kubernetes:pkg/controller/disruption/disruption.go.
 
-pub mod count;
+pub mod status;
+
+#[doc(hidden)]
+pub use crate::aliases::controllers_disruption::*;
 
 use std::sync::Arc;
 
@@ -17,8 +20,8 @@ use crate::api::{
 };
 use crate::wire::api::{ApiCall, Part};
 
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
 use super::reconcile::{Controller, Next, Plan, Queue, View, Voice};
 
 /// Begins the name in a key that stands for a pod; the name of a budget has no slash.
@@ -83,18 +86,18 @@ impl Controller for DisruptionController {
         if pods.is_empty() {
             voice.say("NoPods", "No matching pods found");
         }
-        let scale_of = |pod: &Pod, owner: &_| count::scale_of(view.caches, pod, owner);
-        let (status, after) = match count::expected(budget, &pods, scale_of) {
+        let scale_of = |pod: &Pod, owner: &_| status::scale_of(view.caches, pod, owner);
+        let (status, after) = match status::expected(budget, &pods, scale_of) {
             Ok(expected) => {
                 if !expected.unmanaged.is_empty() {
                     voice.warn("UnmanagedPods", unmanaged(budget));
                 }
-                count::status(budget, &pods, &expected, view.now)
+                status::status(budget, &pods, &expected, view.now)
             }
             Err(why) => {
                 let said = format!("Failed to calculate the number of expected pods: {why}");
                 voice.warn("CalculateExpectedPodCountFailed", said);
-                (count::failed(budget, &why, view.now), None)
+                (status::failed(budget, &why, view.now), None)
             }
         };
         let mut calls = Vec::new();

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use crate::api::reasons::LABEL_ZONE;
 use crate::api::service::{Endpoint, EndpointConditions, EndpointPort, ServicePort};
-use crate::api::service_reach::Hints;
+use crate::api::service_traffic::Hints;
 use crate::api::{IntOrString, Kind, Labels, Node, ObjectKey, ObjectReference, Pod, Service, Str};
 use crate::kernel::OrderedMap;
 

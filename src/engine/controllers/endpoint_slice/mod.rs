@@ -3,10 +3,10 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `endpoints` | pods to endpoints; the Services that select a pod |
-//! | `packing` | from endpoints to slices, with as few writes as possible |
+//! | `reconciler` | from endpoints to slices, with as few writes as possible |
 //! | `topology` | zone hints |
 //! | `tracker` | writes not yet seen in the cache |
-//! | `known` | pods changed since the last sync |
+//! | `change_cache` | pods changed since the last sync |
 //!
 //! A Service without endpoints keeps one empty slice. A Service without a selector, and an
 //! ExternalName, is none of this controller's business. When somebody else changes a slice, the
@@ -20,11 +20,14 @@
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/endpointslice/endpointslice_controller.go.
 
+pub mod change_cache;
 pub mod endpoints;
-pub mod known;
-pub mod packing;
+pub mod reconciler;
 pub mod topology;
 pub mod tracker;
+
+#[doc(hidden)]
+pub use crate::aliases::controllers_endpoint_slice::*;
 
 use std::sync::Arc;
 
@@ -37,13 +40,13 @@ use crate::client::RetryLimit;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Part};
 
-use super::caches::{Change, Sides};
 use super::config::Config;
+use super::informers::{Change, Sides};
 use super::reconcile::{Answer, Controller, Plan, Queue, Said, View, answered_object, is_failure};
 use super::replicaset::is_namespace_terminating;
+use change_cache::{Extent, Known, Sources};
 use endpoints::{Selectors, Wanted};
-use known::{Extent, Known, Sources};
-use packing::{Changes, MANAGED_BY, MANAGED_BY_LABEL};
+use reconciler::{Changes, MANAGED_BY, MANAGED_BY_LABEL};
 use tracker::{Shown, Tracker};
 
 /// Between a change of a slice by somebody else and the look at its Service.
@@ -156,7 +159,7 @@ impl Controller for EndpointSliceController {
         let wanted = wanted(view, service, &extent);
         let again = wanted.misses_node;
         let max = usize::try_from(view.config.max_endpoints_per_slice).unwrap_or(1);
-        let mut changes = packing::changes(service, &existing, (wanted, &extent), max);
+        let mut changes = reconciler::changes(service, &existing, (wanted, &extent), max);
         let told = topology::hint(
             view,
             service,

@@ -2,9 +2,9 @@
 
 use proptest::prelude::*;
 
-use super::super::rig::{Rig, make_ready};
+use super::super::test_harness::{Rig, make_ready};
 use super::endpoints::{Group, Wanted, id};
-use super::packing::changes;
+use super::reconciler::changes;
 use super::*;
 use crate::api::pod::PodPhase;
 use crate::api::service::{Endpoint, EndpointPort, ServicePort};

@@ -9,12 +9,12 @@ use std::sync::Arc;
 
 use crate::api::reasons::{LABEL_ZONE, READY};
 use crate::api::service::Endpoint;
-use crate::api::service_reach::Hints;
+use crate::api::service_traffic::Hints;
 use crate::api::{EndpointSlice, Kind, Node, ObjectReference, Service, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
 
 use super::super::reconcile::{Said, View};
-use super::packing::Changes;
+use super::reconciler::Changes;
 
 /// Nodes with one of these labels do not count: they are there for the cluster itself.
 /// Source: topologycache.go `hasExcludedLabels`.

@@ -2,8 +2,8 @@
 
 use serde_json::json;
 
-use super::super::claim::owner_reference;
-use super::super::rig::{Rig, key, replica_set};
+use super::super::controller_ref::owner_reference;
+use super::super::test_harness::{Rig, key, replica_set};
 use super::*;
 use crate::api::{ConfigMap, Pod, ReplicaSet, Time};
 use crate::kernel::Span;

@@ -8,8 +8,8 @@ use crate::api::autoscaling::{Behavior, ScalingRules};
 use crate::api::{Str, Time};
 use crate::kernel::Span;
 
-use super::replica_calc::ceil;
-use super::stabilize::Windows;
+use super::replica_calculator::ceil;
+use super::stabilization::Windows;
 
 /// Which of several policies counts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -2,12 +2,12 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `scale` | the target's replicas and pods |
-//! | `metric` `custom` | the proposal of one metric: CPU or memory; custom or external |
-//! | `replica_calc` `requests` | the replica calculator; the pods' resource requests |
-//! | `stabilize` | the stabilization window |
+//! | `scale_target` | the target's replicas and pods |
+//! | `resource_metrics` `custom_metrics` | the proposal of one metric: CPU or memory; custom or external |
+//! | `replica_calculator` `resource_requests` | the replica calculator; the pods' resource requests |
+//! | `stabilization` | the stabilization window |
 //! | `behavior` | scaling rate policies |
-//! | `decide` | one sync as a pure function |
+//! | `desired_replicas` | one sync as a pure function |
 //! | `config` | the flags |
 //!
 //! Every 15 s each autoscaler is looked at: the metrics server is asked what the target's pods
@@ -25,13 +25,16 @@
 
 pub mod behavior;
 mod config;
-mod custom;
-pub mod decide;
-mod metric;
-pub mod replica_calc;
-mod requests;
-mod scale;
-pub mod stabilize;
+mod custom_metrics;
+pub mod desired_replicas;
+pub mod replica_calculator;
+mod resource_metrics;
+mod resource_requests;
+mod scale_target;
+pub mod stabilization;
+
+#[doc(hidden)]
+pub use crate::aliases::controllers_hpa::*;
 
 use std::sync::Arc;
 
@@ -44,14 +47,14 @@ use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, Part, Patch, Spelling};
 use crate::wire::metrics::{PodPlace, Usage};
 
-use super::caches::Change;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Question, Queue, View};
 use behavior::Directions;
 pub use config::Config;
-use decide::{ABLE_TO_SCALE, Draft, Memory, Target};
-use replica_calc::{Scene, Tolerances};
-use scale::{NoScale, Scale, scale_of};
-use stabilize::Recommendation;
+use desired_replicas::{ABLE_TO_SCALE, Draft, Memory, Target};
+use replica_calculator::{Scene, Tolerances};
+use scale_target::{NoScale, Scale, scale_of};
+use stabilization::Recommendation;
 
 /// Why there are no measurements when nobody is there to be asked.
 const NO_SERVER: &str = "unable to fetch metrics from resource metrics API: the server could not \
@@ -157,7 +160,7 @@ impl Controller for HorizontalPodAutoscalerController {
             let first = Recommendation { replicas: scale.replicas, at: view.now };
             known.memory.recommendations.push(first);
         }
-        if decide::without_metrics(&mut draft, view.now).is_some() {
+        if desired_replicas::without_metrics(&mut draft, view.now).is_some() {
             known.asking = Asking::Not;
             return act(view, key, scaler, draft);
         }
@@ -171,7 +174,11 @@ impl Controller for HorizontalPodAutoscalerController {
         let Some(known) = self.known.get_mut(key) else { return Plan::done() };
         if rivals.len() > 1 {
             known.asking = Asking::Not;
-            decide::share_pods(&mut draft, (&columns::selector(selector), &rivals), view.now);
+            desired_replicas::share_pods(
+                &mut draft,
+                (&columns::selector(selector), &rivals),
+                view.now,
+            );
             return act(view, key, scaler, draft);
         }
         let usage = match std::mem::take(&mut known.asking) {
@@ -193,7 +200,7 @@ impl Controller for HorizontalPodAutoscalerController {
         let scene = Scene { now, config, pods: &pods, current, tolerances };
         let target =
             Target { scene, existing: scale.existing, usage: usage.as_deref().map_err(|why| *why) };
-        decide::by_metrics(&mut draft, &mut known.memory, &target);
+        desired_replicas::by_metrics(&mut draft, &mut known.memory, &target);
         act(view, key, scaler, draft)
     }
 

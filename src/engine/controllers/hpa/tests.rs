@@ -1,6 +1,6 @@
 //! Tests of HorizontalPodAutoscalers, with a metrics server that answers immediately.
 
-use super::super::rig::{Rig, key, make_ready, web};
+use super::super::test_harness::{Rig, key, make_ready, web};
 use super::*;
 use crate::api::autoscaling::{
     Behavior, MetricSpec, MetricTarget, ResourceMetric, ScalingPolicy, ScalingRules,
@@ -100,8 +100,8 @@ fn a_load_at_the_target_changes_nothing() {
     rig.pass(Span::secs(16));
     assert_eq!(rig.take_writes(), ["update HorizontalPodAutoscaler"]);
     assert_eq!(condition(&rig, &ABLE_TO_SCALE).1, "ReadyForNewScale");
-    assert_eq!(condition(&rig, &decide::SCALING_ACTIVE).1, "ValidMetricFound");
-    assert_eq!(condition(&rig, &decide::SCALING_LIMITED).0, ConditionStatus::False);
+    assert_eq!(condition(&rig, &desired_replicas::SCALING_ACTIVE).1, "ValidMetricFound");
+    assert_eq!(condition(&rig, &desired_replicas::SCALING_LIMITED).0, ConditionStatus::False);
     rig.pass(Span::secs(60));
     assert_eq!(rig.take_writes(), [""; 0], "nothing changed, nothing is written");
 }
@@ -150,7 +150,7 @@ fn without_measurements_nothing_is_scaled_and_that_is_told() {
             )
         ]
     );
-    let (status, reason) = condition(&rig, &decide::SCALING_ACTIVE);
+    let (status, reason) = condition(&rig, &desired_replicas::SCALING_ACTIVE);
     assert_eq!((status, reason.as_str()), (ConditionStatus::False, "FailedGetResourceMetric"));
 }
 
@@ -165,7 +165,7 @@ fn a_policy_bounds_the_speed() {
     set_pods(&mut rig, 2, 500);
     rig.pass(Span::secs(16));
     assert_eq!(replicas(&rig), 3, "one pod a minute");
-    assert_eq!(condition(&rig, &decide::SCALING_LIMITED).1, "ScaleUpLimit");
+    assert_eq!(condition(&rig, &desired_replicas::SCALING_LIMITED).1, "ScaleUpLimit");
     set_pods(&mut rig, 3, 500);
     rig.pass(Span::secs(45));
     assert_eq!(replicas(&rig), 3);
@@ -203,7 +203,7 @@ fn bounds_need_no_measurement() {
     rig.change::<Deployment>(&key("web"), |web| web.spec.replicas = 0);
     rig.pass(Span::secs(16));
     assert_eq!(replicas(&rig), 0, "a target of zero is left alone");
-    assert_eq!(condition(&rig, &decide::SCALING_ACTIVE).1, "ScalingDisabled");
+    assert_eq!(condition(&rig, &desired_replicas::SCALING_ACTIVE).1, "ScalingDisabled");
 }
 
 #[test]
@@ -321,8 +321,8 @@ fn two_autoscalers_of_the_same_pods_stop_each_other() {
     set_pods(&mut rig, 3, 500);
     rig.pass(Span::mins(1));
     assert_eq!(replicas(&rig), 3);
-    let (status, reason) = condition(&rig, &decide::SCALING_ACTIVE);
-    assert_eq!((status, reason), (ConditionStatus::False, decide::AMBIGUOUS_SELECTOR));
+    let (status, reason) = condition(&rig, &desired_replicas::SCALING_ACTIVE);
+    assert_eq!((status, reason), (ConditionStatus::False, desired_replicas::AMBIGUOUS_SELECTOR));
     let why = "AmbiguousSelector: pods by selector app=web are controlled by more than one HPA \
                (e.g. [default/second default/web])";
     assert!(news(&mut rig).iter().any(|said| said == why));

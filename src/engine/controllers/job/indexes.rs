@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use crate::api::{Pod, Str};
 
-use super::super::replicaset::ranking::Ranking;
+use super::super::replicaset::deletion_order::Ranking;
 
 /// Annotation and label: the pod's index.
 /// Source: kubernetes/api:batch/v1/types.go `JobCompletionIndexAnnotation`.

@@ -5,28 +5,31 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `course` | plans a sync as a pure function of the cached state |
-//! | `look` | the API calls of one sync |
-//! | `count` | counting finished pods |
+//! | `plan` | plans a sync as a pure function of the cached state |
+//! | `sync` | the API calls of one sync |
+//! | `pod_tracking` | counting finished pods |
 //! | `pods` | building pods |
 //! | `policy` | pod failure policy; success policy |
-//! | `indexes` `per_index` | Indexed Jobs; per-index failure counts |
+//! | `indexes` `backoff_per_index` | Indexed Jobs; per-index failure counts |
 //! | `backoff` | backoff after failures |
-//! | `ttl` | the separate controller that deletes finished Jobs |
+//! | `ttl_after_finished` | the separate controller that deletes finished Jobs |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/job.
 
 pub mod backoff;
-mod count;
-pub mod course;
+pub mod backoff_per_index;
 pub mod indexes;
-mod look;
-pub mod per_index;
+pub mod plan;
+mod pod_tracking;
 mod pods;
 pub mod policy;
+mod sync;
 #[cfg(test)]
 mod tests;
-pub mod ttl;
+pub mod ttl_after_finished;
+
+#[doc(hidden)]
+pub use crate::aliases::controllers_job::*;
 
 use std::sync::Arc;
 
@@ -34,14 +37,14 @@ use crate::api::{Job, Kind, LabelSelector, ObjectKey, Pod, Resource};
 use crate::client::RetryLimit;
 use crate::kernel::Span;
 
-use super::adoption::{matters, owner_of};
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
+use super::pod_control::{matters, owner_of};
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
-use course::is_tracked;
-pub use look::Look;
-use look::{Memory, free};
+use plan::is_tracked;
+pub use sync::Look;
+use sync::{Memory, free};
 
 /// Changes of pods are gathered for so long before their Job is looked at.
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `SyncJobBatchPeriod`.

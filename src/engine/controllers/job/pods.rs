@@ -6,13 +6,13 @@
 use std::sync::Arc;
 
 use crate::api::job::CompletionMode;
-use crate::api::pod_sources::{EnvVar, EnvVarSource, FieldSelector};
+use crate::api::pod_env_and_volumes::{EnvVar, EnvVarSource, FieldSelector};
 use crate::api::{Container, Job, Kind, ObjectMeta, Pod, PodSpec, Str};
 
-use super::super::claim::owner_reference;
-use super::course::FINALIZER;
+use super::super::controller_ref::owner_reference;
+use super::backoff_per_index;
 use super::indexes::{COMPLETION_INDEX, generate_name};
-use super::per_index;
+use super::plan::FINALIZER;
 
 /// The environment variable with a pod's index.
 const INDEX_VARIABLE: Str = arcstr::literal!("JOB_COMPLETION_INDEX");
@@ -64,7 +64,7 @@ pub(super) fn with(mould: &Pod, job: &Job, index: Option<i32>, last: Option<&Arc
     meta.labels = meta.labels.with(COMPLETION_INDEX, index.to_string());
     meta.annotations = meta.annotations.with(COMPLETION_INDEX, index.to_string());
     if job.spec.backoff_limit_per_index.is_some() {
-        meta.annotations = per_index::annotate(job, meta.annotations.clone(), last);
+        meta.annotations = backoff_per_index::annotate(job, meta.annotations.clone(), last);
     }
     pod.spec.rest.set("hostname", Some(format!("{name}-{index}").into()));
     pod

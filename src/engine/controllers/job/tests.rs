@@ -8,8 +8,8 @@ use crate::api::job_policy::{
 use crate::api::pod::{ContainerState, ContainerStateTerminated, ContainerStatus, RestartPolicy};
 use crate::api::{Object, PodPhase, Time};
 
-use super::super::rig::{Rig, key, make_ready};
 use super::super::runner::Runner;
+use super::super::test_harness::{Rig, key, make_ready};
 use super::indexes::index_of;
 use super::*;
 
@@ -25,7 +25,7 @@ fn job(change: impl FnOnce(&mut Job)) -> Rig {
     object.complete();
     let mut rig = Rig::new(&[
         Runner::<JobController>::ENTRY,
-        Runner::<ttl::TtlAfterFinishedController>::ENTRY,
+        Runner::<ttl_after_finished::TtlAfterFinishedController>::ENTRY,
     ]);
     rig.create(object);
     rig.settle();

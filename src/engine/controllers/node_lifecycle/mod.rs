@@ -24,9 +24,9 @@
 //! Source: kubernetes/kubernetes:pkg/controller/nodelifecycle/node_lifecycle_controller.go.
 
 mod config;
-mod follow_up;
 pub mod health;
 pub mod taints;
+mod updates;
 pub mod zone;
 
 use std::sync::Arc;
@@ -37,12 +37,12 @@ use crate::api::{Kind, Lease, Node, ObjectKey, Pod, Resource, Str, Uid};
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, Spelling};
 
-use super::caches::Change;
+use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View, is_failure};
 pub use config::Config;
-use follow_up::{mark, pod_not_ready};
 use health::Health;
 use taints::NoExecute;
+use updates::{mark, pod_not_ready};
 use zone::{Count, Turn, Zone, Zones};
 
 /// How many keys are worked on at once.

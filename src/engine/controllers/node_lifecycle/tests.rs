@@ -1,8 +1,8 @@
 //! Tests of node failures, step by step, together with the taint eviction controller.
 
-use super::super::rig::{Rig, key};
 use super::super::runner::Runner;
 use super::super::taint_eviction::TaintEvictionController;
+use super::super::test_harness::{Rig, key};
 use super::*;
 use crate::api::conditions::Condition;
 use crate::api::pod::Toleration;

@@ -9,19 +9,22 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `manage` | creating pods in slow-start batches, deleting them in the order of `ranking` |
-//! | `ranking` | the deletion order of pods |
+//! | `manage_replicas` | creating pods in slow-start batches, deleting them in the order of `ranking` |
+//! | `deletion_order` | the deletion order of pods |
 //! | `status` | counts and the condition ReplicaFailure |
-//! | `kinds` | ReplicationControllers, which are reconciled in the same way |
+//! | `replication_controller` | ReplicationControllers, which are reconciled in the same way |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/replicaset/replica_set.go.
 
-mod kinds;
-mod manage;
-pub use kinds::Replicated;
-pub use manage::{is_namespace_terminating, pod_from_template};
-pub mod ranking;
+mod manage_replicas;
+mod replication_controller;
+pub use manage_replicas::{is_namespace_terminating, pod_from_template};
+pub use replication_controller::Replicated;
+pub mod deletion_order;
 pub mod status;
+
+#[doc(hidden)]
+pub use crate::aliases::controllers_replicaset::*;
 #[cfg(test)]
 mod tests;
 
@@ -33,15 +36,15 @@ use crate::api::{Kind, Object, ObjectKey, Pod, ReplicaSet, Resource, Str, Time};
 use crate::kernel::Span;
 use crate::wire::api::{ApiCall, Part};
 
-use super::adoption::owner_of;
-use super::caches::Change;
-use super::claim::{Claims, claim};
 use super::config::Config;
+use super::controller_ref::{Claims, claim};
 use super::expectations::Expectations;
+use super::informers::Change;
+use super::pod_control::owner_of;
 use super::reconcile::{Answer, Controller, Next, Plan, Queue, View, answered_object, is_failure};
 
-use manage::Batch;
-use ranking::is_active;
+use deletion_order::is_active;
+use manage_replicas::Batch;
 use status::Counts;
 
 /// The ReplicaSet controller; with another kind, the controller of that one.

@@ -4,8 +4,8 @@
 
 use std::sync::Arc;
 
+use crate::api::deployment::ReplicaSetStatus;
 use crate::api::reasons::{READY, REPLICA_FAILURE};
-use crate::api::workload::ReplicaSetStatus;
 use crate::api::{Condition, Pod, ReplicaSet, Str, Time};
 use crate::kernel::Span;
 

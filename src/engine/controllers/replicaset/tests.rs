@@ -3,7 +3,7 @@
 use crate::api::reasons::REPLICA_FAILURE;
 use crate::api::{Kind, PodPhase, ReplicationController};
 
-use super::super::rig::{Rig, key, make_ready, play_kubelet, replica_set};
+use super::super::test_harness::{Rig, key, make_ready, play_kubelet, replica_set};
 use super::*;
 
 fn rig() -> Rig {
@@ -184,7 +184,7 @@ fn a_replication_controller_is_looked_after_in_the_same_way() {
 
 #[test]
 fn pods_whose_order_runs_in_a_circle_are_chosen_all_the_same() {
-    use super::ranking::{Ranking, pods_to_delete};
+    use super::deletion_order::{Ranking, pods_to_delete};
     use crate::api::pod::ContainerStatus;
     use crate::api::{Time, Uid};
     use crate::kernel::SimTime;

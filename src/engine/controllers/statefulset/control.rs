@@ -21,7 +21,7 @@ use crate::wire::api::{ApiCall, Part};
 
 use super::super::replicaset::status::is_available;
 use super::identity::{self, Version, revision_of};
-use super::retention;
+use super::pvc_retention;
 
 /// Most pods that are worked on at once.
 /// Source: kubernetes/kubernetes:pkg/controller/statefulset/stateful_set_control.go `MaxBatchSize`.
@@ -270,7 +270,7 @@ impl Situation<'_> {
     }
 
     fn retention(&self, pod: &Pod) -> Vec<ApiCall> {
-        self.claims(pod).flat_map(|claim| retention::patches(&claim, self.set, pod)).collect()
+        self.claims(pod).flat_map(|claim| pvc_retention::patches(&claim, self.set, pod)).collect()
     }
 
     /// Whether a claim still belongs to the pod of the same name before, and is about to go with it.
@@ -278,7 +278,7 @@ impl Situation<'_> {
         let meta: &ObjectMeta = &pod.metadata;
         let policy = self.set.spec.persistent_volume_claim_retention_policy;
         policy.when_scaled == ClaimRetention::Delete
-            && self.claims(pod).any(|claim| retention::is_stale(&claim, Kind::Pod, meta))
+            && self.claims(pod).any(|claim| pvc_retention::is_stale(&claim, Kind::Pod, meta))
     }
 }
 

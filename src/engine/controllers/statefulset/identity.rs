@@ -6,12 +6,12 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use crate::api::pod_sources::{PersistentVolumeClaimVolumeSource, Volume};
+use crate::api::pod_env_and_volumes::{PersistentVolumeClaimVolumeSource, Volume};
 use crate::api::stateful_set::{StatefulSetSpec, UpdateStrategyType};
 use crate::api::{Kind, Object, ObjectMeta, Pod, PodTemplateSpec, StatefulSet, Str};
 
-use super::super::claim::owner_reference;
-use super::super::revisions::LABEL_REVISION;
+use super::super::controller_ref::owner_reference;
+use super::super::controller_revisions::LABEL_REVISION;
 
 /// Label: the pod's own name, so that a Service can select one pod.
 /// Source: kubernetes/api:apps/v1/types.go `StatefulSetPodNameLabel`.

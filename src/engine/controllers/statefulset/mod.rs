@@ -9,29 +9,32 @@
 //! |---|---|
 //! | `control` | plans the next actions |
 //! | `identity` | names, ordinals and claims of the pods |
-//! | `retention` | the PVC retention policy |
+//! | `pvc_retention` | the PVC retention policy |
 //! | `status` | the counts |
-//! | `look` | the state machine of one sync |
+//! | `sync` | the state machine of one sync |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/statefulset.
 
 pub mod control;
 pub mod identity;
-mod look;
-pub mod retention;
+pub mod pvc_retention;
 pub mod status;
+mod sync;
+
+#[doc(hidden)]
+pub use crate::aliases::controllers_statefulset::*;
 #[cfg(test)]
 mod tests;
 
 use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Pod, Resource, StatefulSet};
 use crate::wire::api::{ApiCall, Spelling};
 
-use super::adoption::{concerned, matters};
-use super::caches::Change;
 use super::config::Config;
+use super::informers::Change;
+use super::pod_control::{concerned, matters};
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
-pub use look::{Look, superfluous};
+pub use sync::{Look, superfluous};
 
 /// The StatefulSet controller.
 #[derive(Clone, Debug)]

@@ -10,7 +10,7 @@ use crate::api::stateful_set::{
 use crate::api::{ControllerRevision, IntOrString, Str};
 use crate::kernel::Span;
 
-use super::super::rig::{Rig, key, make_ready, play_kubelet, set_image};
+use super::super::test_harness::{Rig, key, make_ready, play_kubelet, set_image};
 use super::control::Situation;
 use super::identity::{LABEL_POD_INDEX, Version, revision_of};
 use super::*;

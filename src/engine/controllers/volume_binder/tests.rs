@@ -1,6 +1,6 @@
 //! Tests of binding claims to volumes.
 
-use super::super::rig::{Rig, key};
+use super::super::test_harness::{Rig, key};
 use super::*;
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! Tests of dynamic provisioning.
 
-use super::super::rig::{Rig, key};
 use super::super::runner::Runner;
+use super::super::test_harness::{Rig, key};
 use super::super::volume_binder::VolumeBinderController;
 use super::*;
 use crate::api::Object;

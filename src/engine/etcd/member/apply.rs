@@ -12,7 +12,7 @@ use crate::wire::Cx;
 use crate::wire::etcd::{
     AlarmAction, AlarmRequest, AlarmType, Command, EtcdTimer, Event, Key, Mutation, Value,
 };
-use crate::wire::note::{AppliedRevision, Note, RaftNote};
+use crate::wire::observer_notes::{AppliedRevision, Note, RaftNote};
 
 impl Member {
     /// Applies entries in order, and answers those who wait for them here.

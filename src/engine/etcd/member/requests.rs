@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::{Member, timer};
-use crate::etcd::route::Route;
+use crate::etcd::request_routing::Route;
 use crate::kernel::{FixedMap, SimTime, Slot};
 use crate::raft::{NodeId, ProposalDropped};
 use crate::wire::Cx;

@@ -13,18 +13,18 @@
 //! | `range` | range reads |
 //! | `write` | putting and deleting, one revision per command |
 //! | `txn` | comparisons and branches |
-//! | `space` | size, quota |
-//! | `image` | snapshots for a member that lags |
+//! | `space_quota` | size, quota |
+//! | `snapshot` | snapshots for a member that lags |
 //! | `membership` | cluster membership |
-//! | `admin` | compaction, leases, alarms, hash |
+//! | `maintenance` | compaction, leases, alarms, hash |
 
-mod admin;
 mod history;
-mod image;
 mod index;
+mod maintenance;
 mod membership;
 mod range;
-mod space;
+mod snapshot;
+mod space_quota;
 mod txn;
 mod versions;
 mod write;
@@ -34,7 +34,7 @@ use std::sync::Arc;
 pub use self::versions::Versions;
 
 use self::membership::Membership;
-use self::space::Space;
+use self::space_quota::Space;
 use self::versions::Step;
 use self::write::WriteTxn;
 use crate::etcd::lease::Lessor;
@@ -239,7 +239,7 @@ impl Store {
             None
         } else if self.has_alarm(AlarmType::Corrupt) {
             Some(EtcdError::Corrupt)
-        } else if self.has_alarm(AlarmType::NoSpace) && space::cost(mutation) > 0 {
+        } else if self.has_alarm(AlarmType::NoSpace) && space_quota::cost(mutation) > 0 {
             Some(EtcdError::NoSpace)
         } else {
             None
@@ -251,10 +251,10 @@ impl Store {
     #[must_use]
     pub fn fits(&self, mutation: &Mutation) -> bool {
         // Far below the quota nobody need weigh the command.
-        if self.space.size().saturating_add(space::COST_MAX) < self.config.quota() {
+        if self.space.size().saturating_add(space_quota::COST_MAX) < self.config.quota() {
             return true;
         }
-        let cost = space::cost(mutation);
+        let cost = space_quota::cost(mutation);
         cost == 0 || self.space.size() + cost < self.config.quota()
     }
 

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use super::history::History;
 use super::index::Index;
-use super::space::version_size;
+use super::space_quota::version_size;
 use crate::kernel::{Chunks, OrderedMap, Shared};
 use crate::wire::etcd::{EtcdResult, Event, Key, KeyRange, KeyValue, LeaseId, NO_LEASE, Revision};
 

@@ -7,79 +7,79 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `words` `script` `sums` | lexer, parser, arithmetic |
-//! | `inputs` `links` | a program's environment; Service environment variables |
-//! | `play` `loops` `apart` `builtins` `values` | the interpreter: time, results, exits |
-//! | `tools` `results` | models of well-known commands, and their outcomes |
-//! | `load` | resource usage of load generators |
-//! | `needs` | commands that wait for a Service |
-//! | `own` `silent` | the default commands of images |
-//! | `rights` `owners` | required privileges; new volumes owned by root |
-//! | `configs` | required files |
-//! | `told` `demands` `clashes` | invalid, required and conflicting settings |
-//! | `inside` `content` | a container's executables and files |
-//! | `backing` | programs that start but fail at their work |
-//! | `answers` `health` | probe responses and health ports of well-known servers |
-//! | `output` `last_words` | a script's output; the termination message |
+//! | `lexer` `parser` `arithmetic` | lexer, parser, arithmetic |
+//! | `environment` `service_links` | a program's environment; Service environment variables |
+//! | `interpreter` `control_flow` `subshell` `builtins` `expansion` | the interpreter: time, results, exits |
+//! | `known_commands` `command_results` | models of well-known commands, and their outcomes |
+//! | `load_generators` | resource usage of load generators |
+//! | `service_dependencies` | commands that wait for a Service |
+//! | `image_defaults` `default_exits` | the default commands of images |
+//! | `required_privileges` `volume_ownership` | required privileges; new volumes owned by root |
+//! | `required_files` | required files |
+//! | `arguments` `required_settings` `service_env_conflicts` | invalid, required and conflicting settings |
+//! | `filesystem` `image_contents` | a container's executables and files |
+//! | `runtime_failures` | programs that start but fail at their work |
+//! | `probe_responses` `health_ports` | probe responses and health ports of well-known servers |
+//! | `output` `termination_log` | a script's output; the termination message |
 //! | `python` | small programs whose exit code follows from their environment |
 //! | `daemons` | servers that daemonize |
-//! | `direct` | servers without the entry point of their image |
+//! | `entrypoint_override` | servers without the entry point of their image |
 //!
 //! Simplified: no files but those that a script makes and removes by name.
 
-mod answers;
-mod apart;
-mod backing;
+mod arguments;
+mod arithmetic;
 mod builtins;
-mod clashes;
-mod configs;
-mod content;
+mod command_results;
+mod control_flow;
 mod daemons;
-mod demands;
-mod direct;
-mod health;
-mod inputs;
-mod inside;
-mod last_words;
-mod links;
-mod load;
-mod local;
-mod loops;
-mod needs;
+mod default_exits;
+mod entrypoint_override;
+mod environment;
+mod expansion;
+mod filesystem;
+mod health_ports;
+mod image_contents;
+mod image_defaults;
+mod interpreter;
+mod known_commands;
+mod lexer;
+mod load_generators;
+mod loopback;
 mod output;
-mod own;
-mod owners;
-mod play;
+mod parser;
+mod probe_responses;
 mod python;
-mod results;
-mod rights;
-mod script;
-mod silent;
-mod sums;
+mod required_files;
+mod required_privileges;
+mod required_settings;
+mod runtime_failures;
+mod service_dependencies;
+mod service_env_conflicts;
+mod service_links;
+mod subshell;
+mod termination_log;
 #[cfg(test)]
 mod tests;
-mod told;
-mod tools;
-mod values;
-mod words;
+mod volume_ownership;
 
 use crate::api::{ObjectMeta, PodSpec, Str};
 use crate::kernel::Span;
 use crate::wire::cri::ContainerIndex;
 
-pub use answers::refuses;
-pub use backing::falters;
-pub use health::{answers as answers_health, opens_by_options};
-use inputs::Environment;
-use inside::Inside;
-pub use links::Links;
-pub use load::Load;
-pub use local::is_local;
-pub use own::{is_namesake, is_server, is_set, is_told_file, ports, serves};
-use play::{Play, Reached, Trap, Way};
+use environment::Environment;
+use filesystem::Inside;
+pub use health_ports::{answers as answers_health, opens_by_options};
+pub use image_defaults::{is_namesake, is_server, is_set, is_told_file, ports, serves};
+use interpreter::{Play, Reached, Trap, Way};
+use known_commands::Argument;
+pub use load_generators::Load;
+pub use loopback::is_local;
 #[doc(hidden)]
-pub use script::DEPTH_MAX as NESTING_MAX;
-use tools::Argument;
+pub use parser::DEPTH_MAX as NESTING_MAX;
+pub use probe_responses::refuses;
+pub use runtime_failures::falters;
+pub use service_links::Links;
 
 /// Whether a Service can be found, or answers; none when nobody can tell.
 pub type Sight<'s> = &'s dyn Fn(&Need) -> Option<bool>;
@@ -235,38 +235,41 @@ pub fn course_among(
     let container = index.of(spec)?;
     let environment = Environment::of(container, (meta, spec), links);
     let inside = Inside::of(spec, index);
-    let refused = rights::refused(spec, index);
-    let misled = || silent::misled(inside?, &environment);
-    let fails = || direct::fails(inside?);
-    let denied = || owners::fails(inside?);
+    let refused = required_privileges::refused(spec, index);
+    let misled = || default_exits::misled(inside?, &environment);
+    let fails = || entrypoint_override::fails(inside?);
+    let denied = || volume_ownership::fails(inside?);
     if let Some(course) = refused.or_else(misled).or_else(denied).or_else(fails) {
         return Some(course);
     }
     let told = environment.command(&container.args);
-    let unread = inside.and_then(|inside| configs::unread(inside, &told));
+    let unread = inside.and_then(|inside| required_files::unread(inside, &told));
     if unread.is_some() {
         return unread;
     }
-    let Some(words) = own::command(container) else {
-        let ends = silent::ends(container, &environment, inside);
-        return ends.or_else(|| backing::gives_up(container, sight));
+    let Some(words) = image_defaults::command(container) else {
+        let ends = default_exits::ends(container, &environment, inside);
+        return ends.or_else(|| runtime_failures::gives_up(container, sight));
     };
-    let mut play = Play::new(sight, own::has_stdin(spec, index));
+    let mut play = Play::new(sight, image_defaults::has_stdin(spec, index));
     play.inside = inside;
     let log = output::Output { has_errors: true, ..output::Output::default() };
-    play.output = last_words::falls_back(inside).then_some(log);
+    play.output = termination_log::falls_back(inside).then_some(log);
     let words = environment.command(&words);
     (play.variables, play.has_more) = (environment.variables, environment.has_more);
     play.has_links = environment.has_links;
-    if let Some(host) = inputs::host_name(meta, spec) {
+    if let Some(host) = environment::host_name(meta, spec) {
         play.variables.entry("HOSTNAME".to_owned()).or_insert(Some(host));
     }
     play.namespace = meta.namespace.to_string();
-    let stays = own::is_to_stay(spec, index);
+    let stays = image_defaults::is_to_stay(spec, index);
     let mut way = play.whole(&words);
-    if way == Way::Exits(NOT_STARTED) && container.command.is_empty() && own::has_entry(container) {
+    if way == Way::Exits(NOT_STARTED)
+        && container.command.is_empty()
+        && image_defaults::has_entry(container)
+    {
         // The image's own script has started, and does not find it.
-        way = Way::Exits(results::NOT_FOUND);
+        way = Way::Exits(command_results::NOT_FOUND);
         play.starts = true;
     }
     let first = !shares_processes(spec);
@@ -347,8 +350,8 @@ fn finish(play: Play<'_>, way: Way, (stays, first): (bool, bool)) -> Course {
     let ports = ports.filter(|ports| !ports.is_empty());
     let Play { starts, serves, load, in_vain, asks, files, last_words, output, .. } = play;
     let log = output.filter(|_| way == last.way && !matches!(way, Way::Exits(0)));
-    let last_words = last_words.or_else(|| Some(last_words::end_of(&log?.text)));
-    let last_words = last_words.and_then(|own| last_words::shown(&own));
+    let last_words = last_words.or_else(|| Some(termination_log::end_of(&log?.text)));
+    let last_words = last_words.and_then(|own| termination_log::shown(&own));
     Course {
         starts,
         ports,

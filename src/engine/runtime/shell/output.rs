@@ -6,9 +6,9 @@
 //! Source: pubs.opengroup.org/onlinepubs/9799919799/utilities/V3_chap02.html, 2.6.3; getent(1);
 //! redis.io/docs/latest/commands/ping.
 
-use super::play::{Flow, Place, Play, Way};
-use super::script::{Command, Node};
-use super::tools::{Argument, Ran, is_in};
+use super::interpreter::{Flow, Place, Play, Way};
+use super::known_commands::{Argument, Ran, is_in};
+use super::parser::{Command, Node};
 
 /// Stands where something was printed that nobody knows; perhaps nothing was.
 pub(super) const UNKNOWN: char = '…';

@@ -4,9 +4,9 @@
 //! whole number in a sum. Of any other program nobody knows the end.
 //! Source: docs.python.org/3/library/os.html `environ`, `getenv`; sys.html `exit`.
 
+use super::interpreter::Play;
+use super::known_commands::{Argument, value_of};
 use super::output::plain;
-use super::play::Play;
-use super::tools::{Argument, value_of};
 
 /// Modules that every Python has.
 const MODULES: [&str; 2] = ["os", "sys"];

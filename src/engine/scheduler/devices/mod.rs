@@ -7,15 +7,15 @@
 //! |---|---|
 //! | `mod` | claims, classes and slices; a pod's requirements |
 //! | `requests` | a claim's requests; device matching |
-//! | `extended` | extended resources backed by a DeviceClass |
-//! | `search` | the device allocator |
+//! | `extended_resources` | extended resources backed by a DeviceClass |
+//! | `allocator` | the device allocator |
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/dynamicresources;
 //! kubernetes/dynamic-resource-allocation:structured.
 
-mod extended;
+mod allocator;
+mod extended_resources;
 mod requests;
-mod search;
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -24,19 +24,19 @@ use serde_json::{Value, json};
 
 use crate::api::device_taint_rule::DeviceTaint;
 use crate::api::device_taints::taints_of;
-use crate::api::devices::{
+use crate::api::resource_claims::{
     Allocated, DeviceId, allocated, can_be_reserved, is_made_for, named, pod_claims, reservation,
     reserved_for, with_status,
 };
 use crate::api::{Kind, Labels, Object, ObjectKey, Pod, Str};
 use crate::kernel::OrderedSet;
 
-use super::followed::Followed;
+use super::lazy_cache::Followed;
 use super::resource::Resources;
-use extended::Extended;
-pub(super) use extended::asks_for_extended;
+use allocator::Pick;
+use extended_resources::Extended;
+pub(super) use extended_resources::asks_for_extended;
 use requests::Request;
-use search::Pick;
 
 /// The kinds that say which devices there are, and whose.
 pub(super) const KINDS: [Kind; 4] =
@@ -206,7 +206,7 @@ impl Wishes {
         let mut near: Vec<Device> = all.iter().chain(here).cloned().collect();
         let mut all = Vec::with_capacity(self.open.len());
         for (claim, requests) in &self.open {
-            let Some(picks) = search::search(claim, requests, &near)? else { return Ok(None) };
+            let Some(picks) = allocator::search(claim, requests, &near)? else { return Ok(None) };
             for pick in picks.iter().filter(|pick| !pick.is_admin) {
                 near.iter_mut().filter(|own| own.id == pick.id).for_each(|own| own.is_taken = true);
             }
@@ -219,7 +219,7 @@ impl Wishes {
     /// claim, the last one, which is not made yet.
     #[must_use]
     pub fn on(&self, pod: &Pod, has: &Resources) -> Cow<'_, Wishes> {
-        let Some(claim) = extended::claim(pod, &self.extended, has) else {
+        let Some(claim) = extended_resources::claim(pod, &self.extended, has) else {
             return Cow::Borrowed(self);
         };
         let mut wishes = self.clone();

@@ -5,15 +5,15 @@
 //! Event says so.
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/dynamicresources/dynamicresources.go.
 
-use crate::api::devices::pod_claims;
+use crate::api::resource_claims::pod_claims;
+use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::devices::{Wishes, asks_for_extended};
-use crate::scheduler::events::ClusterEvent;
+use crate::scheduler::fit_error::{Reason, Rejection};
 use crate::scheduler::framework::{
     FilterPlugin, PluginId, PreFiltered, ScorePlugin, default_normalize,
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::scheduler::snapshot::Snapshot;
-use crate::scheduler::verdict::{Reason, Rejection};
 
 /// The devices that a claim has cannot be reached from this machine.
 const FAR_AWAY: &str = "resourceclaim not available on the node";

@@ -4,7 +4,7 @@
 
 use crate::api::Str;
 use crate::scheduler::framework::{MAX_NODE_SCORE, ScorePlugin};
-use crate::scheduler::images::ImageState;
+use crate::scheduler::image_index::ImageState;
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::scheduler::snapshot::Snapshot;
 

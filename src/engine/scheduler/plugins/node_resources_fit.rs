@@ -5,15 +5,15 @@
 //! least_allocated,most_allocated,requested_to_capacity_ratio}.go.
 
 use crate::api::{Node, Str};
+use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::devices::asks_for_extended;
-use crate::scheduler::events::ClusterEvent;
+use crate::scheduler::fit_error::{Reason, Rejection, Shortage};
 use crate::scheduler::framework::{
     FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin,
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::scheduler::resource::{Resources, is_extended};
 use crate::scheduler::snapshot::Snapshot;
-use crate::scheduler::verdict::{Reason, Rejection, Shortage};
 
 use super::resource_score::{Asked, ConfigError, WeightedResource, asked, default_resources};
 

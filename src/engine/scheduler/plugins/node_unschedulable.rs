@@ -5,11 +5,11 @@
 use crate::api::reasons::TAINT_UNSCHEDULABLE;
 use crate::api::toleration::tolerated;
 use crate::api::{Str, Taint, TaintEffect, Toleration};
-use crate::scheduler::events::ClusterEvent;
+use crate::scheduler::cluster_events::ClusterEvent;
+use crate::scheduler::fit_error::{Reason, Rejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
 use crate::scheduler::snapshot::Snapshot;
-use crate::scheduler::verdict::{Reason, Rejection};
 
 /// The refusal.
 pub const UNSCHEDULABLE: &str = "node(s) were unschedulable";

@@ -5,13 +5,13 @@
 
 use crate::api::toleration::{find_untolerated, tolerated};
 use crate::api::{Node, TaintEffect, Toleration};
-use crate::scheduler::events::ClusterEvent;
+use crate::scheduler::cluster_events::ClusterEvent;
+use crate::scheduler::fit_error::{Reason, Rejection};
 use crate::scheduler::framework::{
     FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin, default_normalize,
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::scheduler::snapshot::Snapshot;
-use crate::scheduler::verdict::{Reason, Rejection};
 
 /// The plugin.
 #[derive(Clone, Copy, Debug, Default)]

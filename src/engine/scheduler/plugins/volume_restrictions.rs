@@ -2,12 +2,12 @@
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/volumerestrictions/volume_restrictions.go.
 
-use crate::scheduler::claims::claimed;
-use crate::scheduler::events::ClusterEvent;
+use crate::scheduler::cluster_events::ClusterEvent;
+use crate::scheduler::fit_error::{Reason, Rejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
 use crate::scheduler::snapshot::Snapshot;
-use crate::scheduler::verdict::{Reason, Rejection};
+use crate::scheduler::volume_binder::claimed;
 
 /// Another pod has the claim.
 const TAKEN: &str = "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access \

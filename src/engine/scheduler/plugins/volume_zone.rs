@@ -5,12 +5,12 @@
 
 use crate::api::Str;
 use crate::api::reasons::{LABEL_REGION, LABEL_ZONE};
-use crate::scheduler::claims::claimed;
-use crate::scheduler::events::ClusterEvent;
+use crate::scheduler::cluster_events::ClusterEvent;
+use crate::scheduler::fit_error::{Reason, Rejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
 use crate::scheduler::snapshot::Snapshot;
-use crate::scheduler::verdict::{Reason, Rejection};
+use crate::scheduler::volume_binder::claimed;
 
 /// The volume is in another zone.
 const ELSEWHERE: &str = "node(s) had no available volume zone";

@@ -8,8 +8,8 @@
 
 use crate::kernel::Digest;
 
-mod bytes;
 mod command;
+mod disk_encoding;
 mod error;
 mod kv;
 mod membership;
@@ -20,8 +20,8 @@ mod response;
 mod txn;
 mod watch;
 
-pub use bytes::stored_bytes;
 pub use command::{Command, Mutation};
+pub use disk_encoding::stored_bytes;
 pub use error::{Code, EtcdError};
 pub use kv::{Key, KeyValue, LeaseId, NO_LEASE, Revision, Sealed, Value};
 #[doc(hidden)]

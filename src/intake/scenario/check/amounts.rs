@@ -7,8 +7,8 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::file::{Rate, Scenario};
 use crate::scenario::limits;
 use crate::scenario::manifest::Manifest;
-use crate::scenario::tree::spanned::Spanned;
-use crate::texts::diagnostics::{input, physics};
+use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::texts::diagnostics::{input, timeline};
 
 /// The length of the run, the nodes of all groups together, and the pods of Jobs.
 pub(crate) fn amounts(scenario: &Scenario, manifests: &[&Manifest], check: &mut Check<'_>) {
@@ -30,7 +30,7 @@ pub(crate) fn amounts(scenario: &Scenario, manifests: &[&Manifest], check: &mut 
     // A group that is too large by itself has its own finding.
     let is_new = total > limits::NODES && counts.max() <= Some(limits::NODES);
     if let Some(last) = groups.last().filter(|_| is_new) {
-        let found = Diagnostic::error(&physics::TOO_MANY_NODES, check.place(last.name.span));
+        let found = Diagnostic::error(&timeline::TOO_MANY_NODES, check.place(last.name.span));
         check.push(found.arg("count", total.to_string()).arg("most", limits::NODES.to_string()));
     }
 }

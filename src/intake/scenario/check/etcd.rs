@@ -3,9 +3,9 @@
 use super::Check;
 use crate::api::Kind;
 use crate::scenario::diagnostic::Diagnostic;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::{Election, Target};
-use crate::scenario::tree::spanned::Spanned;
-use crate::texts::diagnostics::{names, physics};
+use crate::texts::diagnostics::{names, timeline};
 use crate::wire::etcdctl::{Endpoints, Etcdctl};
 
 impl Check<'_> {
@@ -54,14 +54,14 @@ impl Check<'_> {
             }
             Ok(_) => return,
         };
-        let found = Diagnostic::error(&physics::BAD_ETCDCTL, self.place(command.span));
+        let found = Diagnostic::error(&timeline::BAD_ETCDCTL, self.place(command.span));
         self.push(found.arg("command", command.value.as_str()).arg("why", why));
     }
 
     /// A member of etcd.
     pub fn is_a_member(&mut self, target: &Spanned<Target>) {
         if !matches!(target.value, Target::Etcd(_) | Target::Leader(Election::Etcd)) {
-            let found = Diagnostic::error(&physics::NOT_A_MEMBER, self.place(target.span));
+            let found = Diagnostic::error(&timeline::NOT_A_MEMBER, self.place(target.span));
             self.push(found.arg("target", target.value.to_string()));
         }
     }

@@ -4,38 +4,38 @@
 //! the objects of the manifests. Every finding points at the word that the writer must change.
 
 mod amounts;
-mod by_hand;
 mod etcd;
 mod flags;
-mod live;
+mod inventory;
+mod live_step;
 mod names;
+mod partition;
 mod predicates;
 mod reasons;
-mod sides;
+mod sections;
 mod timeline;
 mod webhooks;
-mod whole;
-mod world;
+mod without_kubernetes;
 
 #[doc(hidden)]
 pub use super::steps::{Act, Effect};
 pub(crate) use amounts::amounts;
 pub(crate) use flags::set_options;
-pub use live::Now;
+use inventory::first_count;
+pub(crate) use inventory::{World, machine_names, spare_names};
+pub use live_step::Now;
 pub(crate) use names::split_service;
+pub(crate) use sections::{cluster, scenario};
 use timeline::contradictions;
 pub(crate) use webhooks::webhooks;
-pub(crate) use whole::{cluster, scenario};
-use world::first_count;
-pub(crate) use world::{World, machine_names, spare_names};
 
 use crate::kernel::OrderedSet;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::source::{FileId, Place, Span};
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::Duration;
 use crate::texts::diagnostics::CodeText;
-use crate::texts::diagnostics::{physics, settings};
+use crate::texts::diagnostics::{settings, timeline as physics};
 
 /// Names that steps bring, for other steps to use.
 #[derive(Clone, Debug, Default)]

@@ -6,16 +6,16 @@ use crate::api::priority_class::SYSTEM_CLASSES;
 use crate::api::{Kind, ObjectKey, rbac};
 use crate::runtime::matches_image;
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::expect::path::FieldPath;
+use crate::scenario::expect::field_path::FieldPath;
 use crate::scenario::file::{Rate, RatePoint};
 use crate::scenario::manifest::rules::is_label_key;
 use crate::scenario::manifest::{SYSTEM_NAMESPACES, can_have};
 use crate::scenario::source::Span;
 use crate::scenario::suggest::nearest;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::scenario::tree::spanned::Spanned;
 use crate::scenario::values::ObjectRef;
-use crate::texts::diagnostics::{CodeText, Label, names, physics};
+use crate::texts::diagnostics::{CodeText, Label, names, timeline};
 
 /// A pod, and what makes pods.
 pub(super) const POD_OWNERS: &[Kind] = &[
@@ -80,7 +80,7 @@ impl Check<'_> {
     /// Whatever a fault may strike.
     pub fn target(&mut self, target: &Spanned<Target>) {
         if self.world.by_hand && !target.value.is_of_machines() {
-            let found = Diagnostic::error(&physics::NO_SUCH_PART, self.place(target.span));
+            let found = Diagnostic::error(&timeline::NO_SUCH_PART, self.place(target.span));
             return self.push(found.arg("target", target.value.to_string()));
         }
         let (planes, members) = (self.world.control_planes, self.world.etcd);
@@ -105,7 +105,7 @@ impl Check<'_> {
     /// Something that can die: the world outside cannot.
     pub fn is_a_program(&mut self, target: &Spanned<Target>) {
         if target.value == Target::Outside {
-            let found = Diagnostic::error(&physics::NOT_A_PROGRAM, self.place(target.span));
+            let found = Diagnostic::error(&timeline::NOT_A_PROGRAM, self.place(target.span));
             self.push(found.arg("target", target.value.to_string()));
         }
     }
@@ -121,7 +121,7 @@ impl Check<'_> {
                 | Target::HostOf(_)
         );
         if !has {
-            let found = Diagnostic::error(&physics::NO_DISK, self.place(target.span));
+            let found = Diagnostic::error(&timeline::NO_DISK, self.place(target.span));
             self.push(found.arg("target", target.value.to_string()));
         }
     }
@@ -338,14 +338,14 @@ impl Check<'_> {
             Rate::Cycle(cycle) => &cycle.points,
         };
         if points.is_empty() {
-            let found = Diagnostic::error(&physics::CURVE_EMPTY, self.place(rate.span));
+            let found = Diagnostic::error(&timeline::CURVE_EMPTY, self.place(rate.span));
             self.push(found);
         }
         for pair in points.windows(2) {
             let [before, after] = pair else { continue };
             if after.value.at <= before.value.at {
                 let first = self.place(before.span);
-                let found = Diagnostic::error(&physics::CURVE_ORDER, self.place(after.span))
+                let found = Diagnostic::error(&timeline::CURVE_ORDER, self.place(after.span))
                     .arg("at", after.value.at.to_string())
                     .arg("before", before.value.at.to_string())
                     .also(first, Label::FirstHere);

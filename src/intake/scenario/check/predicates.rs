@@ -4,7 +4,7 @@
 use super::Check;
 use super::names::POD_OWNERS;
 use crate::api::Kind;
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::ObjectRef;
 
 /// The kinds that are ready, or count ready replicas.

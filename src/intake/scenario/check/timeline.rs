@@ -6,7 +6,7 @@ use crate::scenario::diagnostic::{Arg, Diagnostic};
 use crate::scenario::file::Step;
 use crate::scenario::source::Span;
 use crate::scenario::steps::{Action, Effect};
-use crate::texts::diagnostics::{Label, physics};
+use crate::texts::diagnostics::{Label, timeline};
 use crate::wire::etcd::{EtcdRequest, MemberChange};
 use crate::wire::etcdctl::{Etcdctl, EtcdctlRequest};
 
@@ -43,7 +43,7 @@ pub(crate) fn contradictions(steps: &[Step], check: &mut Check<'_>) {
                 let runs = |old: &Lasting| old.ends.is_none_or(|end| end > now);
                 if let Some(old) = open.get(&key).filter(|old| runs(old) && !key.1.is_empty()) {
                     let first = check.place(old.span);
-                    let again = Diagnostic::warning(&physics::ALREADY_BEGUN, check.place(span))
+                    let again = Diagnostic::warning(&timeline::ALREADY_BEGUN, check.place(span))
                         .arg("what", word)
                         .arg("whom", key.1.as_str())
                         .also(first, Label::FirstHere);
@@ -69,8 +69,8 @@ pub(crate) fn contradictions(steps: &[Step], check: &mut Check<'_>) {
                     what == "partition" && !whom.is_empty() && !check.world.faults.contains(&whom);
                 if !hit && !trust && !unknown {
                     let named = Arg::from(whom.as_str());
-                    let all = Arg::from(physics::Whom::NetworkFaults);
-                    let never = Diagnostic::warning(&physics::NEVER_BEGUN, check.place(span));
+                    let all = Arg::from(timeline::Whom::NetworkFaults);
+                    let never = Diagnostic::warning(&timeline::NEVER_BEGUN, check.place(span));
                     let whom = if whom.is_empty() { all } else { named };
                     check.push(never.arg("what", word).arg("whom", whom));
                 }

@@ -4,7 +4,7 @@ use serde_json::{Value as Json, json};
 
 use super::Raw;
 use crate::api::{Kind, Uid};
-use crate::scenario::tree::Node;
+use crate::scenario::syntax_tree::Node;
 
 /// Metadata that says nothing here: who wrote which field.
 const LEFT_OUT: [&str; 3] = ["managedFields", "resourceVersion", "selfLink"];

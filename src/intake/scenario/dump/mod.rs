@@ -5,26 +5,26 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `veil` | values of environments and Secrets are taken out before anybody can see them |
-//! | `clock` | what has happened before lies before the run, in its order |
+//! | `redact` | values of environments and Secrets are taken out before anybody can see them |
+//! | `timestamps` | what has happened before lies before the run, in its order |
 //! | `machines` | nodes become machines |
 //! | `gaps` | fields that old servers do not write, or that were stripped |
-//! | `habits` | what the statuses tell of programs: crashes, work that ends |
+//! | `inferred_behavior` | what the statuses tell of programs: crashes, work that ends |
 //! | `usage` | CPU and memory that autoscalers have measured |
-//! | `assumed` | what the dump leaves out and its pods use |
+//! | `placeholders` | what the dump leaves out and its pods use |
 //! | `deployments` | the ReplicaSets of Deployments, where the dump leaves them out |
 //! | `json` | trees become JSON |
 
-mod assumed;
-mod clock;
 mod deployments;
 mod gaps;
-mod habits;
+mod inferred_behavior;
 mod json;
 mod machines;
+mod placeholders;
+mod redact;
 mod storage;
+mod timestamps;
 mod usage;
-mod veil;
 
 use std::sync::Arc;
 
@@ -38,11 +38,11 @@ use crate::scenario::file::{Cluster, Scalar};
 use crate::scenario::manifest::{Manifest, ManifestObject};
 use crate::scenario::settings;
 use crate::scenario::source::{FileId, Files, Place, Span};
-use crate::scenario::tree::spanned::Spanned;
-use crate::scenario::tree::{Node, Value};
+use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::scenario::syntax_tree::{Node, Value};
 use crate::texts::diagnostics::dump as texts;
 
-pub(crate) use veil::{is_dump, is_of_a_dump, read as veiled};
+pub(crate) use redact::{is_dump, is_of_a_dump, read as veiled};
 
 /// How many names a note spells out.
 const NAMES_SHOWN: usize = 8;
@@ -136,7 +136,7 @@ pub(crate) fn read(files: &mut Files, ids: &[FileId], found: &mut Diagnostics) -
     let (mut all, mut clean, mut hidden) = (Vec::new(), Vec::new(), 0);
     let (mut known, mut changes) = (OrderedSet::new(), Vec::new());
     for id in ids {
-        let veiled = veil::read(files, *id, found);
+        let veiled = redact::read(files, *id, found);
         hidden += veiled.hidden;
         clean.extend(veiled.clean.map(|text| (*id, text)));
         let mut own = Vec::new();
@@ -151,9 +151,9 @@ pub(crate) fn read(files: &mut Files, ids: &[FileId], found: &mut Diagnostics) -
     let place = Place { file: ids.first().copied().unwrap_or_default(), span: Span::default() };
     tell_hidden(hidden, place, found);
     gaps::fill(&mut all);
-    let taken = clock::taken(&mut all).unwrap_or_default();
-    let (mut habits, lost_images) = habits::of(&all, taken);
-    let clock = clock::shift(&mut all, taken);
+    let taken = timestamps::taken(&mut all).unwrap_or_default();
+    let (mut habits, lost_images) = inferred_behavior::of(&all, taken);
+    let clock = timestamps::shift(&mut all, taken);
     let mut objects = Vec::with_capacity(all.len());
     for (kind, json) in all {
         let name = json::key(&json);
@@ -170,7 +170,7 @@ pub(crate) fn read(files: &mut Files, ids: &[FileId], found: &mut Diagnostics) -
         }
     }
     usage::settle(&mut objects, &mut habits);
-    let assumed = assumed::add(&mut objects);
+    let assumed = placeholders::add(&mut objects);
     if !assumed.is_empty() {
         let note = Diagnostic::note(&texts::ASSUMED_THERE, place);
         found.push(note.arg("count", assumed.len().to_string()).arg("names", shown(&assumed)));

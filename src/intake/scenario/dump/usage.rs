@@ -11,7 +11,7 @@ use std::sync::Arc;
 use serde::Deserialize as _;
 use serde_json::{Value as Json, json};
 
-use super::habits::Habits;
+use super::inferred_behavior::Habits;
 use crate::api::autoscaling::{MetricSpec, MetricTarget};
 use crate::api::{
     Container, HorizontalPodAutoscaler, Kind, Object, ObjectKey, PodSpec, Quantity, Str, Uid,

@@ -5,7 +5,7 @@ use serde::Deserialize;
 use super::Demand;
 use super::event::EventFilter;
 use crate::scenario::check::Check;
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::Duration;
 
 /// `count(of: event(reason: "Scheduled"), at_least: 3)`.

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::api::EventType;
 use crate::scenario::check::Check;
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::ObjectRef;
 
 /// Events by reason, object, type and wording; what is not written does not matter.

@@ -6,12 +6,15 @@
 pub mod before;
 pub mod count;
 pub mod event;
-pub mod path;
+pub mod field_path;
 pub mod predicate;
 pub mod requests;
 pub mod sometime;
 pub mod throughout;
 pub mod upkeep;
+
+#[doc(hidden)]
+pub use crate::aliases::scenario_expect::*;
 
 use serde::Deserialize;
 

@@ -6,11 +6,11 @@
 use serde::Deserialize;
 
 use super::event::EventFilter;
-use super::path::FieldPath;
+use super::field_path::FieldPath;
 use crate::api::{ConditionStatus, PodPhase, TaintEffect};
 use crate::scenario::check::Check;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Election;
-use crate::scenario::tree::spanned::Spanned;
 use crate::scenario::values::ObjectRef;
 
 /// What can be true at a moment.

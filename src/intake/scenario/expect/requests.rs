@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use super::Demand;
 use crate::scenario::check::Check;
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::{Duration, Ratio};
 
 /// `requests(traffic: "customers", lost_at_most: 120, from: "60s")`.

@@ -6,7 +6,7 @@ use serde::Deserialize;
 use super::Demand;
 use super::predicate::Predicate;
 use crate::scenario::check::Check;
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::Duration;
 
 /// `eventually(that: ready("deployment/frontend", 3), from: "60s", within: "6m")`,

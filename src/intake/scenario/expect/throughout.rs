@@ -5,7 +5,7 @@ use serde::Deserialize;
 use super::Demand;
 use super::predicate::Predicate;
 use crate::scenario::check::Check;
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::Duration;
 
 /// `always(that: leader(etcd), from: "5s")`, `never(that: event(reason: "OOMKilling"))`.

@@ -4,10 +4,10 @@ use serde::Deserialize;
 
 use crate::kernel::{Span, Stream};
 use crate::scenario::check::Check;
+use crate::scenario::context::Hands;
 use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted};
-use crate::scenario::hands::Hands;
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::{Duration, ObjectRef};
 use crate::texts::Pair;
 use crate::wire::FaultEffect;

@@ -3,9 +3,9 @@
 use serde::Deserialize;
 
 use crate::scenario::check::Check;
-use crate::scenario::hands::Hands;
+use crate::scenario::context::Hands;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::Duration;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;

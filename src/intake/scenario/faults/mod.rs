@@ -6,7 +6,6 @@
 
 pub mod container_crash;
 pub mod crash;
-pub mod draw;
 pub mod fill_disk;
 pub mod fill_inodes;
 pub mod hang;
@@ -18,6 +17,7 @@ pub mod not_ready;
 pub mod partition;
 pub mod pause;
 pub mod process_leak;
+pub mod random;
 pub mod recover;
 pub mod resume;
 pub mod shut_down;
@@ -25,12 +25,15 @@ pub mod slow_app;
 pub mod slow_disk;
 pub mod slow_link;
 
+#[doc(hidden)]
+pub use crate::aliases::scenario_faults::*;
+
 use crate::kernel::Stream;
 
 use super::steps::Act;
 
-pub use draw::Targets;
-use draw::{arg, call, half, lasting, quoted, shorter};
+pub use random::Targets;
+use random::{arg, call, half, lasting, quoted, shorter};
 
 /// A step that breaks something; a storm is made of them.
 pub trait Fault: Act + Sized {

@@ -4,11 +4,11 @@ use serde::Deserialize;
 
 use crate::kernel::Stream;
 use crate::scenario::check::{Check, Names};
+use crate::scenario::context::{Ending, Hands};
 use crate::scenario::faults::{Fault, Targets, arg, call, heal, lasting, quoted, shorter};
-use crate::scenario::hands::{Ending, Hands};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::scenario::tree::spanned::Spanned;
 use crate::scenario::values::Duration;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;

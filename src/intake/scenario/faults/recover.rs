@@ -4,10 +4,10 @@ use serde::Deserialize;
 
 use crate::kernel::{ActorState, EventId};
 use crate::scenario::check::Check;
-use crate::scenario::hands::Hands;
+use crate::scenario::context::Hands;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::scenario::tree::spanned::Spanned;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
 use crate::wire::runtime::RuntimeFault;

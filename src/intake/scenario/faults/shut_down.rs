@@ -4,11 +4,11 @@ use serde::Deserialize;
 
 use crate::kernel::{ActorState, Stream};
 use crate::scenario::check::Check;
+use crate::scenario::context::Hands;
 use crate::scenario::faults::{Fault, Targets, call, lasting, quoted, shorter};
-use crate::scenario::hands::Hands;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::scenario::tree::spanned::Spanned;
 use crate::scenario::values::Duration;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;

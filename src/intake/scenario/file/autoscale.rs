@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::kernel::Span as TimeSpan;
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::Duration;
 
 /// What a cluster autoscaler may do with a group of machines: `(min: 1, max: 5, boot: "90s")`.

@@ -4,7 +4,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
 use super::Scalar;
-use crate::api::devices::Offer;
+use crate::api::resource_claims::Offer;
 use crate::kernel::OrderedMap;
 
 /// Equal devices of one driver: `(driver: "gpu.example.com", count: 2, attributes: {"model": "a100"})`.

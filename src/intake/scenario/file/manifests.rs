@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::kernel::OrderedMap;
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 
 /// A manifest: the name of a file, the text itself, or many copies of either.
 ///

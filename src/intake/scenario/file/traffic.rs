@@ -4,8 +4,8 @@ use serde::Deserialize;
 
 use super::defaults;
 use crate::kernel::{OrderedMap, Span};
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::scenario::tree::spanned::Spanned;
 use crate::scenario::values::{Duration, Rps};
 use crate::wire::traffic::RateCurve;
 

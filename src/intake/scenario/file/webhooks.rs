@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::Duration;
 
 /// What a webhook answers; whatever is not written, it lets pass as it is.

@@ -3,14 +3,14 @@
 use std::path::Path;
 
 use super::Loading;
-use crate::api::custom::is_same_version;
+use crate::api::custom_resources::is_same_version;
 use crate::api::{Kind, Object};
 use crate::kernel::OrderedSet;
 use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
 use crate::scenario::dump;
 use crate::scenario::manifest::{Manifest, ManifestObject, further_applies};
 use crate::scenario::source::Place;
-use crate::texts::diagnostics::{advice, names, shape};
+use crate::texts::diagnostics::{advice, names, schema};
 
 /// Fields that do not exist, and the one that says what their writer means.
 const MEANT: [(&str, &str); 3] =
@@ -98,11 +98,11 @@ pub(super) fn of_scenario(found: Diagnostics) -> Vec<Diagnostic> {
     // That the field which was meant is missing says nothing new.
     let meant: OrderedSet<(String, String)> = all
         .iter()
-        .filter(|one| one.code == &shape::UNKNOWN_FIELD)
+        .filter(|one| one.code == &schema::UNKNOWN_FIELD)
         .filter_map(|one| Some((arg(one, "owner").to_owned(), meant(one)?.to_owned())))
         .collect();
     all.retain(|one| {
-        one.code != &shape::MISSING_FIELD
+        one.code != &schema::MISSING_FIELD
             || !meant.contains(&(arg(one, "owner").to_owned(), arg(one, "field").to_owned()))
     });
     all
@@ -117,12 +117,12 @@ fn meant(found: &Diagnostic) -> Option<&'static str> {
 }
 
 fn with_cure(mut found: Diagnostic) -> Diagnostic {
-    if found.code == &shape::UNKNOWN_FIELD
+    if found.code == &schema::UNKNOWN_FIELD
         && let Some(meant) = meant(&found)
     {
         found.suggestions = vec![meant.to_owned()];
     }
-    if found.code != &shape::UNKNOWN_VARIANT || !found.suggestions.is_empty() {
+    if found.code != &schema::UNKNOWN_VARIANT || !found.suggestions.is_empty() {
         return found;
     }
     let (path, written) = (arg(&found, "path"), arg(&found, "found").to_owned());

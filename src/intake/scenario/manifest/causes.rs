@@ -6,7 +6,7 @@ use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::limits;
 use crate::scenario::lookalike::{self, Lookalike};
 use crate::scenario::source::{FileId, Place, SourceFile, Span};
-use crate::scenario::tree::Node;
+use crate::scenario::syntax_tree::Node;
 use crate::texts::diagnostics::input::{self, Character};
 use crate::texts::diagnostics::yaml;
 

@@ -4,13 +4,13 @@ use serde_json::{Value as Json, json};
 
 use super::kinds::KindRow;
 use super::nulls::Nulls;
-use crate::api::custom::is_defined;
+use crate::api::custom_resources::is_defined;
 use crate::api::json::remove_nulls;
 use crate::api::{Kind, Object, reasons};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::{FileId, Place, Span};
-use crate::scenario::tree::Node;
-use crate::texts::diagnostics::shape;
+use crate::scenario::syntax_tree::Node;
+use crate::texts::diagnostics::schema;
 
 /// At most this many paths are spelled out in the note; the rest is a number.
 const PATHS_SHOWN: usize = 12;
@@ -81,13 +81,13 @@ impl Ignored {
         if count > PATHS_SHOWN {
             fields.push_str(&format!(" … (+{})", count - PATHS_SHOWN));
         }
-        let note = Diagnostic::note(&shape::FIELDS_NOT_SIMULATED, Place { file, span });
+        let note = Diagnostic::note(&schema::FIELDS_NOT_SIMULATED, Place { file, span });
         Some(note.arg("count", count.to_string()).arg("fields", fields))
     }
 }
 
 /// The place of the key at the end of a path; list steps (`containers[]`) enter the first item.
-fn place_of(entry: &crate::scenario::tree::Entry, rest: &[&str]) -> Span {
+fn place_of(entry: &crate::scenario::syntax_tree::Entry, rest: &[&str]) -> Span {
     let Some((next, rest)) = rest.split_first() else { return entry.key_span };
     let key = next.trim_end_matches("[]");
     let items = entry.value.items();
@@ -289,7 +289,7 @@ fn without_indexes(path: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::tree::Value;
+    use crate::scenario::syntax_tree::Value;
 
     #[test]
     fn what_was_written_is_kept_where_there_is_room() {

@@ -2,15 +2,15 @@
 
 use super::kinds::{self, KindRow};
 use super::nulls::Nulls;
-use super::{causes, convert, refused, rules, tidy};
+use super::{causes, convert, normalize, rules, validation_errors};
 use crate::api::{Kind, Object};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::source::{FileId, Files, Place, SourceFile, Span};
 use crate::scenario::suggest::nearest;
-use crate::scenario::tree::de::{self, Cx};
-use crate::scenario::tree::{Node, Value};
+use crate::scenario::syntax_tree::de::{self, Cx};
+use crate::scenario::syntax_tree::{Node, Value};
 use crate::scenario::yaml;
-use crate::texts::diagnostics::{CodeText, kubernetes, shape, yaml as yaml_texts};
+use crate::texts::diagnostics::{CodeText, kubernetes, schema, yaml as yaml_texts};
 
 /// What one manifest file holds.
 #[derive(Clone, Debug, Default)]
@@ -98,7 +98,7 @@ impl Reading<'_> {
     fn document(&mut self, root: Node, manifest: &mut Manifest) {
         if !matches!(root.value, Value::Map(_)) {
             let place = Place { file: self.id, span: first_line(self.file, &root) };
-            let found = Diagnostic::error(&shape::NOT_AN_OBJECT, place);
+            let found = Diagnostic::error(&schema::NOT_AN_OBJECT, place);
             self.found.push(found.arg("found", root.type_word()));
             return;
         }
@@ -133,10 +133,10 @@ impl Reading<'_> {
         if group.starts_with("kustomize.config.k8s.io/")
             || group.is_empty() && name.starts_with("kustomization.")
         {
-            return Some(&shape::KUSTOMIZATION);
+            return Some(&schema::KUSTOMIZATION);
         }
         let services = root.get("services").is_some_and(|all| matches!(all.value, Value::Map(_)));
-        (group.is_empty() && text("kind").is_none() && services).then_some(&shape::COMPOSE_FILE)
+        (group.is_empty() && text("kind").is_none() && services).then_some(&schema::COMPOSE_FILE)
     }
 
     /// Which kind the document is; what is wrong about `kind` and `apiVersion` is told.
@@ -147,14 +147,14 @@ impl Reading<'_> {
         let version = root.get("apiVersion");
         for (field, node) in [("apiVersion", version), ("kind", kind)] {
             let Some(node) = node else {
-                let missing = Diagnostic::error(&shape::MISSING_FIELD, head).arg("field", field);
+                let missing = Diagnostic::error(&schema::MISSING_FIELD, head).arg("field", field);
                 let owner = kind.and_then(Node::text).unwrap_or("Object");
                 self.found.push(missing.arg("owner", owner));
                 continue;
             };
             if node.text().is_none() {
-                let wrong = Diagnostic::error(&shape::WRONG_TYPE, self.place(node));
-                let wrong = wrong.arg("path", field).arg("expected", shape::TypeWord::Text);
+                let wrong = Diagnostic::error(&schema::WRONG_TYPE, self.place(node));
+                let wrong = wrong.arg("path", field).arg("expected", schema::TypeWord::Text);
                 self.found.push(wrong.arg("found", node.type_word()));
             }
         }
@@ -164,7 +164,7 @@ impl Reading<'_> {
             return Some(row);
         }
         if let (Some(row), Some(node)) = (kinds::find(kind, None), version) {
-            let wrong = Diagnostic::error(&shape::WRONG_API_VERSION, self.place(node))
+            let wrong = Diagnostic::error(&schema::WRONG_API_VERSION, self.place(node))
                 .arg("kind", kind)
                 .arg("found", version_text.unwrap_or_default())
                 .arg("expected", row.api_version)
@@ -173,7 +173,7 @@ impl Reading<'_> {
             return Some(row);
         }
         let near = nearest(kind, kinds::all().iter().map(|row| row.kind));
-        let unknown = Diagnostic::error(&shape::UNKNOWN_KIND, self.place(kind_node));
+        let unknown = Diagnostic::error(&schema::UNKNOWN_KIND, self.place(kind_node));
         self.found.push(unknown.arg("kind", kind).suggest(near));
         None
     }
@@ -182,7 +182,7 @@ impl Reading<'_> {
     fn custom(&mut self, (version, kind): (&str, &str), root: &Node, manifest: &mut Manifest) {
         let nulls = Nulls::of(root);
         let mut root = root.clone();
-        tidy::metadata(&mut root, true);
+        normalize::metadata(&mut root, true);
         let mut cx = Cx::new(self.file, self.id);
         cx.yaml = true;
         let json: Option<serde_json::Value> = de::read(&root, kind, &mut cx);
@@ -190,7 +190,7 @@ impl Reading<'_> {
         let its_kind = Kind::in_version(version, kind);
         let view = json.clone().and_then(|json| convert::custom(its_kind, json, &nulls).ok());
         if let Some(object) = view {
-            refused::judge(object, kind, &root, &mut cx);
+            validation_errors::judge(object, kind, &root, &mut cx);
         }
         let clean = !cx.found.has_errors();
         self.found.extend(std::mem::take(&mut cx.found));
@@ -202,7 +202,7 @@ impl Reading<'_> {
                 manifest.objects.push(ManifestObject { object, place, node: root });
             }
             Err(detail) => {
-                let bad = Diagnostic::error(&shape::BAD_VALUE, place);
+                let bad = Diagnostic::error(&schema::BAD_VALUE, place);
                 self.found.push(bad.arg("path", kind).arg("detail", detail));
             }
         }
@@ -215,9 +215,9 @@ impl Reading<'_> {
         rules::check_empty(row.kind, &root, &mut early);
         let empty = std::mem::take(&mut early.found);
         let nulls = Nulls::of(&root);
-        tidy::metadata(&mut root, is_namespaced);
-        tidy::typed(&mut root, &row.shape);
-        tidy::values(&mut root, row.kind);
+        normalize::metadata(&mut root, is_namespaced);
+        normalize::typed(&mut root, &row.shape);
+        normalize::values(&mut root, row.kind);
         let mut cx = Cx::new(self.file, self.id);
         cx.rules = Some(rules::check);
         cx.yaml = true;
@@ -229,7 +229,7 @@ impl Reading<'_> {
         }
         let fits = row.fits(&root, &mut cx);
         rules::check_name(&root, &mut cx);
-        refused::tell(row, &root, &mut cx);
+        validation_errors::tell(row, &root, &mut cx);
         cx.found.extend(empty);
         let clean = !cx.found.has_errors();
         self.found.extend(std::mem::take(&mut cx.found));
@@ -251,7 +251,7 @@ impl Reading<'_> {
                 object
             }
             Err(detail) => {
-                let bad = Diagnostic::error(&shape::BAD_VALUE, place);
+                let bad = Diagnostic::error(&schema::BAD_VALUE, place);
                 self.found.push(bad.arg("path", row.kind).arg("detail", detail));
                 return;
             }

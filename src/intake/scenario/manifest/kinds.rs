@@ -1,14 +1,14 @@
 //! Every kind that a manifest may hold.
 
-use super::shapes::{Fits, SHAPES, Type};
+use super::type_schemas::{Fits, SHAPES, Type};
 use crate::api::Kind;
 use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
-use crate::scenario::expect::path::FieldPath;
+use crate::scenario::expect::field_path::FieldPath;
 use crate::scenario::source::Files;
-use crate::scenario::tree::Node;
-use crate::scenario::tree::de::{self, Cx};
+use crate::scenario::syntax_tree::Node;
+use crate::scenario::syntax_tree::de::{self, Cx};
 use crate::scenario::yaml;
-use crate::texts::diagnostics::shape::{self, TypeWord};
+use crate::texts::diagnostics::schema::{self, TypeWord};
 
 /// One kind of Kubernetes in one version.
 pub(super) struct KindRow {
@@ -64,8 +64,8 @@ pub(crate) fn can_have(kind: Kind, path: &FieldPath) -> bool {
         let is_empty = |(name, value): &(&str, Arg)| {
             *name == "found" && *value == Arg::from(TypeWord::Nothing)
         };
-        std::ptr::eq(found.code, &shape::UNKNOWN_FIELD)
-            || std::ptr::eq(found.code, &shape::WRONG_TYPE) && !found.args.iter().any(is_empty)
+        std::ptr::eq(found.code, &schema::UNKNOWN_FIELD)
+            || std::ptr::eq(found.code, &schema::WRONG_TYPE) && !found.args.iter().any(is_empty)
     };
     !cx.found.iter().any(leads_nowhere)
 }

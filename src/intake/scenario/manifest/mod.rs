@@ -5,26 +5,26 @@
 //! is missing, and whether its *values* are ones the API server would take; `crate::api`'s own
 //! types say what Prova simulates; everything else is kept, and listed as not simulated.
 
-mod across;
 mod causes;
 mod convert;
-mod definitions;
+mod crds;
+mod cross_object;
 mod document;
-mod folder;
 mod kinds;
+mod normalize;
 mod nulls;
-mod refused;
 pub mod rules;
-mod shapes;
+mod static_pods;
 mod stored_only;
-mod tidy;
+mod type_schemas;
+mod validation_errors;
 
-pub use across::selects;
-pub(crate) use across::{SYSTEM_NAMESPACES, check_together, missing_namespaces};
 pub(crate) use convert::from_v1;
-pub(crate) use definitions::{Definitions, further_applies, judges};
+pub(crate) use crds::{Definitions, further_applies, judges};
+pub use cross_object::selects;
+pub(crate) use cross_object::{SYSTEM_NAMESPACES, check_together, missing_namespaces};
 pub use document::{Manifest, ManifestObject, read};
-pub(crate) use folder::check_folder;
 pub(crate) use kinds::can_have;
-pub(crate) use refused::check_defined;
+pub(crate) use static_pods::check_folder;
 pub(crate) use stored_only::note_stored_only;
+pub(crate) use validation_errors::check_defined;

@@ -8,7 +8,7 @@
 
 use serde_json::Value as Json;
 
-use crate::scenario::tree::{Node, Value};
+use crate::scenario::syntax_tree::{Node, Value};
 
 /// The fields of `metadata` that `null` clears as a whole. kubectl writes the annotations itself, and
 /// reads a `null` among them as an empty text; the other fields name the object or are the server's.

@@ -1,13 +1,13 @@
 //! Reports objects that the simulation only stores but that a real cluster acts on.
 
-use super::definitions::Definitions;
+use super::crds::Definitions;
 use super::document::Manifest;
-use crate::api::facts::Effect;
-use crate::api::{Kind, gateway, monitoring};
+use crate::api::kind_info::Effect;
+use crate::api::{Kind, gateway, prometheus_operator};
 use crate::controllers::prometheus_operator::operator_in;
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
-use crate::texts::diagnostics::shape;
+use crate::texts::diagnostics::schema;
 
 /// Kinds without a controller that are not worth a word: nobody acts on a PodTemplate anywhere, and
 /// admission looks up the RuntimeClass of a pod.
@@ -19,8 +19,8 @@ pub(crate) fn note_stored_only(manifests: &[&Manifest], found: &mut Diagnostics)
     let all = || manifests.iter().flat_map(|manifest| &manifest.objects);
     let has_operator = all().any(|item| operator_in(&item.object).is_some());
     let is_only_stored = |kind: Kind| {
-        let is_acted_on =
-            gateway::KINDS.contains(&kind) || has_operator && monitoring::KINDS.contains(&kind);
+        let is_acted_on = gateway::KINDS.contains(&kind)
+            || has_operator && prometheus_operator::KINDS.contains(&kind);
         kind.facts().effect == Effect::Stored
             && !AS_IN_LIFE.contains(&kind)
             && !is_acted_on
@@ -33,5 +33,5 @@ pub(crate) fn note_stored_only(manifests: &[&Manifest], found: &mut Diagnostics)
         *counts.entry(item.object.kind().name()).or_default() += 1;
     }
     let kinds: Vec<String> = counts.iter().map(|(kind, count)| format!("{count} {kind}")).collect();
-    found.push(Diagnostic::note(&shape::ONLY_STORED, first.place).arg("kinds", kinds.join(", ")));
+    found.push(Diagnostic::note(&schema::ONLY_STORED, first.place).arg("kinds", kinds.join(", ")));
 }

@@ -6,7 +6,7 @@ use super::lexer::{Kind, Token, tokens};
 use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
 use crate::scenario::limits;
 use crate::scenario::source::{FileId, Place, SourceFile, Span};
-use crate::scenario::tree::{Name, Node, Value};
+use crate::scenario::syntax_tree::{Name, Node, Value};
 use crate::texts::Key as _;
 use crate::texts::diagnostics::ron::{self, Token as Word};
 use crate::texts::diagnostics::{CodeText, Label, files as file_texts};
@@ -260,7 +260,7 @@ impl Parser<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::render::all_to_text;
+    use crate::scenario::render_diagnostics::all_to_text;
     use crate::scenario::source::Files;
     use crate::texts::Lang;
 

@@ -7,7 +7,7 @@ use crate::scenario::diagnostic::{Arg, Diagnostic, Severity};
 use crate::scenario::file::Scalar;
 use crate::scenario::source::Place;
 use crate::scenario::suggest::nearest;
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::CodeText;
 use crate::texts::diagnostics::settings::{self as texts, Origin};
 use crate::wire::setting::AT_LEAST;

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::scenario::check::Check;
-use crate::scenario::hands::Hands;
+use crate::scenario::context::Hands;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::values::Duration;
 use crate::texts::Pair;

@@ -4,13 +4,13 @@ use serde::Deserialize;
 
 use crate::api::{ObjectKey, Str};
 use crate::scenario::check::Check;
-use crate::scenario::hands::Hands;
+use crate::scenario::context::Hands;
 use crate::scenario::steps::Act;
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::{Duration, ObjectRef};
 use crate::texts::Pair;
+use crate::wire::credentials::TokenRequest;
 use crate::wire::kubectl::Command;
-use crate::wire::login::TokenRequest;
 
 /// `create_token("serviceaccount/shop/robot", duration: "10m")`: asks for a token of this account, and the
 /// next commands are sent with it, until it is too old. Whoever asks must be allowed to.

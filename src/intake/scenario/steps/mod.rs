@@ -2,7 +2,6 @@
 //!
 //! To add one, write its file, name the file below, and add a line to the list.
 
-mod act;
 pub mod apply;
 pub mod authorization_webhook;
 pub mod cordon;
@@ -14,7 +13,7 @@ pub mod encryption_config;
 pub mod etcdctl;
 pub mod flood;
 pub mod load_change;
-mod offer;
+mod menu_actions;
 pub mod pause_rollout;
 pub mod put_manifest;
 pub mod remove_manifest;
@@ -29,6 +28,7 @@ pub mod set_image;
 pub mod set_metric;
 pub mod snapshot_restore;
 pub mod snapshot_save;
+mod step_trait;
 pub mod taint;
 pub mod uncordon;
 pub mod untaint;
@@ -39,13 +39,13 @@ use serde::Deserialize;
 
 use crate::kernel::Stream;
 use crate::scenario::check::{Check, Names};
+use crate::scenario::context::Hands;
 use crate::scenario::faults::{self, Fault, Targets};
-use crate::scenario::hands::Hands;
 use crate::texts::Lang;
 use crate::texts::Pair;
 
-pub use act::{Act, Effect, Telling};
-pub use offer::{Chosen, Offer};
+pub use menu_actions::{Chosen, Offer};
+pub use step_trait::{Act, Effect, Telling};
 
 /// Draws a fault of one kind.
 type Draw = fn(&mut Stream, &Targets) -> Option<Action>;

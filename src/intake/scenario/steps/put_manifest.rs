@@ -4,10 +4,10 @@ use serde::Deserialize;
 
 use crate::api::{Pod, Resource as _};
 use crate::scenario::check::{Check, Names};
+use crate::scenario::context::Hands;
 use crate::scenario::file::Apply;
-use crate::scenario::hands::Hands;
 use crate::scenario::steps::{Act, Telling};
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
 

@@ -4,9 +4,9 @@ use serde::Deserialize;
 
 use crate::api::Str;
 use crate::scenario::check::{Check, Names};
-use crate::scenario::hands::Hands;
+use crate::scenario::context::Hands;
 use crate::scenario::steps::{Act, Chosen, Offer};
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::ObjectRef;
 use crate::texts::Pair;
 use crate::wire::kubectl::Command;

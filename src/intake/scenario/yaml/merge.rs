@@ -4,7 +4,7 @@
 //! Source: yaml.org/type/merge.html
 
 use crate::kernel::OrderedSet;
-use crate::scenario::tree::{Entry, Node, Value};
+use crate::scenario::syntax_tree::{Entry, Node, Value};
 
 /// The key that asks for a merge.
 pub(super) const MERGE_KEY: &str = "<<";

@@ -9,13 +9,13 @@ mod tags;
 use saphyr_parser::{Event, Parser, Tag};
 
 use super::json::{self, Halt};
-use super::mend::{Mends, Offsets};
+use super::kubectl_compat::{Mends, Offsets};
 use super::size::Size;
 use super::{merge, scalar, scan};
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::source::{FileId, Place, SourceFile, Span};
-use crate::scenario::tree::{Entry, Node, Value};
+use crate::scenario::syntax_tree::{Entry, Node, Value};
 use crate::scenario::{limits, lookalike};
 use crate::texts::diagnostics::{Label, input, yaml};
 

@@ -5,7 +5,7 @@
 //!
 //! Source: kubernetes-sigs/yaml:goyaml.v2/resolve.go
 
-use crate::scenario::tree::Value;
+use crate::scenario::syntax_tree::Value;
 
 /// The value of an unquoted scalar; `None` when it is a number without a JSON form.
 pub(super) fn plain(text: &str) -> Option<Value> {

@@ -1,6 +1,6 @@
 //! The size of a value with its aliases expanded.
 
-use crate::scenario::tree::Node;
+use crate::scenario::syntax_tree::Node;
 
 /// About the memory that one value takes beside its text \[bytes\].
 const VALUE_BYTES: usize = 64;

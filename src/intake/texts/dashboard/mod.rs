@@ -2,9 +2,12 @@
 
 pub mod keys;
 pub mod screen;
-pub mod speech;
+pub mod screen_reader;
 pub mod task;
 pub mod views;
+
+#[doc(hidden)]
+pub use crate::aliases::texts_dashboard::*;
 
 // The former places of the texts of the views.
 #[doc(hidden)]

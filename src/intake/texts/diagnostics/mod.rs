@@ -13,13 +13,16 @@ pub mod input;
 pub mod keys;
 pub mod kubernetes;
 pub mod names;
-pub mod physics;
+pub mod timeline;
 
 pub mod ron;
+pub mod schema;
 pub mod settings;
-pub mod shape;
 pub mod webhooks;
 pub mod yaml;
+
+#[doc(hidden)]
+pub use crate::aliases::texts_diagnostics::*;
 
 /// The words of one kind of diagnostic.
 #[derive(Debug, PartialEq, Eq)]
@@ -68,11 +71,11 @@ pub fn all() -> impl Iterator<Item = &'static CodeText> {
         yaml::ALL,
         input::ALL,
         ron::ALL,
-        shape::ALL,
+        schema::ALL,
         kubernetes::ALL,
         names::ALL,
         settings::ALL,
-        physics::ALL,
+        timeline::ALL,
         dump::ALL,
         course::ALL,
         keys::ALL,
@@ -142,14 +145,14 @@ mod tests {
             }
             assert!(entry.page.tr.chars().count() >= 60, "{}: the page is too short", entry.code);
         }
-        assert_complete::<shape::TypeWord>();
+        assert_complete::<schema::TypeWord>();
         assert_complete::<ron::Token>();
         assert_complete::<settings::Kind>();
         assert_complete::<settings::Origin>();
         assert_complete::<settings::Form>();
         assert_complete::<settings::Rule>();
-        assert_complete::<physics::Whom>();
-        assert_complete::<physics::Resource>();
+        assert_complete::<timeline::Whom>();
+        assert_complete::<timeline::Resource>();
         assert_complete::<input::Character>();
         assert_complete::<input::Input>();
         assert_complete::<Frame>();

@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use crate::api::ObjectKey;
 use crate::kernel::{SimTime, Span};
-use crate::lab::kept::Kept;
+use crate::lab::operating_cost::Kept;
 use crate::lab::predicate::event_fits;
 use crate::observe::Observation;
 use crate::scenario::expect::count::{Count, Events};
 use crate::scenario::expect::{Demand as _, Expectation};
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::Duration;
 
 use super::requests::{self, Counters};

@@ -3,8 +3,8 @@
 
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{Kind, Object, ObjectKey};
+use crate::lab::cluster_spec::service_key;
 use crate::lab::predicate::tally::Tally;
-use crate::lab::stage::service_key;
 use crate::observe::{Change, Model};
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::values::ObjectRef;

@@ -1,7 +1,7 @@
 //! The scheduled actions of a run: manifests, steps, bookmarks and the ends of faults.
 
 use crate::kernel::SimTime;
-use crate::scenario::hands::Later;
+use crate::scenario::context::Later;
 use crate::scenario::plan::APPLY_AT;
 
 use super::Run;

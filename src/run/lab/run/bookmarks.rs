@@ -6,7 +6,7 @@ use crate::observe::Observation;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::sometime::Sometime;
 use crate::scenario::plan::Plan;
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::wire::Note;
 
 use super::Run;

@@ -4,7 +4,7 @@ use crate::api::{Kind, ObjectKey};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::lab::run::Run;
 use crate::observe::{Observation, What};
-use crate::scenario::doubt::{Doubt, Turn};
+use crate::scenario::caveats::{Doubt, Turn};
 use crate::scenario::expect::Expectation;
 use crate::scenario::plan::Plan;
 

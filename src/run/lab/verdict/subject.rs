@@ -4,7 +4,7 @@ use crate::api::{Kind, ObjectKey};
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::{Predicate, Replicas};
 use crate::scenario::expect::sometime::Sometime;
-use crate::scenario::tree::spanned::Spanned;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::ObjectRef;
 
 /// The object or Service of an implicit expectation.

@@ -2,7 +2,7 @@
 
 use crate::kernel::OrderedMap;
 use crate::lab::Verdict;
-use crate::scenario::doubt::Doubt;
+use crate::scenario::caveats::Doubt;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::Results;

@@ -3,7 +3,7 @@
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
 use crate::lab::{Fallen, Missing, Why};
 use crate::observe::Model;
-use crate::tell::{sights, state};
+use crate::tell::{object_state, observed_values};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::Verdict;
@@ -36,17 +36,21 @@ pub(super) fn sentence(
     model: &Model,
     lang: Lang,
 ) -> String {
-    let object = state::name(kind, key);
+    let object = object_state::name(kind, key);
     let of_pod = |pod: &ObjectKey, why: String| {
-        if kind == Kind::Pod { why } else { format!("{}: {why}", state::name(Kind::Pod, pod)) }
+        if kind == Kind::Pod {
+            why
+        } else {
+            format!("{}: {why}", object_state::name(Kind::Pod, pod))
+        }
     };
     let pod = |key| model.get(Kind::Pod, key).and_then(Pod::of);
     let missing = |own: &Missing| {
-        state::name(own.kind, &ObjectKey::new(key.namespace.clone(), own.name.clone()))
+        object_state::name(own.kind, &ObjectKey::new(key.namespace.clone(), own.name.clone()))
     };
     let why = match why {
         Why::Pod(key) => {
-            let why = pod(key).map(|pod| state::why_not_ready(pod, model));
+            let why = pod(key).map(|pod| object_state::why_not_ready(pod, model));
             of_pod(key, why.unwrap_or_default())
         }
         Why::Again(key) => {
@@ -63,12 +67,14 @@ pub(super) fn sentence(
             of_pod(key, Verdict::Unnoticed.fill(lang, &[("node", node)]))
         }
         Why::Unheeded => Verdict::Unheeded.text(lang).to_owned(),
-        Why::TooFew { ready, wanted } => sights::sentence(&format!("ready {ready}/{wanted}"), lang),
+        Why::TooFew { ready, wanted } => {
+            observed_values::sentence(&format!("ready {ready}/{wanted}"), lang)
+        }
         Why::GaveUp(why) => Verdict::GaveUp.fill(lang, &[("why", why.as_str())]),
         Why::Closed(port) => {
             Verdict::NobodyListens.fill(lang, &[("port", port.to_string().as_str())])
         }
-        Why::Nobody => sights::sentence("0 ready endpoints", lang),
+        Why::Nobody => observed_values::sentence("0 ready endpoints", lang),
         Why::NoNode => {
             let count = model.count(Kind::Node).to_string();
             Verdict::NoNode.fill(lang, &[("count", count)])
@@ -80,10 +86,11 @@ pub(super) fn sentence(
         }
         Why::Unbound { why, .. } => Verdict::Unbound.fill(lang, &[("why", why)]),
         Why::NoBackend { service: own, .. } => {
-            Verdict::NoBackend.fill(lang, &[("object", state::name(Kind::Service, own))])
+            Verdict::NoBackend.fill(lang, &[("object", object_state::name(Kind::Service, own))])
         }
         Why::NoPort(own, port) => {
-            let args = [("object", state::name(Kind::Service, own)), ("port", port.to_string())];
+            let args =
+                [("object", object_state::name(Kind::Service, own)), ("port", port.to_string())];
             Verdict::NoPort.fill(lang, &args)
         }
         Why::Stuck(finalizers) => {

@@ -4,18 +4,18 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `constraints` | match constraints |
-//! | `input` | the variables of CEL expressions |
+//! | `match_constraints` | match constraints |
+//! | `cel_variables` | the variables of CEL expressions |
 //! | `policy` | policies with their bindings and parameters |
-//! | `rights` | the CEL variable `authorizer` |
+//! | `cel_authorizer` | the CEL variable `authorizer` |
 //! | `webhook` | webhooks and their configured responses |
 //!
 //! Source: kubernetes/apiserver:pkg/admission/configuration, pkg/admission/plugin/policy/generic.
 
-mod constraints;
-mod input;
+mod cel_authorizer;
+mod cel_variables;
+mod match_constraints;
 mod policy;
-mod rights;
 mod webhook;
 
 use serde_json::Value;
@@ -27,9 +27,9 @@ use crate::wire::webhook::WebhookSaid;
 
 use super::super::watchcache::KindCache;
 
-pub(super) use constraints::is_exempt;
-pub(super) use input::Input;
-use input::Seen;
+pub(super) use cel_variables::Input;
+use cel_variables::Seen;
+pub(super) use match_constraints::is_exempt;
 pub(super) use policy::{Binding, Mutation, Policy};
 pub(super) use webhook::{Answer, Webhook};
 

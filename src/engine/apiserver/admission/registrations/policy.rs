@@ -10,8 +10,8 @@ use crate::api::{Kind, LabelSelector, ObjectKey, Stored, Str};
 use crate::wire::api::StatusReason;
 
 use super::super::{Attributes, Stop};
-use super::constraints::Constraints;
-use super::input::Seen;
+use super::cel_variables::Seen;
+use super::match_constraints::Constraints;
 use super::{Budget, expression, hold, items, named, text};
 
 /// Longer messages are not sent \[bytes\].

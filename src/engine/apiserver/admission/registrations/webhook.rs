@@ -18,8 +18,8 @@ use crate::wire::runtime::Target;
 use crate::wire::webhook::{LATENCY, WebhookSaid};
 
 use super::super::{Attributes, Stop};
-use super::constraints::Constraints;
-use super::input::Input;
+use super::cel_variables::Input;
+use super::match_constraints::Constraints;
 use super::{hold, items, named, text};
 
 /// A webhook.
@@ -99,7 +99,8 @@ impl Webhook {
             Ok(holds) => Ok(holds),
             Err(_) if self.ignores_failures => Ok(false),
             Err(why) => {
-                Err(super::super::super::status::forbidden(call.kind, &call.key.name, &why).into())
+                Err(super::super::super::status_errors::forbidden(call.kind, &call.key.name, &why)
+                    .into())
             }
         }
     }

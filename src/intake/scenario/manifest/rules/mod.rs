@@ -4,9 +4,9 @@
 //! They are looked up by the name of Kubernetes' own struct (`ServicePort`). Every other rule stands in
 //! [`crate::api::validation`] alone (see `refused`).
 
-mod empty;
+mod empty_fields;
 mod names;
-mod ports;
+mod node_ports;
 mod secret;
 
 #[doc(hidden)]
@@ -14,20 +14,20 @@ pub use crate::api::names::is_dns1123_label as is_dns_label;
 pub use crate::api::names::{
     is_dns1123_subdomain as is_dns_subdomain, is_label_value, is_qualified_name as is_label_key,
 };
-pub(super) use empty::check_empty;
+pub(super) use empty_fields::check_empty;
 pub(super) use names::check_name;
 pub(super) use secret::is_base64;
 
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::tree::Node;
-use crate::scenario::tree::de::Cx;
-use crate::scenario::tree::path::Path;
-use crate::texts::diagnostics::shape;
+use crate::scenario::syntax_tree::Node;
+use crate::scenario::syntax_tree::de::Cx;
+use crate::scenario::syntax_tree::path::Path;
+use crate::texts::diagnostics::schema;
 
 /// Applies every rule for the struct called `owner` to its node.
 pub fn check(owner: &str, node: &Node, path: &Path<'_>, cx: &mut Cx<'_>) {
     match owner {
-        "ServicePort" => ports::node_port(node, cx),
+        "ServicePort" => node_ports::node_port(node, cx),
         "Secret" => secret::data(node, cx),
         "Taint" => needs(node, &["effect"], path, cx),
         "OwnerReference" => needs(node, &["apiVersion", "kind", "uid"], path, cx),
@@ -43,7 +43,7 @@ fn needs(node: &Node, fields: &[&str], path: &Path<'_>, cx: &mut Cx<'_>) {
     let lacks = |field: &&&str| node.get(field).and_then(Node::text).is_none_or(str::is_empty);
     for field in fields.iter().filter(lacks) {
         let head = node.entries().first().map_or(node.span, |entry| entry.key_span);
-        let missing = Diagnostic::error(&shape::MISSING_FIELD, cx.place(head));
+        let missing = Diagnostic::error(&schema::MISSING_FIELD, cx.place(head));
         push(cx, missing.arg("owner", path.to_string()).arg("field", *field));
     }
 }

@@ -2,8 +2,8 @@
 
 use super::{Cx, push};
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::tree::Node;
-use crate::texts::diagnostics::shape;
+use crate::scenario::syntax_tree::Node;
+use crate::texts::diagnostics::schema;
 
 /// An object has a name, or asks the server for one.
 pub(in super::super) fn check_name(root: &Node, cx: &mut Cx<'_>) {
@@ -13,6 +13,6 @@ pub(in super::super) fn check_name(root: &Node, cx: &mut Cx<'_>) {
     }
     let metadata = root.entry("metadata").map(|entry| entry.key_span);
     let head = root.entries().first().map_or(root.span, |entry| entry.key_span);
-    let missing = Diagnostic::error(&shape::MISSING_FIELD, cx.place(metadata.unwrap_or(head)));
+    let missing = Diagnostic::error(&schema::MISSING_FIELD, cx.place(metadata.unwrap_or(head)));
     push(cx, missing.arg("owner", "metadata").arg("field", "name"));
 }

@@ -2,7 +2,7 @@
 
 use super::{Cx, push};
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::tree::Node;
+use crate::scenario::syntax_tree::Node;
 use crate::texts::diagnostics::kubernetes;
 
 /// Values under `data` are base64; plain text belongs under `stringData`.

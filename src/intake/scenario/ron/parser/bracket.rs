@@ -5,7 +5,7 @@ use super::Parser;
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::{Place, Span};
-use crate::scenario::tree::{Entry, Name, Node, Value};
+use crate::scenario::syntax_tree::{Entry, Name, Node, Value};
 use crate::texts::diagnostics::Label;
 use crate::texts::diagnostics::ron::{self, Token as Word};
 

@@ -5,8 +5,8 @@ use saphyr_parser::ScanError;
 use super::{Builder, Frame, Stop};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::Span;
-use crate::scenario::yaml::mend::Mends;
-use crate::scenario::yaml::{scan, syntax};
+use crate::scenario::yaml::kubectl_compat::Mends;
+use crate::scenario::yaml::{scan, syntax_errors};
 use crate::texts::diagnostics::{Label, yaml};
 
 impl Builder<'_> {
@@ -35,7 +35,7 @@ impl Builder<'_> {
 
     fn breach(&self, at: usize, info: &str) -> Diagnostic {
         let before = &self.file.text[self.part.start..at];
-        let mut code = syntax::code(info);
+        let mut code = syntax_errors::code(info);
         let mut span = self.letter(at);
         if std::ptr::eq(code, &yaml::YAML_TOO_BIG) {
             return scan::too_big(self.place(span));

@@ -7,7 +7,7 @@ use saphyr_parser::{ScalarStyle, Tag};
 use super::Builder;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::Span;
-use crate::scenario::tree::Value;
+use crate::scenario::syntax_tree::Value;
 use crate::scenario::yaml::scalar;
 use crate::texts::diagnostics::{input, yaml};
 

@@ -1,7 +1,7 @@
 //! Tests of the YAML reader.
 
 use super::*;
-use crate::scenario::render::all_to_text;
+use crate::scenario::render_diagnostics::all_to_text;
 use crate::scenario::source::Files;
 use crate::texts::Lang;
 

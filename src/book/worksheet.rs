@@ -1,0 +1,59 @@
+//! A printable worksheet for each chapter: its prediction and its questions, without the answers.
+
+use std::fmt::Write as _;
+
+use crate::course::predictions::offered;
+use crate::course::quiz::{Quiz, QuizKind};
+
+use super::directive::directives;
+use super::page::{carried_out, escape};
+use super::sources::{Chapter, Shelf};
+use super::widgets::{asked, inline};
+
+/// A line to write on.
+const LINE: &str = "<p class=\"cizgi\"></p>";
+
+/// The sheets of all chapters.
+#[must_use]
+pub fn sheets(shelf: &Shelf) -> String {
+    shelf.chapters.iter().map(|chapter| sheet(chapter, shelf)).collect()
+}
+
+fn sheet(chapter: &Chapter, shelf: &Shelf) -> String {
+    let (number, title) = (chapter.number(), escape(&chapter.front.title));
+    let mut out = format!(
+        "\n\n<section class=\"kagit\" id=\"kagit-{number}\">\n\n## {number}. {title}\n\n\
+         <p class=\"yalniz\"><a href=\"#kagit-{number}\">Yalnızca bu kâğıdı seç</a></p>\
+         <p class=\"cizgi\">Adınız:</p>"
+    );
+    let bet = directives(&chapter.text).find(|one| one.word == "tahmin");
+    if let Some((ask, options)) =
+        bet.and_then(|one| one.body).map(|body| asked(&carried_out(body, shelf)))
+    {
+        // Writing to a String cannot fail.
+        let _ = write!(out, "<p>{}</p>{}", inline(&ask), boxes(options.iter()));
+    }
+    out.push_str("<p class=\"cizgi\">Olan:</p><p class=\"cizgi\">Çünkü:</p>");
+    let ids: Vec<&str> =
+        directives(&chapter.text).filter(|one| one.word == "sinama").map(|one| one.args).collect();
+    for (place, quiz) in shelf.questions.iter().filter(|it| ids.contains(&&*it.id)).enumerate() {
+        let _ = write!(out, "<p><b>{}.</b> {}</p>{}", place + 1, inline(&quiz.ask), room(quiz));
+    }
+    out + "\n\n</section>\n\n"
+}
+
+/// Where a question is answered.
+fn room(quiz: &Quiz) -> String {
+    match &quiz.kind {
+        QuizKind::Choice(choice) => boxes(choice.options.iter().map(|one| &one.text)),
+        QuizKind::Order(right) => boxes(offered(right).iter()),
+        QuizKind::Number(_) | QuizKind::Short(_) => LINE.to_owned(),
+    }
+}
+
+fn boxes<'t>(options: impl Iterator<Item = &'t String>) -> String {
+    format!(
+        "<ul>{}</ul>",
+        options.map(|one| format!("<li>{}</li>", inline(one))).collect::<String>()
+    )
+}

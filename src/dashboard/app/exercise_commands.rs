@@ -1,0 +1,129 @@
+//! Exercise commands other than answering: hints, the exercise list, reset, solution and editor.
+
+use crate::course::exercise::spoken;
+use crate::course::{State, assets};
+use crate::dashboard::exercise_panel::{Standing, hints, next_after, word};
+use crate::dashboard::page_model::{Role, Text};
+use crate::texts::Key as _;
+use crate::texts::dashboard::screen;
+use crate::texts::dashboard::task::Task as Say;
+
+use super::prompt::{Ask, Item};
+use super::prompt_actions::Doing;
+use super::{App, Effect};
+
+impl App {
+    /// `h` in an exercise: the note of a known error, then the rungs, one more than before.
+    pub(super) fn next_hint(&mut self) {
+        let lang = self.look.lang;
+        let Some(sitting) = &self.sitting else { return };
+        let (id, all) = (sitting.exercise.id.clone(), sitting.exercise.hints.len());
+        let before = self.progress.exercises.get(&id).map_or(0, |record| record.hint);
+        let rung = self.progress.next_hint(&id, all);
+        let mut lines = Vec::new();
+        // Whoever has not tried yet has made no error.
+        let tried = self.progress.exercises.get(&id).is_some_and(|record| record.attempts > 0);
+        if let Standing::Judged(attempt) = &sitting.standing
+            && let Some((_, note)) = attempt.verdict.note.as_ref().filter(|_| tried)
+        {
+            lines.push(Say::MistakeNote.fill(lang, &[("note", note.as_str())]));
+        }
+        lines.extend(hints(&sitting.exercise, rung, lang).iter().map(Text::letters));
+        if usize::try_from(before).is_ok_and(|before| before >= all) {
+            lines.push(self.words().text(Say::HintLast));
+        }
+        self.effects.push(Effect::Progress(id));
+        self.cache = super::view::Cache::default();
+        let last = lines.len().saturating_sub(1);
+        self.show_text(Ask::Hint, Say::HintTitle.text(lang), &lines.join("\n"));
+        if let Some(overlay) = &mut self.overlay {
+            overlay.chosen = Some(last);
+        }
+    }
+
+    /// `l`: every exercise with its state.
+    pub(super) fn ask_exercises(&mut self) {
+        let (lang, ascii) = (self.look.lang, self.look.ascii);
+        let ids = assets::exercise_ids();
+        let done = ids.iter().filter(|id| self.progress.state(id) == State::Done).count();
+        let args = [("done", done.to_string()), ("all", ids.len().to_string())];
+        let title = Say::ListTitle.fill(lang, &args);
+        let here = self.sitting.as_ref().map(|sitting| sitting.exercise.id.clone());
+        let chosen = ids.iter().position(|id| here.as_deref() == Some(*id));
+        let items = ids.iter().filter_map(|id| {
+            let of = spoken(id, lang)?.value?;
+            let (role, state) = word(self.progress.state(id));
+            let args = [("title", of.title.clone()), ("minutes", of.minutes.to_string())];
+            let about = Text::state(role, state.text(lang), ascii)
+                .and(Role::Plain, format!("  {}", Say::ListItem.fill(lang, &args)));
+            Some(Item::new(Text::plain(*id), about, Doing::Sit((*id).to_owned())))
+        });
+        let items = items.collect();
+        let label = screen::Say::NarrowLabel.text(lang);
+        self.ask_titled(Ask::Exercises, &title, Some(label), items);
+        if let Some(overlay) = &mut self.overlay {
+            overlay.chosen = chosen;
+        }
+    }
+
+    /// `r`: asks before the start comes back.
+    pub(super) fn ask_again(&mut self) {
+        let lang = self.look.lang;
+        if self.sitting.is_none() {
+            self.tell(Role::Unknown, self.words().text(Say::NoExercise));
+            return;
+        }
+        let say = |key: Say| Text::plain(key.text(lang));
+        let items = vec![
+            Item::new(say(Say::AgainNo), Text::default(), Doing::Nothing),
+            Item::new(say(Say::AgainYes), say(Say::AgainYesHow), Doing::Again),
+        ];
+        self.ask_titled(Ask::Again, Say::AgainTitle.text(lang), None, items);
+    }
+
+    /// `s`: the solution, when the exercise is done.
+    pub(super) fn show_solution(&mut self) {
+        let lang = self.look.lang;
+        let Some(sitting) = &self.sitting else {
+            self.tell(Role::Unknown, self.words().text(Say::NoExercise));
+            return;
+        };
+        let id = &sitting.exercise.id;
+        if self.progress.state(id) != State::Done {
+            self.tell(Role::Unknown, self.words().text(Say::SolutionLater));
+            return;
+        }
+        let text = assets::text(&assets::path_of(id, "solution.ron")).unwrap_or_default();
+        let text = sitting.exercise.with_own_names(text);
+        self.show_text(Ask::Text, Say::SolutionTitle.text(lang), &text);
+    }
+
+    /// Leaves the exercise out, and opens the next one.
+    pub(super) fn skip(&mut self) {
+        let lang = self.look.lang;
+        let Some(id) = self.sitting.as_ref().map(|sitting| sitting.exercise.id.clone()) else {
+            self.tell(Role::Unknown, self.words().text(Say::NoExercise));
+            return;
+        };
+        if self.warned() {
+            return;
+        }
+        let record = self.progress.of(&id);
+        if record.state != State::Done {
+            record.state = State::Skipped;
+        }
+        self.effects.push(Effect::Progress(id.clone()));
+        if let Some(next) = next_after(&id, |id| self.progress.state(id)) {
+            self.sit_or_tell(next);
+        }
+        self.tell(Role::Mark, Say::WasSkipped.fill(lang, &[("id", id)]));
+    }
+
+    /// `e`: the host opens the learner's file in an editor.
+    pub(super) fn edit(&mut self) {
+        match &self.sitting {
+            Some(sitting) => self.effects.push(Effect::Edit(sitting.exercise.desk_file())),
+            None => self.tell(Role::Unknown, self.words().text(Say::NoExercise)),
+        }
+    }
+}

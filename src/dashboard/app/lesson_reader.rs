@@ -1,0 +1,248 @@
+//! Shows a chapter beside the run: opens on its text, asks a question before an event occurs, and
+//! hides the answer until then.
+
+use crate::course::assets;
+use crate::course::chapter::Moment;
+use crate::dashboard::keymap::Words;
+use crate::dashboard::keys::{Key, Press};
+use crate::dashboard::lesson::{Reading, notes_page};
+use crate::dashboard::page_model::{Page, Role, Text, Tier};
+use crate::dashboard::screen::tier;
+use crate::kernel::{SimTime, Span};
+use crate::lab::{Mark, MarkKind};
+use crate::scenario::values::Duration;
+use crate::texts::Key as _;
+use crate::texts::dashboard::screen::Say;
+
+use super::App;
+use super::open_scenario::{Focus, Stage, short_name};
+use super::prompt::{Ask, Overlay};
+
+/// A lesson begins so long before the first thing that it tells.
+const BEFORE: Span = Span::secs(8);
+/// The chapter that tells how a cluster comes up begins where that does.
+const BIRTH: &str = "02-kumenin-haritasi";
+
+/// What is to be said when the run stands again.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Then {
+    /// Nothing: the reader went where he wanted to be.
+    #[default]
+    Nothing,
+    /// What is to be predicted.
+    Ask,
+    /// That, and what the lesson says here.
+    Tell,
+}
+
+impl Stage {
+    /// The reader sees the present moment.
+    pub(super) fn look(&mut self) {
+        self.reached = self.reached.max(self.now());
+    }
+
+    /// Where a lesson begins that does not tell how a cluster comes up, for who plays from the very
+    /// beginning.
+    pub(super) fn prologue(&self) -> Option<SimTime> {
+        let (lesson, scenario) = (self.lesson.as_ref()?, short_name(&self.name));
+        let own = |moment: &Moment| moment.scenario == scenario;
+        let tells = lesson.passages.iter().any(|told| told.moment.as_ref().is_some_and(own));
+        let to = self.beginning();
+        (tells && self.now() == SimTime::ZERO && to > SimTime::ZERO).then_some(to)
+    }
+
+    /// What the chapter says at the cursor.
+    pub(super) fn read<T>(
+        &self,
+        words: Words<'_>,
+        take: impl FnOnce(Reading<'_>) -> T,
+    ) -> Option<T> {
+        let lesson = self.lesson.as_ref()?;
+        let marks = self.marks();
+        let forked = self.current > 0 && self.branches[self.current].given.is_none();
+        let original = self.branches[0].timeline.marks();
+        Some(take(Reading {
+            lesson,
+            scenario: short_name(&self.name),
+            bookmarks: &self.timeline().run().plan().bookmarks,
+            marks: &marks,
+            original: forked.then_some(original.as_slice()),
+            now: self.now(),
+            // What an exercise asks is not told to who has only been there.
+            reached: if self.asks { SimTime::ZERO } else { self.reached },
+            secret: self.secret,
+            bets: &self.bets,
+            words,
+        }))
+    }
+
+    /// The lesson's panel: the chapter, else the scenario's own notes.
+    pub(super) fn lesson_page(&self, words: Words<'_>) -> Page {
+        self.read(words, |reading| reading.page()).unwrap_or_else(|| {
+            let plan = self.timeline().run().plan();
+            // Notes of the reader's own are no secret.
+            let ours = assets::text(&self.name).is_some();
+            let all = self.timeline().known().bookmarks().len() == plan.bookmarks.len();
+            let seen = all && self.marks().iter().all(|mark| mark.at <= self.reached);
+            let seen = seen && !self.asks;
+            notes_page(&plan.title, &plan.notes, seen || !ours, words)
+        })
+    }
+
+    /// The marks that may be named: while something is to be guessed, not those ahead; while an
+    /// exercise asks, none but the reader's own.
+    pub(super) fn told_marks(&self) -> Vec<Mark> {
+        let mut marks = self.marks();
+        let own = |mark: &Mark| matches!(mark.kind, MarkKind::Own | MarkKind::Action);
+        let seen = |mark: &Mark| !self.asks && mark.at <= self.reached;
+        // A lesson asks when a moment that nobody planned will come, however its scenario was opened.
+        let is_asked = |mark: &Mark| {
+            let mut all = self.timeline().run().plan().bookmarks.iter();
+            self.lesson.is_some()
+                && all.any(|own| own.first.is_some() && own.name.value == mark.name)
+        };
+        marks.retain(|mark| !self.secret && !is_asked(mark) || own(mark) || seen(mark));
+        marks
+    }
+
+    /// Just before the first thing that the chapter tells; the cluster stands by then.
+    fn beginning(&self) -> SimTime {
+        let birth = self.lesson.as_ref().is_some_and(|lesson| lesson.head.id == BIRTH);
+        let first = self.marks().first().map_or(SimTime::ZERO, |mark| mark.at);
+        if birth || first.as_nanos() < 3 * BEFORE.as_nanos() {
+            return SimTime::ZERO;
+        }
+        SimTime::ZERO + Span::nanos(first.as_nanos() - BEFORE.as_nanos())
+    }
+}
+
+impl App {
+    /// A chapter was opened: its text comes first, and one key begins it.
+    pub(super) fn begin_reading(&mut self) {
+        let Some(stage) = &mut self.stage else { return };
+        (stage.reads, stage.secret) = (true, true);
+        stage.focus = Focus::Lesson;
+        let at = stage.beginning();
+        stage.go(at);
+    }
+
+    /// Whether the text and the picture have no room beside each other.
+    fn is_narrow(&self) -> bool {
+        tier(self.look.size) < Tier::Wide
+    }
+
+    /// Who plays on a narrow screen wants to see it.
+    pub(super) fn look_at_run(&mut self) {
+        let narrow = self.is_narrow();
+        let reads =
+            |stage: &&mut Box<Stage>| narrow && matches!(stage.focus, Focus::Lesson | Focus::Task);
+        if let Some(stage) = self.stage.as_mut().filter(reads) {
+            stage.focus = Focus::Main;
+        }
+    }
+
+    /// The run has come to stand: what is to be predicted is asked before it happens, and on a narrow
+    /// screen the beginning of what the chapter says stands under the picture. True when something
+    /// was said.
+    pub(super) fn tell_where_it_stands(&mut self) -> bool {
+        let working = self.sitting.is_some();
+        let Some(stage) = &mut self.stage else { return false };
+        if stage.playing || stage.is_chasing() || stage.then == Then::Nothing {
+            return false;
+        }
+        stage.look();
+        let then = std::mem::take(&mut stage.then);
+        // Who reads the lesson sees there what it asks and says.
+        let reads = stage.focus == Focus::Lesson;
+        if working || reads || self.overlay.is_some() {
+            return false;
+        }
+        let unasked = self.bet_due().filter(|name| {
+            let stage = self.stage.as_mut();
+            stage.is_some_and(|stage| stage.asked.insert(name.clone()))
+        });
+        match unasked {
+            Some(name) => {
+                self.ask_bet(&name);
+                true
+            }
+            None => then == Then::Tell && self.tell_passage(),
+        }
+    }
+
+    fn tell_passage(&mut self) -> bool {
+        let (words, narrow) = (self.words(), self.is_narrow());
+        let stage = self.stage.as_ref().filter(|_| narrow);
+        let told = stage.and_then(|stage| {
+            stage.read(words, |reading| {
+                let parts = [reading.came(), reading.in_short()].into_iter().flatten();
+                parts.collect::<Vec<_>>().join(" ")
+            })
+        });
+        let Some(text) = told.filter(|text| !text.is_empty()) else { return false };
+        let text = words.fill(Say::LessonMore, &[("text", text)]);
+        self.tell(Role::Mark, text);
+        true
+    }
+
+    /// The question that waits for a prediction at the cursor.
+    pub(super) fn bet_due(&self) -> Option<String> {
+        let stage = self.stage.as_ref().filter(|_| self.sitting.is_none())?;
+        stage.read(self.words(), |reading| reading.question())?.map(|question| question.name)
+    }
+
+    pub(super) fn ask_bet(&mut self, name: &str) {
+        let (lang, words) = (self.look.lang, self.words());
+        let read = |stage: &Stage| {
+            stage.read(words, |reading| Some((reading.question()?, reading.came())))?
+        };
+        let Some((question, came)) = self.stage.as_deref().and_then(read) else { return };
+        if question.name != name {
+            return;
+        }
+        let mut text: Vec<Text> =
+            came.map(|came| Text::new(Role::Strong, came)).into_iter().collect();
+        text.push(Text::plain(question.text(lang)));
+        text.push(Text::new(Role::Faint, words.text(Say::BetOr)));
+        let (title, label) = (Say::BetHead.text(lang), Say::BetLabel.text(lang));
+        self.ask_titled(Ask::Bet(question.name), title, Some(label), Vec::new());
+        if let Some(overlay) = &mut self.overlay {
+            overlay.text = text;
+        }
+    }
+
+    /// A key that writes no time leaves the question and does what it always does; false where it
+    /// belongs to the question.
+    pub(super) fn passes_bet(&mut self, press: Press) -> bool {
+        let asks =
+            |overlay: &Overlay| matches!(overlay.ask, Ask::Bet(_)) && overlay.typed.is_empty();
+        let writes = press.typed().is_some_and(|letter| letter.is_ascii_digit());
+        let leaves = matches!(press.key, Key::Esc | Key::Backspace);
+        if writes || leaves || !self.overlay.as_ref().is_some_and(asks) {
+            return false;
+        }
+        self.overlay = None;
+        // An empty answer is none: the run goes on.
+        if press.key == Key::Enter {
+            self.play()
+        } else {
+            self.press(press)
+        }
+        true
+    }
+
+    /// A prediction was written: now it is played.
+    ///
+    /// Errors: it is no time.
+    pub(super) fn bet(&mut self, name: &str, typed: &str) -> Result<(), String> {
+        let number = typed.trim().replace(',', ".");
+        let span = number.parse::<Duration>().or_else(|_| format!("{number}s").parse());
+        let span = span.map_err(|_| Say::BetWrong.text(self.look.lang).to_owned())?;
+        if let Some(stage) = &mut self.stage {
+            stage.bets.insert(name.to_owned(), span.0);
+            stage.play();
+        }
+        self.look_at_run();
+        Ok(())
+    }
+}

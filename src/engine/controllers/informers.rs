@@ -1,0 +1,386 @@
+//! The controller manager's shared informers, one per kind, with indexes so that a sync need not
+//! scan all pods.
+//!
+//! Source: kubernetes/client-go:informers/factory.go (`SharedInformerFactory`).
+
+mod queries;
+
+use std::sync::Arc;
+
+use crate::api::{
+    ConfigMap, ControllerRevision, CronJob, DaemonSet, Deployment, EndpointSlice,
+    HorizontalPodAutoscaler, Job, Kind, Labels, Lease, Namespace, Node, Object, ObjectKey,
+    OwnerReference, PersistentVolume, PersistentVolumeClaim, Pod, PodDisruptionBudget, ReplicaSet,
+    ReplicationController, Resource, ResourceQuota, Secret, Service, ServiceAccount, StatefulSet,
+    StorageClass, Str, Uid, VolumeAttachment,
+};
+use crate::client::{ApiClient, Feed, IndexId, IndexKey, Informer, InformerId};
+use crate::kernel::{OrderedMap, OrderedSet};
+use crate::wire::Cx;
+
+use super::metadata_cache::{Others, informer_of};
+use super::pod_counts::{PodCounts, shared_labels};
+use super::pods_by_pvc::ClaimUsers;
+
+pub use super::cache_event::{Change, Sides};
+pub use super::pod_counts::Selects;
+
+/// Index of every kind: the uid of the managing controller.
+const BY_CONTROLLER: IndexId = IndexId(0);
+/// Index of every kind: the namespace, for objects without a managing controller.
+const ORPHANS: IndexId = IndexId(1);
+/// Index of pods: the node.
+const BY_NODE: IndexId = IndexId(2);
+/// Index of pods: [`ENDED`], or else [`TERMINATING`].
+const BY_END: IndexId = IndexId(3);
+/// Index of attachments: the volume.
+const BY_VOLUME: IndexId = IndexId(2);
+
+/// Pods whose phase is Succeeded or Failed.
+const ENDED: Str = arcstr::literal!("ended");
+/// Other pods that are being deleted.
+const TERMINATING: Str = arcstr::literal!("terminating");
+
+macro_rules! caches {
+    ($($field:ident: $kind:ident,)*) => {
+        /// Whether the kind has an informer.
+        const fn has_informer(kind: Kind) -> bool {
+            matches!(kind, $(Kind::$kind)|*)
+        }
+
+        /// The informers of the kinds that the controllers act on, and what there is of others.
+        #[derive(Clone, Debug)]
+        pub struct Caches {
+            $($field: Informer<$kind>,)*
+            others: Others,
+            /// Pods by namespace and shared labels; changes only when a pod comes, goes or is relabelled.
+            label_groups: OrderedMap<Str, OrderedMap<Labels, OrderedSet<Str>>>,
+            /// How many pods each controller object has.
+            pod_counts: PodCounts,
+            /// Pods by the claims that they name.
+            claim_users: ClaimUsers,
+            /// Objects by owners, as far as the informers' indexes do not hold them: by those that
+            /// are not their managing controller, and all objects of the other kinds.
+            further_owners: OrderedMap<Uid, OrderedSet<(Kind, ObjectKey)>>,
+        }
+
+        impl Caches {
+            /// Empty caches.
+            #[must_use]
+            pub fn new() -> Self {
+                let others = Kind::ALL.into_iter().filter(|kind| is_followed(*kind));
+                let mut caches = Caches {
+                    $($field: informer(),)*
+                    others: Others::new(others),
+                    label_groups: OrderedMap::new(),
+                    pod_counts: PodCounts::default(),
+                    claim_users: ClaimUsers::default(),
+                    further_owners: OrderedMap::new(),
+                };
+                caches.pods = informer().index(node_key).index(end_key);
+                caches.attachments = informer().index(volume_key);
+                caches
+            }
+
+            /// Asks the client to fill them and to keep them filled.
+            pub fn inform<T: Clone + std::fmt::Debug>(
+                &self,
+                cx: &mut Cx<'_>,
+                client: &mut ApiClient<T>,
+            ) {
+                $(client.inform(cx, &self.$field);)*
+                self.others.follow(cx, client);
+            }
+
+            /// Whether every first list has arrived.
+            #[must_use]
+            pub fn have_synced(&self) -> bool {
+                self.others.have_synced() $(&& self.$field.has_synced())*
+            }
+
+            /// Takes in what the client brought and shows each difference to `each`.
+            pub fn apply(
+                &mut self,
+                id: InformerId,
+                feed: Feed,
+                each: &mut dyn FnMut(&Caches, &Change),
+            ) {
+                $(if id == self.$field.id() {
+                    for delta in self.$field.apply(feed) {
+                        let change = Change {
+                            old: delta.old.map(Resource::into_object),
+                            new: delta.new.map(Resource::into_object),
+                        };
+                        self.index(&change);
+                        each(self, &change);
+                    }
+                    return;
+                })*
+                for change in self.others.apply(id, feed) {
+                    self.index(&change);
+                    each(self, &change);
+                }
+            }
+
+            /// Shows every object as if it were new.
+            pub fn each(&self, each: &mut dyn FnMut(&Change)) {
+                $(for object in self.$field.lister().iter() {
+                    let new = Some(object.clone().into_object());
+                    each(&Change { old: None, new });
+                })*
+                for object in self.others.iter() {
+                    each(&Change { old: None, new: Some(object.clone()) });
+                }
+            }
+
+            /// The object called `key`, of any kind.
+            #[must_use]
+            pub fn object(&self, kind: Kind, key: &ObjectKey) -> Option<Object> {
+                $(if kind == Kind::$kind {
+                    return self.$field.get(key).cloned().map(Resource::into_object);
+                })*
+                self.others.get(kind, key).cloned()
+            }
+
+            /// The objects of one kind in a namespace.
+            #[must_use]
+            pub fn objects_in(&self, kind: Kind, namespace: &str) -> Vec<Object> {
+                $(if kind == Kind::$kind {
+                    let all = self.in_namespace::<$kind>(namespace);
+                    return all.cloned().map(Resource::into_object).collect();
+                })*
+                let inside = |it: &&Object| it.kind() == kind && it.meta().namespace == namespace;
+                self.others.iter().filter(inside).cloned().collect()
+            }
+
+            /// Where the object with this identity is; goes through all objects of its kind.
+            #[must_use]
+            pub fn find(&self, kind: Kind, uid: Uid) -> Option<ObjectKey> {
+                $(if kind == Kind::$kind {
+                    let mut all = self.$field.lister().iter();
+                    return all.find(|it| it.metadata.uid == uid).map(|it| it.key());
+                })*
+                let mut all = self.others.iter();
+                all.find(|it| it.kind() == kind && it.meta().uid == uid).map(Object::key)
+            }
+
+            /// Everything that `uid` owns, as its controller or not; found as it is asked for.
+            pub fn dependents(&self, uid: Uid) -> impl Iterator<Item = Object> {
+                let further = self.further_owners.get(&uid).into_iter().flatten();
+                let further = further.filter_map(|(kind, key)| self.object(*kind, key));
+                std::iter::empty()
+                    $(.chain(
+                        self.controlled_by::<$kind>(uid).cloned().map(Resource::into_object)
+                    ))*
+                    .chain(further)
+            }
+
+            /// How many objects `uid` owns.
+            #[must_use]
+            pub fn count_dependents(&self, uid: Uid) -> usize {
+                let further = self.further_owners.get(&uid).map_or(0, OrderedSet::len);
+                further $(+ self.count_controlled_by::<$kind>(uid))*
+            }
+        }
+
+        $(impl Cached for $kind {
+            fn cache(caches: &Caches) -> &Informer<Self> { &caches.$field }
+        })*
+    };
+}
+
+caches! {
+    namespaces: Namespace,
+    nodes: Node,
+    pods: Pod,
+    replica_sets: ReplicaSet,
+    deployments: Deployment,
+    services: Service,
+    endpoint_slices: EndpointSlice,
+    leases: Lease,
+    config_maps: ConfigMap,
+    secrets: Secret,
+    autoscalers: HorizontalPodAutoscaler,
+    service_accounts: ServiceAccount,
+    stateful_sets: StatefulSet,
+    daemon_sets: DaemonSet,
+    controller_revisions: ControllerRevision,
+    claims: PersistentVolumeClaim,
+    volumes: PersistentVolume,
+    storage_classes: StorageClass,
+    attachments: VolumeAttachment,
+    jobs: Job,
+    cron_jobs: CronJob,
+    replication_controllers: ReplicationController,
+    budgets: PodDisruptionBudget,
+    quotas: ResourceQuota,
+}
+
+/// A kind that the manager has a cache of.
+pub trait Cached: Resource {
+    /// Its cache.
+    fn cache(caches: &Caches) -> &Informer<Self>;
+}
+
+/// Whether the objects of a kind without an informer are kept: all but Events, which own nothing and
+/// are owned by nobody.
+///
+/// Source: kubernetes/kubernetes:pkg/controller/garbagecollector/graph_builder.go
+/// `DefaultIgnoredResources`.
+fn is_followed(kind: Kind) -> bool {
+    !has_informer(kind) && kind != Kind::Event && !UNWATCHED.contains(&kind)
+}
+
+/// Kinds that nobody makes here but people.
+///
+/// Simplified: upstream's garbage collector watches them, too; here they stay when their owner or their
+/// namespace goes. The rules that taint devices are watched from the first claim to a device on.
+const UNWATCHED: &[Kind] = &[
+    Kind::ClusterTrustBundle,
+    Kind::DeviceTaintRule,
+    Kind::PodCertificateRequest,
+    Kind::StorageVersionMigration,
+];
+
+/// An informer with the indexes that every kind has.
+fn informer<R: Resource>() -> Informer<R> {
+    Informer::new(informer_of(R::KIND)).index(controller_key).index(orphan_key)
+}
+
+fn controller_key<R: Resource>(object: &R) -> Option<IndexKey> {
+    object.meta().controller().map(|owner| IndexKey::Uid(owner.uid))
+}
+
+fn orphan_key<R: Resource>(object: &R) -> Option<IndexKey> {
+    let meta = object.meta();
+    meta.controller().is_none().then(|| IndexKey::Name(meta.namespace.clone()))
+}
+
+fn node_key(pod: &Pod) -> Option<IndexKey> {
+    (!pod.spec.node_name.is_empty()).then(|| IndexKey::Name(pod.spec.node_name.clone()))
+}
+
+fn end_key(pod: &Pod) -> Option<IndexKey> {
+    if pod.is_terminal() {
+        return Some(IndexKey::Name(ENDED));
+    }
+    pod.metadata.is_terminating().then_some(IndexKey::Name(TERMINATING))
+}
+
+fn volume_key(attachment: &VolumeAttachment) -> Option<IndexKey> {
+    Some(IndexKey::Name(attachment.spec.source.persistent_volume_name.clone()))
+}
+
+impl Default for Caches {
+    fn default() -> Self {
+        Caches::new()
+    }
+}
+
+impl Caches {
+    /// Begins to follow the custom kinds whose definitions were seen since the last time.
+    pub fn follow_found<T: Clone + std::fmt::Debug>(
+        &mut self,
+        cx: &mut Cx<'_>,
+        client: &mut ApiClient<T>,
+    ) {
+        self.others.follow_found(cx, client);
+    }
+
+    /// The objects of the kind that `definition` brings, if it is a definition.
+    pub fn defined_by<'a>(&'a self, definition: &'a Object) -> impl Iterator<Item = &'a Object> {
+        let stored = if let Object::Stored(stored) = definition { Some(stored) } else { None };
+        let definition = stored.and_then(|stored| stored.definition());
+        definition.into_iter().flat_map(|definition| {
+            self.others.iter().filter(move |object| definition.is_of(object.kind()))
+        })
+    }
+
+    /// All objects of a kind without an informer of its own.
+    pub fn all_stored(&self, kind: Kind) -> impl Iterator<Item = &Object> {
+        self.others.of_kind(kind)
+    }
+
+    /// The custom kinds that there are.
+    pub fn custom_kinds(&self) -> impl Iterator<Item = Kind> {
+        self.others.custom_kinds()
+    }
+
+    /// The kind as it is served: a reference knows only the name of a custom one. None: there is no
+    /// such kind.
+    #[must_use]
+    pub fn served(&self, kind: Kind) -> Option<Kind> {
+        if matches!(kind, Kind::Custom(_)) {
+            return self.custom_kinds().find(|known| *known == kind);
+        }
+        Some(kind)
+    }
+
+    /// The number under which news of `kind` come, if anybody listens.
+    #[cfg(test)]
+    pub(super) fn number_of(&self, kind: Kind) -> Option<InformerId> {
+        if has_informer(kind) { Some(informer_of(kind)) } else { self.others.number_of(kind) }
+    }
+
+    /// Forgets everything, as a process that died.
+    pub fn crash(&mut self) {
+        *self = Caches::new();
+    }
+
+    /// Keeps what the informers' own indexes do not hold.
+    fn index(&mut self, change: &Change) {
+        if let Some((old, new)) = change.of::<Pod>() {
+            self.index_labels(old, new);
+            self.pod_counts.change(old, new);
+            self.claim_users.change(old.map(AsRef::as_ref), new.map(AsRef::as_ref));
+        }
+        if let (Some(old), Some(new)) = (&change.old, &change.new)
+            && old.meta().owner_references == new.meta().owner_references
+        {
+            return;
+        }
+        let indexed = has_informer(change.kind());
+        let further = |object: Option<&Object>| -> Vec<OwnerReference> {
+            let owners = object.map_or(&[][..], |object| &object.meta().owner_references);
+            owners.iter().filter(|owner| !(indexed && owner.controller)).cloned().collect()
+        };
+        let (before, after) = (further(change.old.as_ref()), further(change.new.as_ref()));
+        if before == after {
+            return;
+        }
+        let item = (change.kind(), change.key());
+        for owner in before {
+            if let Some(items) = self.further_owners.get_mut(&owner.uid) {
+                items.remove(&item);
+                if items.is_empty() {
+                    self.further_owners.remove(&owner.uid);
+                }
+            }
+        }
+        for owner in after {
+            self.further_owners.entry(owner.uid).or_default().insert(item.clone());
+        }
+    }
+
+    fn index_labels(&mut self, old: Option<&Arc<Pod>>, new: Option<&Arc<Pod>>) {
+        let (before, after) = (old.map(|pod| &pod.metadata), new.map(|pod| &pod.metadata));
+        let (before, after) = (before.map(|meta| &meta.labels), after.map(|meta| &meta.labels));
+        if before == after {
+            return;
+        }
+        let (before, after) = (before.map(shared_labels), after.map(shared_labels));
+        let Some(ObjectKey { namespace, name }) = new.or(old).map(|pod| pod.key()) else { return };
+        let groups = self.label_groups.entry(namespace).or_default();
+        if let Some(before) = before
+            && let Some(names) = groups.get_mut(&before)
+        {
+            names.remove(&name);
+            if names.is_empty() {
+                groups.remove(&before);
+            }
+        }
+        if let Some(after) = after {
+            groups.entry(after).or_default().insert(name);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+//! Treats ReplicaSets and ReplicationControllers alike: they differ only in their selector.
+//!
+//! Source: kubernetes/kubernetes:pkg/controller/replication/conversion.go.
+
+use std::sync::Arc;
+
+use crate::api::deployment::ReplicaSetSpec;
+use crate::api::{LabelSelector, Object, ReplicaSet, ReplicationController};
+
+use super::super::config::Config;
+use super::super::informers::Cached;
+
+/// A kind whose objects keep a number of equal pods.
+pub trait Replicated: Cached {
+    /// The name of its controller.
+    const CONTROLLER: &'static str;
+    /// The name under which its controller records Events.
+    const EVENT_SOURCE: &'static str;
+    /// How many are worked on at once.
+    fn workers(config: &Config) -> u32;
+    /// As a ReplicaSet.
+    fn as_set(this: &Arc<Self>) -> Arc<ReplicaSet>;
+    /// Back again, to write its status.
+    fn of_set(set: ReplicaSet) -> Object;
+}
+
+impl Replicated for ReplicaSet {
+    const CONTROLLER: &'static str = "replicaset-controller";
+    const EVENT_SOURCE: &'static str = Self::CONTROLLER;
+
+    fn workers(config: &Config) -> u32 {
+        config.concurrent_replicaset_syncs
+    }
+
+    fn as_set(this: &Arc<Self>) -> Arc<ReplicaSet> {
+        this.clone()
+    }
+
+    fn of_set(set: ReplicaSet) -> Object {
+        set.into()
+    }
+}
+
+impl Replicated for ReplicationController {
+    const CONTROLLER: &'static str = "replicationcontroller-controller";
+    const EVENT_SOURCE: &'static str = "replication-controller";
+
+    fn workers(config: &Config) -> u32 {
+        config.concurrent_rc_syncs
+    }
+
+    fn as_set(this: &Arc<Self>) -> Arc<ReplicaSet> {
+        let spec = ReplicaSetSpec {
+            replicas: this.spec.replicas,
+            min_ready_seconds: this.spec.min_ready_seconds,
+            selector: LabelSelector::of(this.spec.selector.clone()),
+            template: this.spec.template.clone(),
+        };
+        let (metadata, status) = (this.metadata.clone(), this.status.clone());
+        Arc::new(ReplicaSet { metadata, spec, status })
+    }
+
+    fn of_set(set: ReplicaSet) -> Object {
+        let mut controller = ReplicationController { metadata: set.metadata, ..Self::default() };
+        controller.spec.replicas = set.spec.replicas;
+        controller.spec.min_ready_seconds = set.spec.min_ready_seconds;
+        controller.spec.selector = set.spec.selector.match_labels;
+        controller.spec.template = set.spec.template;
+        controller.status = set.status;
+        controller.into()
+    }
+}

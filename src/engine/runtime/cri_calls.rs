@@ -1,0 +1,333 @@
+//! Handles each Container Runtime Interface (CRI) call.
+
+use std::sync::Arc;
+
+use crate::api::{Container, Pod, PodSpec, Str};
+use crate::kernel::{Shared, SimTime, Span, Ticket};
+use crate::wire::Cx;
+use crate::wire::cri::{
+    ContainerId, ContainerIndex, ContainerInfo, CriCall, RunState, RuntimeReply, SandboxId,
+    SandboxInfo,
+};
+use crate::wire::metrics::{ContainerSample, PodSample};
+use crate::wire::observer_notes::RequestLost;
+use crate::wire::runtime::{RuntimeIn, RuntimeTimer};
+use crate::wire::traffic::TrafficIn;
+
+use super::Runtime;
+use super::process::{End, Process};
+use super::shell;
+
+/// Exit code of a process that SIGKILL ended: 128 + 9.
+pub(super) const SIGKILLED: i32 = 137;
+
+impl Runtime {
+    pub(super) fn call(&mut self, cx: &mut Cx<'_>, call: CriCall) {
+        if !self.daemon_up {
+            self.reply(cx, self.config.call, RuntimeReply::Unavailable);
+            return;
+        }
+        match call {
+            CriCall::RunPodSandbox(pod) => self.run_sandbox(cx, pod),
+            CriCall::StopPodSandbox(sandbox) => self.stop_sandbox(cx, sandbox),
+            CriCall::RemovePodSandbox(sandbox) => self.remove_sandbox(sandbox),
+            CriCall::ImageStatus { pod, index, image } => {
+                self.image_status(cx, (pod, index), &image)
+            }
+            CriCall::PullImage { pod, index, image } => self.pull_image(cx, (pod, index), image),
+            CriCall::CreateContainer { sandbox, index, attempt, given } => {
+                if let Some(given) = given {
+                    self.give(sandbox, index, &given);
+                }
+                self.create_container(cx, sandbox, index, attempt);
+            }
+            CriCall::StartContainer(container) => self.start_container(cx, container),
+            CriCall::StopContainer { container, timeout } => {
+                self.stop_container(cx, container, timeout);
+            }
+            CriCall::RemoveContainer(container) => self.remove_container(container),
+            CriCall::UpdateContainerResources { sandbox, spec, now } => {
+                self.resize(cx, sandbox, (&spec, &now));
+            }
+            CriCall::Probe { container, probe, timeout } => {
+                self.probe(cx, container, (probe, timeout));
+            }
+            CriCall::RunHook { container, hook, timeout } => {
+                self.run_hook(cx, container, (hook, timeout));
+            }
+            CriCall::ListPodSandbox => self.list(cx),
+            CriCall::ListPodSandboxStats => self.stats(cx),
+            CriCall::NodeUse { clean } => self.node_use(cx, clean),
+        }
+    }
+
+    fn run_sandbox(&mut self, cx: &mut Cx<'_>, pod: Arc<Pod>) {
+        let uid = pod.metadata.uid;
+        // Without a free address nothing is answered; the kubelet asks again. It cannot happen
+        // while a node takes at most 110 pods.
+        if let Some((sandbox, ip)) = self.new_sandbox(pod) {
+            let reply = RuntimeReply::Sandbox { pod: uid, sandbox, ip };
+            self.reply(cx, self.config.run_sandbox, reply);
+        }
+    }
+
+    fn stop_sandbox(&mut self, cx: &mut Cx<'_>, id: SandboxId) {
+        let Some(sandbox) = self.sandboxes.get_mut(&id) else { return };
+        sandbox.ready = false;
+        // Its directories go with it.
+        sandbox.volumes.clear();
+        sandbox.in_memory.clear();
+        let pod = sandbox.pod.metadata.uid;
+        for container in sandbox.containers.clone() {
+            let end = End { at: cx.now(), code: SIGKILLED, oom: false };
+            self.end_process(cx, container, end);
+            // What it wrote beside its volumes goes with the pod.
+            if let Some(process) = self.containers.get_mut(&container) {
+                (process.disk, process.files) = (0, 0);
+            }
+        }
+        let reply = RuntimeReply::SandboxStopped { pod, sandbox: id };
+        self.reply(cx, self.config.stop_sandbox, reply);
+    }
+
+    fn remove_sandbox(&mut self, id: SandboxId) {
+        if let Some(sandbox) = self.sandboxes.remove(&id) {
+            for container in &sandbox.containers {
+                self.containers.remove(container);
+            }
+        }
+    }
+
+    /// A container gets its environment: from now on the sandbox knows it with its values.
+    fn give(&mut self, id: SandboxId, index: ContainerIndex, given: &Container) {
+        let Some(sandbox) = self.sandboxes.get_mut(&id) else { return };
+        let spec = sandbox.pod.spec.with_container(usize::from(index.0), given.clone()).into();
+        sandbox.pod = Arc::new(Pod { spec, ..(*sandbox.pod).clone() });
+    }
+
+    fn create_container(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: SandboxId,
+        index: ContainerIndex,
+        attempt: u32,
+    ) {
+        let Some(pod) = self.sandboxes.get(&id).map(|sandbox| sandbox.pod.clone()) else { return };
+        let Some(spec) = index.of(&pod.spec) else { return };
+        let is_proven = self.proven.has(&pod, index);
+        let (model, played) = if is_proven && super::proven::is_guessed_to_fail(&pod, index) {
+            (self.plain_model(&pod, index), None)
+        } else {
+            self.model_of(&pod, index, &spec.image)
+        };
+        let container = ContainerId(self.next_id());
+        let place = (pod.metadata.uid, id, index);
+        let bounded = spec.bounded_by(&pod.spec);
+        let mut process = Process::new(place, attempt, model, (&bounded, self.machine.cpu_milli));
+        if is_proven {
+            process.prove();
+        }
+        let left = self.sandboxes.get(&id).map_or(0, |sandbox| sandbox.left_in_memory(index));
+        process.memory = process.memory.saturating_add(left);
+        if played.as_ref().is_some_and(|course| course.in_vain.is_some()) {
+            self.asking.insert(container);
+            process.links = Some(self.rules.clone());
+        }
+        process.played = played;
+        self.containers.insert(container, Shared::new(process));
+        if let Some(sandbox) = self.sandboxes.get_mut(&id) {
+            sandbox.containers.push(container);
+        }
+        let reply = RuntimeReply::Created { pod: pod.metadata.uid, index, container };
+        self.reply(cx, self.config.create_container, reply);
+    }
+
+    fn start_container(&mut self, cx: &mut Cx<'_>, id: ContainerId) {
+        let Some(process) = self.containers.get_mut(&id) else { return };
+        let since = cx.now() + self.config.start_container;
+        process.run(since);
+        let pod = process.pod;
+        self.bind(id);
+        self.plan_end(cx, id, since);
+        self.tell_whom_it_asks(cx, id);
+        // What it asks for may have come since it was made.
+        if self.asking.contains(&id) && !self.still_asks(cx, id) {
+            self.asking.remove(&id);
+        }
+        self.weigh(cx);
+        self.tell_proxy(cx, id, true);
+        self.begin_informers(cx, id, false);
+        let error = self.start_error(id);
+        let reply = RuntimeReply::Started { pod, container: id, error };
+        self.reply(cx, self.config.start_container, reply);
+    }
+
+    /// What containerd says of a container whose program is not there; empty for any other.
+    ///
+    /// Source: opencontainers/runc:libcontainer/{process_linux,standard_init_linux}.go.
+    fn start_error(&self, id: ContainerId) -> Str {
+        let Some(process) = self.containers.get(&id) else { return Str::new() };
+        if process.played.as_ref().is_none_or(|course| course.starts) {
+            return Str::new();
+        }
+        let pod = self.sandboxes.get(&process.sandbox).map(|own| &own.pod.spec);
+        let own = pod.and_then(|spec| process.index.of(spec));
+        let words = own.map(|own| own.command.iter().chain(&own.args));
+        let program = words.and_then(|mut words| words.next()).cloned().unwrap_or_default();
+        let is_barred = pod.is_some_and(|spec| shell::is_barred((spec, process.index), &program));
+        let why = if is_barred {
+            "permission denied".to_owned()
+        } else if program.contains('/') {
+            format!("stat {program}: no such file or directory")
+        } else {
+            "executable file not found in $PATH".to_owned()
+        };
+        Str::from(format!(
+            "failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: error during container init: exec: \"{program}\": {why}"
+        ))
+    }
+
+    fn stop_container(&mut self, cx: &mut Cx<'_>, id: ContainerId, timeout: Span) {
+        let now = cx.now();
+        let Some(process) = self.containers.get_mut(&id) else { return };
+        match process.state {
+            RunState::Exited { .. } => return,
+            RunState::Created => {
+                self.end_process(cx, id, End { at: now, code: 0, oom: false });
+                return;
+            }
+            RunState::Running { .. } => {}
+        }
+        process.terminating = true;
+        let model = &process.model;
+        let obeys = !process.hangs && !model.ignores_sigterm && model.stops_after <= timeout;
+        let end = if obeys {
+            End { at: now + model.stops_after, code: model.stop_code, oom: false }
+        } else {
+            End { at: now + timeout, code: SIGKILLED, oom: false }
+        };
+        // A second call can only shorten the wait.
+        if process.end.is_none_or(|known| end.at < known.at) {
+            self.schedule_end(cx, id, end);
+        }
+    }
+
+    pub(super) fn schedule_end(&mut self, cx: &mut Cx<'_>, id: ContainerId, end: End) {
+        if let Some(process) = self.containers.get_mut(&id) {
+            process.end = Some(end);
+            let wait = end.at.since(cx.now());
+            process
+                .exit
+                .arm(cx, wait, |ticket| RuntimeIn::Timer(RuntimeTimer::Exit(id, ticket)).into());
+        }
+    }
+
+    /// The timer of a process rings.
+    pub(super) fn process_ends(&mut self, cx: &mut Cx<'_>, id: ContainerId, ticket: Ticket) {
+        let Some(process) = self.containers.get_mut(&id) else { return };
+        if process.exit.rings(ticket)
+            && let Some(end) = process.end
+        {
+            self.end_process(cx, id, end);
+        }
+    }
+
+    /// A process is over: its connections are reset, and the kubelet will see it.
+    pub(super) fn end_process(&mut self, cx: &mut Cx<'_>, id: ContainerId, end: End) {
+        let Some(process) = self.containers.get_mut(&id) else { return };
+        let since = match process.state {
+            RunState::Exited { .. } => return,
+            RunState::Created => end.at,
+            RunState::Running { since } => since,
+        };
+        let state = RunState::Exited { since, at: end.at.max(since), code: end.code, oom: end.oom };
+        process.state = state;
+        process.exit.stop();
+        process.done.stop();
+        let pod = process.pod;
+        let is_own_end = |played: &&shell::Course| matches!(played.end, shell::End::Exits(_, code) if code == end.code);
+        let words = process.played.as_deref().filter(is_own_end);
+        let words = words.and_then(|played| played.last_words.clone());
+        for request in std::mem::take(&mut process.queue) {
+            let (request, client) = (request.number, request.client);
+            cx.send(client, TrafficIn::Refused { request, why: RequestLost::Refused, led: None });
+        }
+        self.tell_proxy(cx, id, false);
+        if let Some(words) = words {
+            self.announce(
+                cx,
+                RuntimeReply::LastWords { pod, container: id, code: end.code, words },
+            );
+        }
+        self.announce(cx, RuntimeReply::Changed { pod, container: id, state });
+    }
+
+    fn remove_container(&mut self, id: ContainerId) {
+        if let Some(process) = self.containers.remove(&id)
+            && let Some(sandbox) = self.sandboxes.get_mut(&process.sandbox)
+        {
+            sandbox.containers.retain(|known| *known != id);
+        }
+    }
+
+    fn list(&self, cx: &mut Cx<'_>) {
+        let list = self.sandboxes.iter().map(|(id, sandbox)| SandboxInfo {
+            id: *id,
+            pod: sandbox.pod.metadata.uid,
+            ip: sandbox.ip.clone(),
+            ready: sandbox.ready,
+            containers: sandbox.containers.iter().filter_map(|id| self.info(*id)).collect(),
+        });
+        self.reply(cx, self.config.call, RuntimeReply::List(list.collect()));
+        // Whoever asks may be a new kubelet, which was not told yet.
+        if self.told_scarce {
+            self.reply(cx, self.config.call, RuntimeReply::Scarce);
+        }
+    }
+
+    fn info(&self, id: ContainerId) -> Option<ContainerInfo> {
+        let process = self.containers.get(&id)?;
+        let Process { index, attempt, state, .. } = **process;
+        Some(ContainerInfo { id, index, attempt, state })
+    }
+
+    fn stats(&mut self, cx: &mut Cx<'_>) {
+        let now = cx.now();
+        // A terminating pod takes no share of the load of a dumped workload; autoscalers ignore it anyway.
+        let shares_load = !self.config.apps.by_owner.is_empty();
+        let counts =
+            |process: &Process| process.is_running() && !(shares_load && process.terminating);
+        let containers = &mut self.containers;
+        let samples =
+            self.sandboxes.values().filter(|sandbox| sandbox.ready).filter_map(|sandbox| {
+                let mut sample = PodSample {
+                    pod: sandbox.pod.metadata.key(),
+                    cpu_milli: 0,
+                    memory_bytes: 0,
+                    window: Span::ZERO,
+                    containers: Vec::with_capacity(sandbox.containers.len()),
+                };
+                for id in &sandbox.containers {
+                    if let Some(process) = containers.get_mut(id).filter(|known| counts(known)) {
+                        add_use(&mut sample, (process, &sandbox.pod.spec), now);
+                    }
+                }
+                (!sample.window.is_zero()).then_some(sample)
+            });
+        let samples: Arc<[PodSample]> = samples.collect();
+        self.reply(cx, self.config.call, RuntimeReply::Stats(samples));
+    }
+}
+
+/// Adds what one container used since it was last looked at.
+fn add_use(sample: &mut PodSample, (process, spec): (&mut Process, &PodSpec), now: SimTime) {
+    let (used, passed) = process.measure(now);
+    let milli = used.scaled(1000, passed.as_nanos().max(1)).as_nanos();
+    if let Some(container) = process.index.of(spec) {
+        let (name, memory_bytes) = (container.name.clone(), process.memory);
+        sample.containers.push(ContainerSample { name, cpu_milli: milli, memory_bytes });
+    }
+    sample.cpu_milli += milli;
+    sample.memory_bytes += process.memory;
+    sample.window = sample.window.max(passed);
+}

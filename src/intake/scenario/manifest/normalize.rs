@@ -1,0 +1,285 @@
+//! Normalizes a manifest to the form in which the API server stores it.
+//!
+//! Most fields of Kubernetes' own types cannot tell an empty value from one that is not there.
+
+use super::type_schemas::Type;
+use crate::scenario::syntax_tree::{Entry, Node, Value};
+
+/// Choices that may be left empty: what holds them, and their names. An empty text (of a port also 0)
+/// is the same as none, so that the default is taken, or nothing is asked for.
+///
+/// Where Kubernetes tells the two apart, it refuses the empty text, and the field does not stand here.
+///
+/// Source: kubernetes/kubernetes:pkg/apis/{apps,batch,core,resource}/v1/defaults.go; the fields with
+/// `+default` in kubernetes/api:core/v1/types.go and resource/v1/types.go; `ValidateTolerations` and
+/// `legacyValidateEvent` in kubernetes/kubernetes:pkg/apis/core/validation.
+const MAY_BE_EMPTY: &[(&[&str], &[&str])] = &[
+    (
+        &["containers", "ephemeralContainers", "initContainers"],
+        &["imagePullPolicy", "terminationMessagePolicy"],
+    ),
+    (&["Event"], &["type"]),
+    (&["exactly", "firstAvailable"], &["allocationMode"]),
+    (&["httpGet"], &["scheme"]),
+    (&["image"], &["pullPolicy"]),
+    (&["onPodConditions"], &["status"]),
+    (&["persistentVolumeClaimRetentionPolicy"], &["whenDeleted", "whenScaled"]),
+    (&["ports"], &["hostPort", "nodePort", "protocol", "targetPort"]),
+    (
+        &["spec"],
+        &[
+            "concurrencyPolicy",
+            "dnsPolicy",
+            "externalTrafficPolicy",
+            "persistentVolumeReclaimPolicy",
+            "podManagementPolicy",
+            "restartPolicy",
+            "sessionAffinity",
+            "type",
+        ],
+    ),
+    (&["strategy", "updateStrategy"], &["type"]),
+    (&["tolerations"], &["effect", "operator"]),
+];
+
+/// Takes out of an object's metadata what says nothing. An object without a namespace gets kubectl's,
+/// and one of a kind that has none loses it.
+///
+/// Source: kubernetes/cli-runtime:pkg/resource/visitor.go `SetNamespace`, `FilterNamespace`.
+pub(super) fn metadata(root: &mut Node, is_namespaced: bool) {
+    let Value::Map(entries) = &mut root.value else { return };
+    let Some(meta) = entries.iter_mut().find(|entry| entry.key == "metadata") else { return };
+    values(&mut meta.value, "metadata");
+    let Value::Map(fields) = &mut meta.value.value else { return };
+    for field in fields.iter_mut() {
+        let Value::Map(pairs) = &mut field.value.value else { continue };
+        if field.key == "labels" {
+            pairs.retain(|label| !is_null(label));
+        } else if field.key == "annotations" {
+            // kubectl reads the annotations as texts, to add its own.
+            let nulls = pairs.iter_mut().filter(|annotation| is_null(annotation));
+            nulls.for_each(|annotation| annotation.value.value = Value::Str(String::new()));
+        }
+    }
+    fields.retain(|field| match field.key.as_str() {
+        "namespace" => is_namespaced && !is_empty(&field.value.value),
+        "annotations" | "finalizers" | "labels" | "ownerReferences" => {
+            field.value.value != Value::Null
+        }
+        _ => true,
+    });
+}
+
+/// An empty choice is none, and bytes in base64 may be wrapped, as `base64` and `openssl` write them.
+pub(super) fn values(node: &mut Node, owner: &str) {
+    if let Value::Seq(items) = &mut node.value {
+        items.iter_mut().for_each(|item| values(item, owner));
+    }
+    let Value::Map(entries) = &mut node.value else { return };
+    for entry in entries {
+        let key = entry.key.as_str();
+        let value = &mut entry.value.value;
+        let bytes =
+            owner == "binaryData" || (owner, key) == ("Secret", "data") || key == "caBundle";
+        if may_be_empty(owner, key)
+            && (is_empty(value) || *value == Value::Int(0) && key.ends_with("Port"))
+        {
+            *value = Value::Null;
+        } else if let (Value::Str(text), true) = (value, bytes) {
+            text.retain(|letter| !matches!(letter, '\n' | '\r'));
+        } else {
+            values(&mut entry.value, if bytes { "binaryData" } else { key });
+        }
+    }
+}
+
+/// What Go makes of values of the type `of`: `1.0` is a whole number, since kubectl sends it as `1`; in a
+/// list `null` is the zero of its type; and a key of a map with the value `null` is not there, since
+/// `kubectl apply` removes it.
+///
+/// Source: kubernetes-sigs/yaml:yaml.go `YAMLToJSON`; kubernetes/apimachinery:pkg/api/resource/quantity.go
+/// `UnmarshalJSON`.
+pub(super) fn typed(node: &mut Node, of: &'static Type) {
+    let is_whole = matches!(of, Type::Int32 | Type::Int64 | Type::IntOrText);
+    if let (Value::Float(number), true) = (&node.value, is_whole)
+        && let Ok(whole) = number.to_string().parse()
+    {
+        node.value = Value::Int(whole);
+    }
+    if let (Value::Seq(items), Type::List(item)) = (&mut node.value, of) {
+        items.iter_mut().for_each(|own| member(own, item));
+    }
+    let Value::Map(entries) = &mut node.value else { return };
+    if matches!(of, Type::Map(_)) {
+        entries.retain(|entry| !is_null(entry));
+    }
+    for entry in entries {
+        if let Some(inner) = of.under(&entry.key) {
+            typed(&mut entry.value, inner);
+        }
+    }
+}
+
+/// The same for an item of a list.
+fn member(node: &mut Node, of: &'static Type) {
+    if node.value == Value::Null && node.id != Node::BROKEN {
+        if matches!(of, Type::Text | Type::Bytes) {
+            node.value = Value::Str(String::new());
+        } else if matches!(of, Type::Int32 | Type::Int64 | Type::Quantity) {
+            node.value = Value::Int(0);
+        }
+    }
+    typed(node, of);
+}
+
+fn is_null(entry: &Entry) -> bool {
+    entry.value.value == Value::Null && entry.value.id != Node::BROKEN
+}
+
+fn may_be_empty(owner: &str, key: &str) -> bool {
+    MAY_BE_EMPTY.iter().any(|(owners, fields)| owners.contains(&owner) && fields.contains(&key))
+}
+
+fn is_empty(value: &Value) -> bool {
+    [Value::Null, Value::Str(String::new())].contains(value)
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::api::Object;
+    use crate::scenario::diagnostic::Diagnostics;
+    use crate::scenario::source::Files;
+
+    /// The objects of a text, if nothing is wrong with it.
+    fn read(text: &str) -> Option<Vec<Object>> {
+        let (mut files, mut found) = (Files::new(), Diagnostics::new());
+        let id = files.add("a.yaml", text.to_owned());
+        let manifest = super::super::read(&files, (id, None), &mut found);
+        let objects = manifest.objects.into_iter().map(|item| item.object).collect();
+        (!found.has_errors()).then_some(objects)
+    }
+
+    /// The form of an object, with a sign where further fields of one of its parts can stand.
+    fn of(kind: &str, body: &str) -> String {
+        let version = match kind {
+            "Deployment" | "StatefulSet" => "apps/v1",
+            "Job" => "batch/v1",
+            "ResourceClaim" => "resource.k8s.io/v1",
+            "Thing" => "example.com/v1",
+            _ => "v1",
+        };
+        let pod = "containers: [{name: c, image: nginx}]";
+        let template = format!("template: {{metadata: {{labels: {{a: b}}}}, spec: {{{pod}}}}}");
+        let body = body.replace("TEMPLATE", &template).replace("POD", pod);
+        format!("{{apiVersion: {version}, kind: {kind}, {body}}}")
+    }
+
+    #[test]
+    fn an_empty_choice_is_none() {
+        let retention = "metadata: {name: a}, spec: {serviceName: a, selector: {matchLabels: {a: b}}, \
+            persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete@}, TEMPLATE}";
+        let conditions = "metadata: {name: a}, spec: {podFailurePolicy: {rules: [{action: Ignore, \
+            onPodConditions: [{type: DisruptionTarget@}]}]}, \
+            template: {spec: {restartPolicy: Never, POD}}}";
+        let claim = "metadata: {name: a}, spec: {devices: {requests: [{name: a, \
+            exactly: {deviceClassName: gpu@}}]}}";
+        for (kind, body, empty) in [
+            ("Pod", "metadata: {name: a@}, spec: {POD}", "namespace: \"\""),
+            ("Pod", "metadata: {name: a@}, spec: {POD}", "namespace: null, annotations: null"),
+            ("Thing", "metadata: {name: a@}", "namespace: null, annotations: null"),
+            ("Thing", "metadata: {name: a@}", "namespace: \"\""),
+            ("Pod", "metadata: {name: a}, spec: {POD@}", "restartPolicy: \"\", dnsPolicy: \"\""),
+            (
+                "Pod",
+                "metadata: {name: a}, spec: {tolerations: [{key: a, value: b@}], POD}",
+                "operator: \"\", effect: \"\"",
+            ),
+            (
+                "Service",
+                "metadata: {name: a}, spec: {ports: [{port: 80}]@}",
+                "type: \"\", externalTrafficPolicy: \"\", sessionAffinity: \"\"",
+            ),
+            (
+                "Service",
+                "metadata: {name: a}, spec: {type: NodePort, ports: [{port: 80@}]}",
+                "protocol: \"\", targetPort: 0, nodePort: 0",
+            ),
+            ("StatefulSet", retention, "whenScaled: \"\""),
+            ("Job", conditions, "status: \"\""),
+            ("ResourceClaim", claim, "allocationMode: \"\""),
+        ] {
+            let text = of(kind, body);
+            let without = read(&text.replace('@', ""));
+            assert!(without.as_ref().is_some_and(|objects| objects.len() == 1), "{text}");
+            assert_eq!(read(&text.replace('@', &format!(", {empty}"))), without, "{text}: {empty}");
+        }
+    }
+
+    #[test]
+    fn values_are_read_as_go_reads_them() {
+        let sized =
+            "metadata: {name: a}, spec: {replicas: @, selector: {matchLabels: {a: b}}, TEMPLATE}";
+        let pod = |fields: &str| {
+            format!(
+                "metadata: {{name: a}}, spec: {{containers: [{{name: c, image: x, {fields}}}]}}"
+            )
+        };
+        let args = pod("args: [a, @]");
+        for (kind, body, written, meant) in
+            [("Deployment", sized, "2.0", "2"), ("Pod", &args, "null", "''")]
+        {
+            let text = of(kind, body);
+            assert!(read(&text.replace('@', meant)).is_some(), "{text}");
+            assert_eq!(
+                read(&text.replace('@', written)),
+                read(&text.replace('@', meant)),
+                "{text}"
+            );
+        }
+        assert_eq!(read(&of("Deployment", sized).replace('@', "2.5")), None);
+    }
+
+    #[test]
+    fn leases_and_events_have_their_times_to_the_microsecond() {
+        let lease = |time: &str| {
+            read(&format!(
+                "{{apiVersion: coordination.k8s.io/v1, kind: Lease, metadata: {{name: a}}, \
+                spec: {{renewTime: '2026-01-01T00:00:00{time}Z'}}}}"
+            ))
+            .is_some()
+        };
+        assert_eq!([".000000", "", ".123", ".1234567"].map(lease), [true, false, false, false]);
+        let event = |series: &str| {
+            read(&format!("{{apiVersion: events.k8s.io/v1, kind: Event, metadata: {{name: a}}, type: Normal, \
+                eventTime: '2026-01-01T00:00:00.000000Z', reportingController: a.b/c, reportingInstance: c, \
+                action: Look, reason: Seen, regarding: {{kind: Node, name: n1}}, {series}}}")).is_some()
+        };
+        let whole = "series: {count: 2, lastObservedTime: '2026-01-01T00:01:00.000000Z'}";
+        assert_eq!(
+            ["", whole, "series: {count: 2}", "deprecatedCount: 2"].map(event),
+            [true, true, false, false]
+        );
+    }
+
+    #[test]
+    fn a_choice_that_must_be_made_is_not_empty() {
+        for (kind, body) in [
+            ("Node", "metadata: {name: a}, spec: {taints: [{key: a, effect: @}]}"),
+            (
+                "Deployment",
+                "metadata: {name: a}, spec: {TEMPLATE, selector: {matchLabels: {a: b}, \
+                 matchExpressions: [{key: a, operator: @}]}}",
+            ),
+            (
+                "Pod",
+                "metadata: {name: a}, spec: {POD, initContainers: [{name: i, image: nginx, \
+                 restartPolicy: @}]}",
+            ),
+        ] {
+            let text = of(kind, body);
+            let made = ["NoSchedule", "Exists", "Always"];
+            assert!(made.iter().any(|word| read(&text.replace('@', word)).is_some()), "{text}");
+            assert_eq!(read(&text.replace('@', "\"\"")), None, "{text}");
+        }
+    }
+}
