@@ -43,87 +43,64 @@ extern crate self as api;
 use prova_kernel as kernel;
 
 mod aliases;
-mod api_references;
+mod apps;
 pub mod autoscaling;
+mod batch;
 pub mod cel;
 pub mod certificates;
 pub mod columns;
 pub mod conditions;
-pub mod controller_revision;
-pub mod cron_job;
-pub mod cron_schedule;
 pub mod custom_resources;
-pub mod daemon_set;
-pub mod declared_features;
 mod defaulting;
-pub mod deployment;
-pub mod device_taint_rule;
-pub mod device_taints;
-mod environment;
-pub mod gateway;
 mod hpa_columns;
-pub mod ingress;
 pub mod intstr;
-pub mod job;
-pub mod job_policy;
-mod job_status;
 pub mod json;
 mod key_ref;
 pub mod kind;
 mod kind_behavior;
 pub mod kind_info;
 pub mod labels;
-pub mod limit_range;
-mod limit_ranger;
+mod limits;
 pub mod meta;
 pub mod names;
-pub mod network_policy;
-pub mod node;
-pub mod node_selector;
+mod networking;
+mod nodes;
 pub mod object;
 #[doc(hidden)]
 pub mod omitted;
-pub mod persistent_volume;
-pub mod persistent_volume_claim;
-pub mod pod;
-pub mod pod_affinity;
-mod pod_columns;
-pub mod pod_disruption_budget;
-pub mod pod_env_and_volumes;
-pub mod pod_probes;
-pub mod pod_resize;
-pub mod pod_resources;
-pub mod pod_scheduling;
 pub mod pod_security;
-pub mod pod_status;
-pub mod priority_class;
+mod pods;
 pub mod prometheus_operator;
 pub mod quantity;
-pub mod quota_usage;
 pub mod rbac;
 pub mod reasons;
-pub mod replication_controller;
-pub mod resource_claims;
-pub mod resource_quota;
 pub mod selector;
-pub mod service;
 pub mod service_account;
 mod service_defaults;
-pub mod service_traffic;
 pub mod small_kinds;
-pub mod stateful_set;
-pub mod storage_capacity;
-pub mod storage_class;
-pub mod time_zone;
-pub mod toleration;
+mod storage;
 mod unsimulated_fields;
 mod unstructured;
 mod unstructured_columns;
 pub mod validation;
-pub mod volume_attachment;
-pub mod volume_source;
 
 #[doc(hidden)]
+pub use apps::{controller_revision, daemon_set, deployment, replication_controller, stateful_set};
+pub use batch::{cron_job, cron_schedule, job, job_policy, time_zone};
+pub use limits::{limit_range, pod_disruption_budget, priority_class, quota_usage, resource_quota};
+pub use networking::{gateway, ingress, network_policy, service, service_traffic};
+pub use nodes::{
+    declared_features, device_taint_rule, device_taints, node, node_selector, resource_claims,
+};
+pub use pods::{
+    pod, pod_affinity, pod_env_and_volumes, pod_probes, pod_resize, pod_resources, pod_scheduling,
+    pod_status, toleration,
+};
+pub use storage::{
+    persistent_volume, persistent_volume_claim, storage_capacity, storage_class, volume_attachment,
+    volume_source,
+};
+
 pub use crate::aliases::root::*;
 
 pub use autoscaling::HorizontalPodAutoscaler;

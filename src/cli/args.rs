@@ -10,13 +10,13 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
 
-use super::book::Task;
 use super::command::tree;
-use super::console::{Colour, Look, Screen};
+use super::commands::book::Task;
 use super::exit::Exit;
 use super::options::*;
-use super::usage_errors::complain;
-use super::{bugs, grade, sources};
+use super::output::console::{Colour, Look, Screen};
+use super::output::usage_errors::complain;
+use super::{commands::bugs, exercises::grade, sources};
 
 /// The words of the command line; what is not UTF-8 is shown with replacement letters.
 pub(super) fn words() -> Vec<String> {
@@ -171,7 +171,7 @@ fn frame_wishes(own: &ArgMatches, lang: Lang) -> Result<FrameWishes, Exit> {
     if let Some(word) = text(own, "size") {
         let size = size_of(&word).ok_or_else(|| {
             let text = Talk::BadSize.fill(lang, &[("word", word.as_str())]);
-            super::console::whisper(&format!("{}: {text}", Talk::Error.text(lang)));
+            super::output::console::whisper(&format!("{}: {text}", Talk::Error.text(lang)));
             Exit::Usage
         })?;
         open.size = Some(size);
@@ -189,7 +189,7 @@ fn frame_wishes(own: &ArgMatches, lang: Lang) -> Result<FrameWishes, Exit> {
             let args = [("option", "--view".to_owned()), ("word", view.clone())];
             let more = Talk::DidYouMean.fill(lang, &[("names", names.join(", "))]);
             let text = format!("{}\n  {more}", Talk::BadValue.fill(lang, &args));
-            super::console::whisper(&format!("{}: {text}", Talk::Error.text(lang)));
+            super::output::console::whisper(&format!("{}: {text}", Talk::Error.text(lang)));
             Exit::Usage
         })?;
         keys = format!("{} {keys}", VIEWS[place].keys());

@@ -9,7 +9,7 @@ use crate::texts::cli::Help;
 use crate::texts::settings::Listing;
 use crate::texts::{Key, Lang};
 
-use super::{bugs, sources};
+use super::{commands::bugs, sources};
 
 /// The whole tree of commands.
 pub(super) fn tree(lang: Lang) -> clap::Command {

@@ -9,9 +9,9 @@ use crate::scenario::format::LaterVersion;
 use crate::texts::compatibility::Compatibility;
 use crate::texts::{Key as _, Lang};
 
-use super::console::Screen;
+use super::exercises::workspace::{self, PROGRESS, Trouble};
 use super::exit::Exit;
-use super::workspace::{self, PROGRESS, Trouble};
+use super::output::console::Screen;
 
 /// Why a file is refused. It travels as an I/O error, so that it stops whatever would open the file.
 #[derive(Debug)]

@@ -4,8 +4,8 @@ use clap_complete::Shell;
 
 use crate::scenario::Overrides;
 
-use super::book::Task;
-use super::console::Look;
+use super::commands::book::Task;
+use super::output::console::Look;
 
 /// What the command line wants.
 #[derive(Debug)]

@@ -12,7 +12,7 @@ use crate::texts::panics::Panics;
 
 use super::exit::Exit;
 use super::prepare::{again, command_line};
-use super::{BUGS, console, terminal};
+use super::{BUGS, output::console, tui::terminal};
 
 /// The input of this process's sweep. It is global because the hook gets no argument of ours.
 static SWEEP: OnceLock<(Vec<String>, Overrides)> = OnceLock::new();

@@ -19,8 +19,8 @@ use crate::texts::cli::Talk;
 use crate::texts::diagnostics::files as file_texts;
 use crate::texts::escape::shell_word as quoted;
 
-use super::console::Screen;
 use super::exit::Exit;
+use super::output::console::Screen;
 use super::sources::{Shelf, whole_folders};
 
 /// A plan, and all that is known about where it came from.
@@ -77,7 +77,7 @@ pub(super) fn load_named(
         show_errors(found, files, json, screen);
         return Err(exit_of(found, files, &names));
     };
-    let mut remarks = super::diagnostics::lines(found, files, lang);
+    let mut remarks = super::output::diagnostics::lines(found, files, lang);
     remarks.extend(from_inside(&plan, lang));
     remarks.extend(one_by_one(&plan, lang));
     Texts::of(lang).put_into(&mut plan);
@@ -123,7 +123,7 @@ pub(super) fn show_errors(found: &[Diagnostic], files: &Files, json: bool, scree
     // Errors last and whole: they are what must be read. Remarks would only hide them.
     let errors: Vec<Diagnostic> =
         found.iter().filter(|one| one.severity != Severity::Note).cloned().collect();
-    screen.complain(&super::diagnostics::blocks(&errors, files, lang));
+    screen.complain(&super::output::diagnostics::blocks(&errors, files, lang));
 }
 
 /// Begins the run of a plan.

@@ -22,7 +22,7 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
 
-use super::io_errors::reason;
+use super::output::io_errors::reason;
 use super::text_file;
 
 /// What `prova` alone plays.

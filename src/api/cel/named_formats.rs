@@ -4,11 +4,11 @@
 
 use std::sync::Arc;
 
-use crate::api::environment::decoded;
 use crate::api::names::{
     LABEL_LENGTH_MAX, dns1123_label_faults, dns1123_subdomain_faults, has_letters_of_labels,
     label_key_faults, without_last_dash,
 };
+use crate::api::pods::environment::decoded;
 use crate::api::validation::meta::{DNS1035, LABEL_VALUE};
 
 use super::evaluate::{Outcome, no_overload};

@@ -1,0 +1,327 @@
+//! CronJob: creates Jobs on a schedule.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::api::ObjectReference;
+use crate::api::columns::{self, Column};
+use crate::api::conditions::Conditions;
+use crate::api::cron_schedule::Schedule;
+use crate::api::job::JobSpec;
+use crate::api::kind_behavior::Describe;
+use crate::api::kind_info::{Facts, facts};
+use crate::api::labels::Labels;
+use crate::api::meta::{ObjectMeta, Str, Time};
+use crate::api::pod::{PodSpec, PodTemplateSpec};
+use crate::api::time_zone::Zone;
+use crate::api::validation::{FieldError, job, not_negative};
+
+/// Makes a Job whenever its time has come.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct CronJob {
+    /// Name.
+    pub metadata: ObjectMeta,
+    /// What is wanted.
+    pub spec: CronJobSpec,
+    /// What was done.
+    pub status: CronJobStatus,
+}
+
+/// The wanted state of a CronJob.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct CronJobSpec {
+    /// When: `30 2 * * *`.
+    pub schedule: Str,
+    /// By whose clocks; unset: those of the controller manager, which show UTC here.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<Str>,
+    /// How late a Job may begin \[s\]; unset: however late.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub starting_deadline_seconds: Option<i64>,
+    /// What happens when the Job before still runs.
+    pub concurrency_policy: ConcurrencyPolicy,
+    /// Whether it waits.
+    pub suspend: bool,
+    /// How its Jobs look.
+    pub job_template: JobTemplateSpec,
+    /// How many complete Jobs are kept. Default: 3.
+    pub successful_jobs_history_limit: i32,
+    /// How many failed Jobs are kept. Default: 1.
+    pub failed_jobs_history_limit: i32,
+}
+
+impl Default for CronJobSpec {
+    /// Source: kubernetes/kubernetes:pkg/apis/batch/v1/defaults.go, `SetDefaults_CronJob`.
+    fn default() -> Self {
+        CronJobSpec {
+            schedule: Str::new(),
+            time_zone: None,
+            starting_deadline_seconds: None,
+            concurrency_policy: ConcurrencyPolicy::default(),
+            suspend: false,
+            job_template: JobTemplateSpec::default(),
+            successful_jobs_history_limit: 3,
+            failed_jobs_history_limit: 1,
+        }
+    }
+}
+
+/// What happens when the Job before still runs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum ConcurrencyPolicy {
+    /// Both run.
+    #[default]
+    Allow,
+    /// The new one is left out.
+    Forbid,
+    /// The old one is deleted.
+    Replace,
+}
+
+/// How Jobs look.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct JobTemplateSpec {
+    /// Their labels and annotations.
+    pub metadata: JobTemplateMeta,
+    /// Their spec.
+    pub spec: JobSpec,
+}
+
+/// The metadata of Jobs.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct JobTemplateMeta {
+    /// Labels.
+    #[serde(skip_serializing_if = "Labels::is_empty")]
+    pub labels: Labels,
+    /// Annotations.
+    #[serde(skip_serializing_if = "Labels::is_empty")]
+    pub annotations: Labels,
+}
+
+/// What a CronJob did.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct CronJobStatus {
+    /// Jobs that run.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub active: Vec<ObjectReference>,
+    /// The time for which a Job was last made.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_schedule_time: Option<Time>,
+    /// When a Job was last complete.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_successful_time: Option<Time>,
+    /// Kubernetes' own controller sets none.
+    #[serde(skip_serializing_if = "Conditions::is_empty")]
+    pub conditions: Conditions,
+}
+
+impl CronJobSpec {
+    /// Its schedule.
+    ///
+    /// Errors: what is wrong with schedule or zone.
+    pub fn times(&self) -> Result<Schedule, String> {
+        let name = self.time_zone.as_deref().unwrap_or_default();
+        let zone = Zone::named(name).ok_or_else(|| format!("unknown time zone {name}"))?;
+        Schedule::parse(&self.schedule, zone)
+    }
+}
+
+impl Describe for CronJob {
+    const FACTS: Facts =
+        facts!(CronJob, "cronjobs", ["cj"], "batch/v1", NAMESPACED, "cronjobs", COUNTED, Simulated);
+    const COLUMNS: &'static [Column<Self>] = &[
+        Column::NAME,
+        Column::new("Schedule", |it, _| it.spec.schedule.to_string()),
+        Column::new("Timezone", |it, _| {
+            columns::or_none(it.spec.time_zone.as_deref().unwrap_or_default())
+        }),
+        Column::new("Suspend", |it, _| (if it.spec.suspend { "True" } else { "False" }).to_owned()),
+        Column::new("Active", |it, _| it.status.active.len().to_string()),
+        Column::new("Last Schedule", |it, now| match it.status.last_schedule_time {
+            Some(last) => columns::since(Some(last), now),
+            None => columns::or_none(""),
+        }),
+        Column::AGE,
+        Column::CONTAINERS,
+        Column::IMAGES,
+        Column::wide("Selector", |it, _| {
+            let own = it.spec.job_template.spec.selector.as_ref();
+            own.map_or_else(|| columns::or_none(""), columns::selector)
+        }),
+    ];
+    const TYPICAL_SIZE: usize = 1_600;
+
+    fn template(&self) -> Option<&PodTemplateSpec> {
+        Some(&self.spec.job_template.spec.template)
+    }
+
+    fn pod_spec(&self) -> Option<(&'static [&'static str], &PodSpec)> {
+        let place = &["spec", "jobTemplate", "spec", "template", "spec"];
+        Some((place, &self.spec.job_template.spec.template.spec))
+    }
+
+    fn pod_spec_mut(&mut self) -> Option<&mut PodSpec> {
+        Some(&mut self.spec.job_template.spec.template.spec)
+    }
+
+    fn prepare_for_create(&mut self) {
+        self.status = CronJobStatus::default();
+    }
+
+    fn take_status(&mut self, from: &Self) {
+        self.status = from.status.clone();
+    }
+
+    fn same_spec(&self, other: &Self) -> bool {
+        self.spec == other.spec
+    }
+
+    fn complete(this: &mut Arc<Self>) {
+        let mut spec = this.spec.job_template.spec.clone();
+        spec.complete();
+        // A template gets no defaults upstream, so that an indexed one must say how many.
+        if spec.completion_mode == crate::api::job::CompletionMode::Indexed {
+            spec.completions = this.spec.job_template.spec.completions;
+        }
+        if spec != this.spec.job_template.spec {
+            Arc::make_mut(this).spec.job_template.spec = spec;
+        }
+    }
+
+    /// The name must leave room for the time in the names of its Jobs. Source:
+    /// kubernetes/kubernetes:pkg/apis/batch/validation/validation.go, `ValidateCronJobCreate`.
+    fn check(&self, errors: &mut Vec<FieldError>) {
+        check_spec(&self.spec, None, errors);
+        let name = &self.metadata.name;
+        if name.len() > NAME_LENGTH_MAX {
+            let why = format!("must be no more than {NAME_LENGTH_MAX} characters");
+            errors.push(FieldError::invalid_text("metadata.name", name, &why));
+        }
+    }
+
+    /// Source: as above, `ValidateCronJobUpdate`.
+    fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
+        check_spec(&self.spec, Some(&stored.spec), errors);
+    }
+}
+
+/// Longest name of a new CronJob.
+const NAME_LENGTH_MAX: usize = 52;
+
+/// Source: as above, `validateCronJobSpec`.
+fn check_spec(spec: &CronJobSpec, stored: Option<&CronJobSpec>, errors: &mut Vec<FieldError>) {
+    check_schedule(spec, stored, errors);
+    if stored.is_none_or(|stored| stored.time_zone != spec.time_zone) {
+        check_zone(spec, errors);
+    }
+    let deadline = spec.starting_deadline_seconds.unwrap_or(0);
+    not_negative(deadline, "spec.startingDeadlineSeconds", errors);
+    let limits = [
+        ("successfulJobsHistoryLimit", spec.successful_jobs_history_limit),
+        ("failedJobsHistoryLimit", spec.failed_jobs_history_limit),
+    ];
+    for (field, limit) in limits {
+        not_negative(limit, format!("spec.{field}"), errors);
+    }
+    let template = &spec.job_template.spec;
+    if let Some(selector) = &template.selector {
+        let (path, why) = ("spec.jobTemplate.spec.selector", "`selector` will be auto-generated");
+        errors.push(FieldError::invalid_json(path, selector, why));
+    }
+    if template.manual_selector == Some(true) {
+        let path = "spec.jobTemplate.spec.manualSelector";
+        let error = FieldError::not_supported(path, "", &["nil", "false"]);
+        errors.push(FieldError { value: "true".to_owned(), ..error });
+    }
+    job::check_spec(template, "spec.jobTemplate.spec", errors);
+}
+
+/// A zone stands in a schedule only if it was there before. Source: as above,
+/// `validateScheduleFormat`.
+fn check_schedule(spec: &CronJobSpec, stored: Option<&CronJobSpec>, errors: &mut Vec<FieldError>) {
+    let (schedule, path) = (&spec.schedule, "spec.schedule");
+    if schedule.is_empty() {
+        return errors.push(FieldError::required(path, ""));
+    }
+    if let Err(why) = Schedule::parse(schedule, Zone::default()) {
+        errors.push(FieldError::invalid_text(path, schedule, &why));
+    }
+    if !schedule.contains("TZ") {
+        return;
+    }
+    let why = if !stored.is_some_and(|stored| stored.schedule.contains("TZ")) {
+        "cannot use TZ or CRON_TZ in schedule, use timeZone field instead"
+    } else if spec.time_zone.is_some() {
+        "cannot use both timeZone field and TZ or CRON_TZ in schedule"
+    } else {
+        return;
+    };
+    errors.push(FieldError::invalid_text(path, schedule, why));
+}
+
+/// Source: as above, `validateTimeZone`.
+fn check_zone(spec: &CronJobSpec, errors: &mut Vec<FieldError>) {
+    let Some(zone) = &spec.time_zone else { return };
+    let why = if zone.is_empty() {
+        "timeZone must be nil or non-empty string".to_owned()
+    } else if zone.eq_ignore_ascii_case("local") {
+        "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones"
+            .to_owned()
+    } else if Zone::named(zone).is_none() {
+        format!("unknown time zone {zone}")
+    } else {
+        return;
+    };
+    errors.push(FieldError::invalid_text("spec.timeZone", zone, &why));
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::api::{Kind, Object};
+    use serde_json::json;
+
+    #[test]
+    fn schedule_zone_and_template_are_checked() {
+        let wrong = |schedule: &str, zone: Option<&str>, policy: &str| {
+            let pod =
+                json!({"restartPolicy": policy, "containers": [{"name": "c", "image": "x:1"}]});
+            let spec = json!({"schedule": schedule, "timeZone": zone,
+                "jobTemplate": {"spec": {"template": {"spec": pod}}}});
+            let mut object = Object::from_json(Kind::CronJob, json!({"spec": spec})).expect("one");
+            object.complete();
+            let mut errors = Vec::new();
+            object.check(&mut errors);
+            errors.iter().map(ToString::to_string).collect::<Vec<_>>()
+        };
+        assert_eq!(wrong("0 3 * * *", Some("Europe/Istanbul"), "Never"), Vec::<String>::new());
+        let want = "spec.schedule: Invalid value: \"every day\": expected exactly 5 fields, found 2: [every day]";
+        assert_eq!(wrong("every day", None, "Never"), [want]);
+        assert_eq!(wrong("@daily", Some("Mars/Olympus"), "OnFailure").len(), 1);
+        assert_eq!(wrong("@daily", None, "Always").len(), 1);
+    }
+
+    #[test]
+    fn only_a_new_cron_job_needs_a_short_name() {
+        let named = |letters: usize| {
+            let pod =
+                json!({"restartPolicy": "Never", "containers": [{"name": "c", "image": "x:1"}]});
+            let json = json!({"metadata": {"name": "a".repeat(letters)}, "spec":
+                {"schedule": "@daily", "jobTemplate": {"spec": {"template": {"spec": pod}}}}});
+            let mut object = Object::from_json(Kind::CronJob, json).expect("one");
+            object.complete();
+            object
+        };
+        let (mut errors, long) = (Vec::new(), named(53));
+        long.check_update(&long, &mut errors);
+        named(52).check(&mut errors);
+        assert_eq!(errors, []);
+        long.check(&mut errors);
+        assert!(errors[0].to_string().ends_with("must be no more than 52 characters"));
+    }
+}

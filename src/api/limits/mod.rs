@@ -1,0 +1,8 @@
+//! Limits on what workloads may use or lose: quotas, LimitRanges, budgets and priorities.
+
+pub mod limit_range;
+pub(super) mod limit_ranger;
+pub mod pod_disruption_budget;
+pub mod priority_class;
+pub mod quota_usage;
+pub mod resource_quota;

@@ -1,0 +1,122 @@
+//! PriorityClass: a named pod priority.
+
+use serde::{Deserialize, Serialize};
+
+use crate::api::columns::Column;
+use crate::api::kind_behavior::Describe;
+use crate::api::kind_info::{Facts, facts};
+use crate::api::meta::{ObjectMeta, Str};
+use crate::api::pod::Pod;
+use crate::api::validation::FieldError;
+
+/// Largest value that people may choose; those above belong to the system.
+/// Source: kubernetes/kubernetes:pkg/apis/scheduling/types.go, `HighestUserDefinablePriority`.
+pub const HIGHEST_USER_DEFINABLE_PRIORITY: i32 = 1_000_000_000;
+
+/// Names with this beginning belong to the system.
+const SYSTEM_PREFIX: &str = "system-";
+
+/// A name for how important pods are.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct PriorityClass {
+    /// The name that pods carry in `priorityClassName`.
+    pub metadata: ObjectMeta,
+    /// The number that such pods get; higher is more important.
+    pub value: i32,
+    /// Whether pods that name no class get this one.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub global_default: bool,
+    /// `PreemptLowerPriority` or `Never`; empty means the former.
+    #[serde(skip_serializing_if = "Str::is_empty")]
+    pub preemption_policy: Str,
+}
+
+impl Describe for PriorityClass {
+    const FACTS: Facts = facts!(
+        PriorityClass,
+        "priorityclasses",
+        ["pc"],
+        "scheduling.k8s.io/v1",
+        CLUSTER,
+        "priorityclasses",
+        COUNTED,
+        Simulated
+    );
+    const COLUMNS: &'static [Column<Self>] = &[
+        Column::NAME,
+        Column::new("Value", |it, _| it.value.to_string()),
+        Column::new("Global-Default", |it, _| it.global_default.to_string()),
+        Column::AGE,
+        Column::new("PreemptionPolicy", |it, _| {
+            let policy = it.preemption_policy.as_str();
+            (if policy.is_empty() { "PreemptLowerPriority" } else { policy }).to_owned()
+        }),
+    ];
+
+    /// Source: kubernetes/kubernetes:pkg/apis/scheduling/validation/validation.go.
+    fn check(&self, errors: &mut Vec<FieldError>) {
+        let is_system = self.metadata.name.starts_with(SYSTEM_PREFIX);
+        if is_system && !SYSTEM_CLASSES.iter().any(|(name, _)| *name == self.metadata.name) {
+            let why = "priority class names with 'system-' prefix are reserved for system use only";
+            errors.push(FieldError::forbidden("metadata.name", why));
+        }
+        if !is_system && self.value > HIGHEST_USER_DEFINABLE_PRIORITY {
+            let why = format!(
+                "maximum allowed value of a user defined priority is {HIGHEST_USER_DEFINABLE_PRIORITY}"
+            );
+            errors.push(FieldError::forbidden("value", &why));
+        }
+        check_preemption_policy(&self.preemption_policy, || "preemptionPolicy".to_owned(), errors);
+    }
+
+    fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
+        if self.value != stored.value {
+            errors.push(FieldError::forbidden("value", "may not be changed in an update."));
+        }
+    }
+}
+
+/// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go, `ValidatePreemptionPolicy`.
+pub(crate) fn check_preemption_policy(
+    policy: &str,
+    path: impl Fn() -> String,
+    errors: &mut Vec<FieldError>,
+) {
+    let known = ["PreemptLowerPriority", "Never"];
+    if !policy.is_empty() && !known.contains(&policy) {
+        errors.push(FieldError::not_supported(path(), policy, &known));
+    }
+}
+
+/// From this priority on a pod is critical: nodes keep it as long as they can.
+/// Source: kubernetes/kubernetes:pkg/apis/scheduling/types.go, `SystemCriticalPriority`.
+pub const SYSTEM_CRITICAL_PRIORITY: i32 = 2 * HIGHEST_USER_DEFINABLE_PRIORITY;
+
+impl Pod {
+    /// Whether its priority is one of the system's own.
+    #[must_use]
+    pub fn has_critical_priority(&self) -> bool {
+        self.spec.priority >= SYSTEM_CRITICAL_PRIORITY
+    }
+
+    /// Whether a kubelet never evicts it: by its priority, or since it mirrors a static pod.
+    ///
+    /// Source: kubernetes/kubernetes:pkg/kubelet/types/pod_update.go, `IsCriticalPod`.
+    #[must_use]
+    pub fn is_critical(&self) -> bool {
+        let annotations = &self.metadata.annotations;
+        let mirrors = || {
+            annotations.get("kubernetes.io/config.mirror").is_some()
+                || annotations.get("kubernetes.io/config.source").is_some()
+        };
+        self.has_critical_priority() || mirrors()
+    }
+}
+
+/// The classes that every cluster has, with their values.
+/// Source: kubernetes/kubernetes:pkg/apis/scheduling/v1/helpers.go.
+pub const SYSTEM_CLASSES: [(Str, i32); 2] = [
+    (arcstr::literal!("system-cluster-critical"), 2_000_000_000),
+    (arcstr::literal!("system-node-critical"), 2_000_001_000),
+];

@@ -1,0 +1,8 @@
+//! `prova dashboard`: the event loop, the terminal, signals and sessions.
+
+pub(super) mod dashboard;
+pub(super) mod effects;
+pub(super) mod plain_dashboard;
+pub(super) mod session;
+pub(super) mod signals;
+pub(super) mod terminal;
