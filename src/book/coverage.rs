@@ -43,7 +43,7 @@ pub fn untaught(id: &str, (text, line): (&str, usize), shelf: &Shelf) -> Option<
 /// What is wrong with the table of the runs, by row: rows that are missing or stand twice, scenarios
 /// that cannot be read, expectations that they do not have.
 ///
-/// Nothing is played: `tests/scenarios.rs` holds every scenario to all that it expects, and writes
+/// Nothing is played: `tests/scenarios/main.rs` holds every scenario to all that it expects, and writes
 /// `tests/rows.md` from that.
 #[must_use]
 pub fn unshown(rows: &[Row], sources: &dyn Sources) -> Vec<(String, String)> {

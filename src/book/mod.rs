@@ -24,7 +24,7 @@
 //! | `search` | the index for Turkish search |
 //! | `build` `serve` | the mdBook build; a localhost server (feature `book`) |
 //!
-//! Proving needs no mdBook: `tests/book.rs` and `prova book check` do it in any build.
+//! Proving needs no mdBook: `tests/course/book.rs` and `prova book check` do it in any build.
 //!
 //! Floor: 7
 //! Imports: api, cluster, course, dashboard, kernel, lab, observe, raft, scenario, tell, texts, wire

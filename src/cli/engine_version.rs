@@ -6,7 +6,7 @@ use crate::course::progress::fingerprint;
 use crate::texts::compatibility::Compatibility;
 use crate::texts::{Key as _, Lang};
 
-/// The digest of every built-in scenario. `tests/determinism.rs` fails until they are those of this
+/// The digest of every built-in scenario. `tests/scenarios/determinism.rs` fails until they are those of this
 /// engine, so a fingerprint that is made of them cannot go stale.
 const DIGESTS: &str = include_str!("../../tests/digests.txt");
 

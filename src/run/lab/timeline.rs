@@ -3,7 +3,7 @@
 //! A timeline holds the *cursor*, where the reader stands, and the *frontier*, the furthest that
 //! was played, where that is another state. While the furthest moves it leaves clones of itself
 //! behind; to go to a moment is to clone the last one before it and to play the rest. So seeking
-//! equals playing, by construction, and `tests/timeline.rs` holds it to that.
+//! equals playing, by construction, and `tests/scenarios/timeline.rs` holds it to that.
 //!
 //! The address of a state is a number of steps (entries of the agenda and deliveries), since many
 //! events may share one instant.

@@ -1,0 +1,33 @@
+//! Every exercise does what an exercise must, on a few seeds (`prova learn --verify` takes more),
+//! and every chapter and quiz can be read.
+
+use crate::side_by_side;
+
+use prova::course::{assets, chapter, deserialize, quiz, verify};
+use prova::texts::Lang;
+
+/// Seeds of every solution.
+const SEEDS: u64 = 3;
+
+#[test]
+fn every_exercise_does_what_an_exercise_must() {
+    let ids = assets::exercise_ids();
+    assert!(!ids.is_empty());
+    // That no two ask the same is for `prova learn --verify` to see.
+    let wrong = side_by_side::each(&ids, |id| verify::verify(&[id], SEEDS, Lang::Tr)).concat();
+    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
+
+#[test]
+fn every_chapter_and_quiz_can_be_read() {
+    let mut wrong = String::new();
+    for path in assets::chapters() {
+        let text = assets::text(&path).unwrap_or_default();
+        wrong.push_str(&deserialize::errors(&chapter::parse(&path, text), Lang::Tr));
+    }
+    for path in assets::quizzes() {
+        let text = assets::text(&path).unwrap_or_default();
+        wrong.push_str(&deserialize::errors(&quiz::parse(&path, text), Lang::Tr));
+    }
+    assert!(wrong.trim().is_empty(), "\n{wrong}");
+}

@@ -1,0 +1,11 @@
+//! The course: exercises, quizzes, the book, its search, and the language of all texts.
+
+mod book;
+mod exercises;
+mod language;
+mod learn;
+mod quiz;
+mod search;
+#[path = "../side_by_side/mod.rs"]
+mod side_by_side;
+mod teachers;

@@ -1,0 +1,12 @@
+//! Raft, the etcd store and whole etcd clusters.
+
+#[path = "../dialogue/mod.rs"]
+mod dialogue;
+mod etcd_dialogues;
+#[path = "../etcd_stage/mod.rs"]
+mod etcd_stage;
+mod etcd_storm;
+mod raft_dialogues;
+mod raft_paper;
+mod raft_safety;
+mod store_properties;

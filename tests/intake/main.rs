@@ -1,0 +1,4 @@
+//! Invalid and mutated input files.
+
+mod fuzz;
+mod invalid;
