@@ -11,7 +11,7 @@ use std::time::Instant;
 
 use prova::course::Progress;
 use prova::course::assets::Shelf;
-use prova::dashboard::app::{App, Look, Opened};
+use prova::dashboard::app::{App, DisplayOptions, Opened};
 use prova::dashboard::export::cells;
 use prova::dashboard::keys::{Press, line_of_keys};
 use prova::dashboard::views::VIEWS;
@@ -79,7 +79,7 @@ fn main() {
     } else {
         ("scenarios/scale/5000-nodes.ron", if has("--full") { "600s" } else { "60s" })
     };
-    let look = Look { size: (160, 45), ..Look::default() };
+    let look = DisplayOptions { size: (160, 45), ..DisplayOptions::default() };
     let mut app = App::new(look, Progress::default());
     draw(&mut app);
     let start = Instant::now();

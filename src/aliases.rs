@@ -35,3 +35,7 @@ pub(crate) mod dashboard {
 pub(crate) mod dashboard_picture {
     pub use crate::dashboard::picture::description as said;
 }
+
+pub(crate) mod dashboard_app {
+    pub use crate::dashboard::app::DisplayOptions as Look;
+}

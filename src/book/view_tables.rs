@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
-use crate::dashboard::app::{App, Look, Opened};
+use crate::dashboard::app::{App, DisplayOptions, Opened};
 use crate::dashboard::export::svg;
 use crate::dashboard::key_bindings::Command;
 use crate::dashboard::keys::{Key, Press};
@@ -77,7 +77,7 @@ fn table(table: &Table, view: &View) -> Option<String> {
 }
 
 fn seen(plan: Plan, at: &str, view: &View) -> Option<Screen> {
-    let look = Look { lang: Lang::Tr, size: (80, 28), ..Look::default() };
+    let look = DisplayOptions { lang: Lang::Tr, size: (80, 28), ..DisplayOptions::default() };
     let mut app = App::new(look, crate::course::Progress::default());
     app.open(Opened { name: String::new(), text: None, plan: Arc::new(plan), lesson: None })
         .ok()?;
@@ -120,6 +120,6 @@ pub fn view_named(name: &str) -> Option<&'static views::View> {
 pub fn figure(file: &str, at: &str, view: &str, sources: &dyn Sources) -> Option<String> {
     let plan = load(&[file], &Overrides::default(), sources).value?;
     let view = View { name: view.to_owned(), list: false, columns: Vec::new(), last: None };
-    let picture = svg(&seen(plan, at, &view)?, Look::default().theme);
+    let picture = svg(&seen(plan, at, &view)?, DisplayOptions::default().theme);
     Some(format!("<div class=\"kare-resim\">{picture}</div>"))
 }

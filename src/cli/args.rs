@@ -14,7 +14,7 @@ use super::command::tree;
 use super::commands::book::Task;
 use super::exit::Exit;
 use super::options::*;
-use super::output::console::{Colour, Look, Screen};
+use super::output::console::{Colour, OutputOptions, Screen};
 use super::output::usage_errors::complain;
 use super::{commands::bugs, exercises::grade, sources};
 
@@ -66,27 +66,27 @@ pub(super) fn read(words: &[String], lang: Lang) -> Result<Words, Exit> {
             let file = text(own, "file").unwrap_or_default();
             let from_session = own.get_flag("from-session");
             let [from, from_cluster] = ["from", "from-cluster"].map(|name| text(own, name));
-            (Command::New(NewWishes { file, from, from_session, from_cluster }), own)
+            (Command::New(NewArgs { file, from, from_session, from_cluster }), own)
         }
         Some(("run", own)) => (Command::Run(run_wishes(own)), own),
         Some(("replay", own)) => {
             let file = text(own, "file").unwrap_or_default();
-            (Command::Replay(ReplayWishes { file, json: own.get_flag("json") }), own)
+            (Command::Replay(ReplayArgs { file, json: own.get_flag("json") }), own)
         }
         Some(("sweep", own)) => (Command::Sweep(sweep_wishes(own)), own),
         Some(("compare", own)) => {
             let (files, json) = (texts(own, "files"), own.get_flag("json"));
-            (Command::Compare(CompareWishes { files, overrides: overrides(own), json }), own)
+            (Command::Compare(CompareArgs { files, overrides: overrides(own), json }), own)
         }
         Some(("explain", own)) => (Command::Explain(explain_wishes(own)), own),
         Some(("learn", own)) => (Command::Learn(learn_wishes(own)), own),
-        Some(("quiz", own)) => (Command::Quiz(QuizWishes { chapter: text(own, "chapter") }), own),
+        Some(("quiz", own)) => (Command::Quiz(QuizArgs { chapter: text(own, "chapter") }), own),
         Some(("check", own)) => {
-            let wishes = CheckWishes { files: files(own), json: own.get_flag("json") };
+            let wishes = CheckArgs { files: files(own), json: own.get_flag("json") };
             (Command::Check(wishes), own)
         }
         Some(("settings", own)) => {
-            let wishes = SettingsWishes { filter: text(own, "filter"), json: own.get_flag("json") };
+            let wishes = SettingsArgs { filter: text(own, "filter"), json: own.get_flag("json") };
             (Command::Settings(wishes), own)
         }
         Some(("book", own)) => (Command::Book(book_wishes(own)), own),
@@ -106,20 +106,20 @@ fn on_terminal(own: &ArgMatches) -> bool {
     !plain && std::io::stdout().is_terminal() && std::io::stdin().is_terminal()
 }
 
-fn default_run() -> RunWishes {
-    RunWishes { files: vec![sources::DEFAULT.to_owned()], ..RunWishes::default() }
+fn default_run() -> RunArgs {
+    RunArgs { files: vec![sources::DEFAULT.to_owned()], ..RunArgs::default() }
 }
 
-fn run_wishes(own: &ArgMatches) -> RunWishes {
+fn run_wishes(own: &ArgMatches) -> RunArgs {
     let mut files = files(own);
     if files.is_empty() {
         files.push(sources::DEFAULT.to_owned());
     }
     let (trace, record) = (text(own, "trace"), text(own, "record"));
-    RunWishes { files, overrides: overrides(own), trace, record, json: own.get_flag("json") }
+    RunArgs { files, overrides: overrides(own), trace, record, json: own.get_flag("json") }
 }
 
-fn sweep_wishes(own: &ArgMatches) -> SweepWishes {
+fn sweep_wishes(own: &ArgMatches) -> SweepArgs {
     let form = if own.get_flag("csv") {
         Form::Csv
     } else if own.get_flag("json") {
@@ -127,7 +127,7 @@ fn sweep_wishes(own: &ArgMatches) -> SweepWishes {
     } else {
         Form::Text
     };
-    SweepWishes {
+    SweepArgs {
         files: files(own),
         overrides: overrides(own),
         seeds: text(own, "seeds").unwrap_or_else(|| "1..20".to_owned()),
@@ -138,8 +138,8 @@ fn sweep_wishes(own: &ArgMatches) -> SweepWishes {
     }
 }
 
-fn explain_wishes(own: &ArgMatches) -> ExplainWishes {
-    ExplainWishes {
+fn explain_wishes(own: &ArgMatches) -> ExplainArgs {
+    ExplainArgs {
         what: text(own, "what").unwrap_or_default(),
         object: text(own, "object"),
         at: text(own, "at"),
@@ -148,9 +148,9 @@ fn explain_wishes(own: &ArgMatches) -> ExplainWishes {
     }
 }
 
-fn dashboard_wishes(own: &ArgMatches) -> DashboardWishes {
+fn dashboard_wishes(own: &ArgMatches) -> DashboardArgs {
     let flag = |name: &str| own.try_get_one::<bool>(name).ok().flatten().copied().unwrap_or(false);
-    DashboardWishes {
+    DashboardArgs {
         files: files(own),
         overrides: overrides(own),
         at: text(own, "at"),
@@ -163,7 +163,7 @@ fn dashboard_wishes(own: &ArgMatches) -> DashboardWishes {
 }
 
 /// Errors: a size that is none, after the complaint.
-fn frame_wishes(own: &ArgMatches, lang: Lang) -> Result<FrameWishes, Exit> {
+fn frame_wishes(own: &ArgMatches, lang: Lang) -> Result<FrameArgs, Exit> {
     let mut open = dashboard_wishes(own);
     if open.files.is_empty() {
         open.files.push(sources::DEFAULT.to_owned());
@@ -194,7 +194,7 @@ fn frame_wishes(own: &ArgMatches, lang: Lang) -> Result<FrameWishes, Exit> {
         })?;
         keys = format!("{} {keys}", VIEWS[place].keys());
     }
-    Ok(FrameWishes { open, keys: Some(keys), form })
+    Ok(FrameArgs { open, keys: Some(keys), form })
 }
 
 /// `80x24`.
@@ -206,17 +206,17 @@ fn size_of(word: &str) -> Option<(u16, u16)> {
         .then_some((columns, rows))
 }
 
-fn book_wishes(own: &ArgMatches) -> BookWishes {
+fn book_wishes(own: &ArgMatches) -> BookArgs {
     let task = match text(own, "task").as_deref() {
         Some("build" | "kur") => Task::Build,
         Some("serve" | "sun") => Task::Serve,
         _ => Task::Check,
     };
-    BookWishes { task, port: own.get_one::<u16>("port").copied().unwrap_or(3000) }
+    BookArgs { task, port: own.get_one::<u16>("port").copied().unwrap_or(3000) }
 }
 
-fn learn_wishes(own: &ArgMatches) -> LearnWishes {
-    LearnWishes {
+fn learn_wishes(own: &ArgMatches) -> LearnArgs {
+    LearnArgs {
         id: text(own, "id"),
         list: own.get_flag("list"),
         verify: own.get_flag("verify"),
@@ -253,14 +253,14 @@ fn files(own: &ArgMatches) -> Vec<String> {
     texts(own, "files").into_iter().chain(folders).collect()
 }
 
-fn look(own: &ArgMatches) -> Look {
+fn look(own: &ArgMatches) -> OutputOptions {
     let flag = |name: &str| own.try_get_one::<bool>(name).ok().flatten().copied().unwrap_or(false);
     let colour = match text(own, "color").as_deref() {
         Some("always" | "her-zaman") => Colour::Always,
         Some("never" | "asla") => Colour::Never,
         _ => Colour::Auto,
     };
-    Look { colour, plain: flag("plain"), quiet: flag("quiet"), verbose: flag("verbose") }
+    OutputOptions { colour, plain: flag("plain"), quiet: flag("quiet"), verbose: flag("verbose") }
 }
 
 fn text(own: &ArgMatches, name: &str) -> Option<String> {

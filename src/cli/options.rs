@@ -5,7 +5,7 @@ use clap_complete::Shell;
 use crate::scenario::Overrides;
 
 use super::commands::book::Task;
-use super::output::console::Look;
+use super::output::console::OutputOptions;
 
 /// What the command line wants.
 #[derive(Debug)]
@@ -13,7 +13,7 @@ pub(super) struct Words {
     /// What to do.
     pub(super) command: Command,
     /// How it shall look.
-    pub(super) look: Look,
+    pub(super) look: OutputOptions,
     /// The folder of a course of one's own.
     pub(super) course: Option<String>,
 }
@@ -22,38 +22,38 @@ pub(super) struct Words {
 #[derive(Debug)]
 pub(super) enum Command {
     /// `run`, and `prova` alone.
-    Run(RunWishes),
+    Run(RunArgs),
     /// `replay`.
-    Replay(ReplayWishes),
+    Replay(ReplayArgs),
     /// `sweep`.
-    Sweep(SweepWishes),
+    Sweep(SweepArgs),
     /// `compare`.
-    Compare(CompareWishes),
+    Compare(CompareArgs),
     /// `explain`.
-    Explain(ExplainWishes),
+    Explain(ExplainArgs),
     /// `dashboard`, and `prova` alone on a terminal.
-    Dashboard(DashboardWishes),
+    Dashboard(DashboardArgs),
     /// `frame`.
-    Frame(FrameWishes),
+    Frame(FrameArgs),
     /// `new`.
-    New(NewWishes),
+    New(NewArgs),
     /// `learn`.
-    Learn(LearnWishes),
+    Learn(LearnArgs),
     /// `quiz`.
-    Quiz(QuizWishes),
+    Quiz(QuizArgs),
     /// `check`.
-    Check(CheckWishes),
+    Check(CheckArgs),
     /// `settings`.
-    Settings(SettingsWishes),
+    Settings(SettingsArgs),
     /// `book`.
-    Book(BookWishes),
+    Book(BookArgs),
     /// `completions`.
     Completions(Shell),
 }
 
 /// Wishes of `run`.
 #[derive(Clone, Debug, Default)]
-pub(super) struct RunWishes {
+pub(super) struct RunArgs {
     /// Names as given.
     pub(super) files: Vec<String>,
     /// What is said in place of the files.
@@ -68,7 +68,7 @@ pub(super) struct RunWishes {
 
 /// Wishes of `dashboard`.
 #[derive(Clone, Debug, Default)]
-pub(super) struct DashboardWishes {
+pub(super) struct DashboardArgs {
     /// Names as given; none opens the list of lessons.
     pub(super) files: Vec<String>,
     /// What is said in place of the files.
@@ -103,9 +103,9 @@ pub(super) enum Picture {
 
 /// Wishes of `frame`.
 #[derive(Clone, Debug)]
-pub(super) struct FrameWishes {
+pub(super) struct FrameArgs {
     /// What is opened, and how it looks.
-    pub(super) open: DashboardWishes,
+    pub(super) open: DashboardArgs,
     /// Keys to press, as written.
     pub(super) keys: Option<String>,
     /// The form.
@@ -114,7 +114,7 @@ pub(super) struct FrameWishes {
 
 /// Wishes of `new`.
 #[derive(Clone, Debug)]
-pub(super) struct NewWishes {
+pub(super) struct NewArgs {
     /// The file to write.
     pub(super) file: String,
     /// From a built-in scenario, by its short name.
@@ -127,7 +127,7 @@ pub(super) struct NewWishes {
 
 /// Wishes of `replay`.
 #[derive(Clone, Debug)]
-pub(super) struct ReplayWishes {
+pub(super) struct ReplayArgs {
     /// The recording.
     pub(super) file: String,
     /// JSON.
@@ -136,7 +136,7 @@ pub(super) struct ReplayWishes {
 
 /// Wishes of `sweep`.
 #[derive(Clone, Debug)]
-pub(super) struct SweepWishes {
+pub(super) struct SweepArgs {
     /// Names as given.
     pub(super) files: Vec<String>,
     /// What is said in place of the files.
@@ -155,7 +155,7 @@ pub(super) struct SweepWishes {
 
 /// Wishes of `compare`.
 #[derive(Clone, Debug)]
-pub(super) struct CompareWishes {
+pub(super) struct CompareArgs {
     /// Names as given: two.
     pub(super) files: Vec<String>,
     /// What is said in place of the files.
@@ -177,7 +177,7 @@ pub(super) enum Form {
 
 /// Wishes of `explain`.
 #[derive(Clone, Debug)]
-pub(super) struct ExplainWishes {
+pub(super) struct ExplainArgs {
     /// A file or a code.
     pub(super) what: String,
     /// The object.
@@ -192,7 +192,7 @@ pub(super) struct ExplainWishes {
 
 /// Options of `settings`.
 #[derive(Clone, Debug)]
-pub(super) struct SettingsWishes {
+pub(super) struct SettingsArgs {
     /// Part of a name.
     pub(super) filter: Option<String>,
     /// JSON.
@@ -201,7 +201,7 @@ pub(super) struct SettingsWishes {
 
 /// Wishes of `book`.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct BookWishes {
+pub(super) struct BookArgs {
     /// What is to be done.
     pub(super) task: Task,
     /// Where it is served.
@@ -210,7 +210,7 @@ pub(super) struct BookWishes {
 
 /// Wishes of `learn`.
 #[derive(Clone, Debug, Default)]
-pub(super) struct LearnWishes {
+pub(super) struct LearnArgs {
     /// The exercise; none means the next one.
     pub(super) id: Option<String>,
     /// Show all of them.
@@ -238,19 +238,19 @@ pub(super) struct LearnWishes {
     /// Put the progress together again.
     pub(super) repair: bool,
     /// How the screen shall look.
-    pub(super) open: DashboardWishes,
+    pub(super) open: DashboardArgs,
 }
 
 /// Wishes of `quiz`.
 #[derive(Clone, Debug, Default)]
-pub(super) struct QuizWishes {
+pub(super) struct QuizArgs {
     /// The chapter, by number or name; none shows the list.
     pub(super) chapter: Option<String>,
 }
 
 /// Wishes of `check`.
 #[derive(Clone, Debug)]
-pub(super) struct CheckWishes {
+pub(super) struct CheckArgs {
     /// Names as given.
     pub(super) files: Vec<String>,
     /// JSON.

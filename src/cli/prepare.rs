@@ -25,7 +25,7 @@ use super::sources::{Shelf, whole_folders};
 
 /// A plan, and all that is known about where it came from.
 #[derive(Debug)]
-pub(super) struct Staged {
+pub(super) struct Prepared {
     /// The plan.
     pub(super) plan: Arc<Plan>,
     /// The names that were loaded.
@@ -46,7 +46,7 @@ pub(super) fn load_given(
     overrides: &Overrides,
     json: bool,
     screen: &mut Screen,
-) -> Result<Staged, Exit> {
+) -> Result<Prepared, Exit> {
     let mut shelf = Shelf::new(screen.lang);
     let names = match shelf.resolve(given, screen.lang) {
         Ok(names) => names,
@@ -68,7 +68,7 @@ pub(super) fn load_named(
     shelf: Shelf,
     json: bool,
     screen: &mut Screen,
-) -> Result<Staged, Exit> {
+) -> Result<Prepared, Exit> {
     let lang = screen.lang;
     let words: Vec<&str> = names.iter().map(String::as_str).collect();
     let loaded = load(&words, overrides, &shelf);
@@ -81,7 +81,7 @@ pub(super) fn load_named(
     remarks.extend(from_inside(&plan, lang));
     remarks.extend(one_by_one(&plan, lang));
     Texts::of(lang).put_into(&mut plan);
-    Ok(Staged { plan: Arc::new(plan), names, overrides: overrides.clone(), shelf, remarks })
+    Ok(Prepared { plan: Arc::new(plan), names, overrides: overrides.clone(), shelf, remarks })
 }
 
 /// Clients that nobody placed begin inside where their Service has no door to the outside.
@@ -129,7 +129,7 @@ pub(super) fn show_errors(found: &[Diagnostic], files: &Files, json: bool, scree
 /// Begins the run of a plan.
 ///
 /// Errors: the exit code, after the reason was shown.
-pub(super) fn begin(staged: &Staged, screen: &mut Screen) -> Result<Run, Exit> {
+pub(super) fn begin(staged: &Prepared, screen: &mut Screen) -> Result<Run, Exit> {
     Run::new(staged.plan.clone(), Options::default()).map_err(|why| {
         let reason = Talk::CannotBuild.fill(screen.lang, &[("reason", why.to_string())]);
         screen.complain(&format!("{}: {reason}", Talk::Error.text(screen.lang)));

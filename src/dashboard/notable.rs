@@ -1,7 +1,7 @@
 //! Selects the facts that are important enough to show.
 
 use crate::kernel::{OrderedMap, SimTime, Span};
-use crate::observe::{FactId, Observation, Told, tell};
+use crate::observe::{FactFields, FactId, Observation, tell};
 use crate::tell::Tone;
 use crate::tell::sentence::one_sentence;
 use crate::texts::Lang;
@@ -36,7 +36,7 @@ pub fn interesting(seen: &Observation, from: u32, to: u32) -> Vec<FactId> {
 
 /// Whether what a fact says matters.
 #[must_use]
-pub fn matters(told: &[Told]) -> bool {
+pub fn matters(told: &[FactFields]) -> bool {
     told.iter().any(|one| {
         let (tone, _) = one_sentence(one, Lang::En);
         match tone {

@@ -34,3 +34,11 @@ pub(crate) mod texts_diagnostics {
     pub use crate::texts::diagnostics::schema as shape;
     pub use crate::texts::diagnostics::timeline as physics;
 }
+
+pub(crate) mod scenario_caveats {
+    pub use crate::scenario::caveats::Caveat as Doubt;
+}
+
+pub(crate) mod scenario_context {
+    pub use crate::scenario::context::StepContext as Hands;
+}

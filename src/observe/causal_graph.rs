@@ -24,14 +24,14 @@ struct Edge {
 
 /// The edges between facts; there is at most one from a fact to another.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Web {
+pub(super) struct CausalGraph {
     /// Of each fact, the first edge in which it is the cause, and the first in which it is the
     /// consequence.
     first: Chunks<[u32; 2]>,
     edges: Chunks<Edge>,
 }
 
-impl Web {
+impl CausalGraph {
     /// One more fact, tied to nothing.
     pub(super) fn add(&mut self) {
         self.first.push([NONE; 2]);
@@ -120,7 +120,7 @@ mod tests {
     proptest! {
         #[test]
         fn it_is_a_set_of_pairs(steps in prop::collection::vec((any::<bool>(), 0u32..12, 0u32..12), 0..200)) {
-            let mut web = Web::default();
+            let mut web = CausalGraph::default();
             (0..12).for_each(|_| web.add());
             let mut model = OrderedSet::new();
             for (tie, cause, consequence) in steps {

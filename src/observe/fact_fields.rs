@@ -33,7 +33,7 @@ pub use notes::{lost_name, role_name};
 
 /// One thing that a fact says.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Told {
+pub struct FactFields {
     /// A word for programs: `pod.phase`, `raft.role`, …
     pub what: &'static str,
     /// The object it is about.
@@ -42,17 +42,17 @@ pub struct Told {
     pub fields: Vec<(&'static str, String)>,
 }
 
-impl Told {
+impl FactFields {
     fn new(what: &'static str) -> Self {
-        Told { what, object: None, fields: Vec::new() }
+        FactFields { what, object: None, fields: Vec::new() }
     }
 
     fn about(what: &'static str, change: &Change) -> Self {
-        Told { what, object: Some((change.kind, change.key.clone())), fields: Vec::new() }
+        FactFields { what, object: Some((change.kind, change.key.clone())), fields: Vec::new() }
     }
 
     fn of(what: &'static str, kind: Kind, key: &ObjectKey) -> Self {
-        Told { what, object: Some((kind, key.clone())), fields: Vec::new() }
+        FactFields { what, object: Some((kind, key.clone())), fields: Vec::new() }
     }
 
     fn with(mut self, name: &'static str, value: impl ToString) -> Self {
@@ -69,18 +69,18 @@ impl Told {
 
 /// Everything that a fact says, the most important thing first.
 #[must_use]
-pub fn tell(fact: &Fact, directory: &Directory) -> Vec<Told> {
+pub fn tell(fact: &Fact, directory: &Directory) -> Vec<FactFields> {
     match &fact.what {
         What::Changed(change) => changed(change, Time(fact.at)),
         What::Noted(note) => noted(note, directory).into_iter().collect(),
     }
 }
 
-fn changed(change: &Change, now: Time) -> Vec<Told> {
+fn changed(change: &Change, now: Time) -> Vec<FactFields> {
     match (&change.old, &change.new) {
         (_, Some(Object::Event(event))) => {
             let about = &event.involved_object;
-            vec![Told {
+            vec![FactFields {
                 what: "event",
                 object: Some((about.kind, about.key())),
                 fields: vec![
@@ -93,22 +93,22 @@ fn changed(change: &Change, now: Time) -> Vec<Told> {
             }]
         }
         (None, Some(new)) => created(change, new),
-        (Some(_), None) => vec![Told::about("object.deleted", change)],
+        (Some(_), None) => vec![FactFields::about("object.deleted", change)],
         (Some(old), Some(new)) => updated(change, (old, new), now),
         (None, None) => Vec::new(),
     }
 }
 
-fn created(change: &Change, new: &Object) -> Vec<Told> {
+fn created(change: &Change, new: &Object) -> Vec<FactFields> {
     let owner = new.meta().controller().map(|owner| format!("{}/{}", owner.kind, owner.name));
-    let told = Told::about("object.created", change);
+    let told = FactFields::about("object.created", change);
     vec![match owner {
         Some(owner) => told.with("owner", owner),
         None => told,
     }]
 }
 
-fn updated(change: &Change, (old, new): (&Object, &Object), now: Time) -> Vec<Told> {
+fn updated(change: &Change, (old, new): (&Object, &Object), now: Time) -> Vec<FactFields> {
     let mut told = match (old, new) {
         (Object::Pod(old), Object::Pod(new)) => pod(change, old, new),
         (Object::Node(old), Object::Node(new)) => node(change, old, new),
@@ -116,28 +116,30 @@ fn updated(change: &Change, (old, new): (&Object, &Object), now: Time) -> Vec<To
         (Object::ReplicaSet(old), Object::ReplicaSet(new)) => replica_set(change, old, new),
         (Object::EndpointSlice(old), Object::EndpointSlice(new)) => endpoints(change, old, new),
         (Object::Lease(_), Object::Lease(new)) => {
-            vec![Told::about("lease.holder", change).with("holder", &new.spec.holder_identity)]
+            vec![
+                FactFields::about("lease.holder", change).with("holder", &new.spec.holder_identity),
+            ]
         }
         (Object::PodDisruptionBudget(old), Object::PodDisruptionBudget(new)) => {
             budget(change, old, new)
         }
         (Object::ResourceQuota(_), Object::ResourceQuota(new)) => {
-            vec![Told::about("quota.used", change).with("used", used(new))]
+            vec![FactFields::about("quota.used", change).with("used", used(new))]
         }
         _ => workload(change, old, new),
     };
     if old.meta().deletion_timestamp.is_none() && new.meta().deletion_timestamp.is_some() {
         let grace = new.meta().deletion_grace_period_seconds.unwrap_or(0);
-        told.push(Told::about("object.terminating", change).with("grace_s", grace));
+        told.push(FactFields::about("object.terminating", change).with("grace_s", grace));
     }
     if told.is_empty() {
         let before = columns(old, now);
         let mut news = columns(new, now);
         news.retain(|own| !before.contains(own));
         told.push(if news.is_empty() {
-            Told::about("object.changed", change)
+            FactFields::about("object.changed", change)
         } else {
-            Told::about("object.columns", change).with("columns", news.join(", "))
+            FactFields::about("object.columns", change).with("columns", news.join(", "))
         });
     }
     told
@@ -171,14 +173,14 @@ pub fn columns(object: &Object, now: Time) -> Vec<String> {
     said.map(|(heading, cell)| format!("{} {cell}", heading.name)).collect()
 }
 
-fn pod(change: &Change, old: &Pod, new: &Pod) -> Vec<Told> {
+fn pod(change: &Change, old: &Pod, new: &Pod) -> Vec<FactFields> {
     let mut told = Vec::new();
     if old.spec.node_name != new.spec.node_name {
-        told.push(Told::about("pod.bound", change).with("node", &new.spec.node_name));
+        told.push(FactFields::about("pod.bound", change).with("node", &new.spec.node_name));
     }
     if old.status.phase != new.status.phase && !new.status.reason.is_empty() {
         told.push(
-            Told::about("pod.failed", change)
+            FactFields::about("pod.failed", change)
                 .with("node", &new.spec.node_name)
                 .with("reason", &new.status.reason)
                 .with("message", new.status.message.trim()),
@@ -187,7 +189,7 @@ fn pod(change: &Change, old: &Pod, new: &Pod) -> Vec<Told> {
     if old.status.phase != new.status.phase {
         let (from, to) = (old.status.phase, new.status.phase);
         told.push(
-            Told::about("pod.phase", change)
+            FactFields::about("pod.phase", change)
                 .with("from", format!("{from:?}"))
                 .with("to", format!("{to:?}"))
                 .with("node", &new.spec.node_name),
@@ -195,7 +197,7 @@ fn pod(change: &Change, old: &Pod, new: &Pod) -> Vec<Told> {
     }
     if old.is_ready() != new.is_ready() {
         told.push(
-            Told::about("pod.ready", change)
+            FactFields::about("pod.ready", change)
                 .with("ready", new.is_ready())
                 .with("node", &new.spec.node_name),
         );
@@ -205,14 +207,14 @@ fn pod(change: &Change, old: &Pod, new: &Pod) -> Vec<Told> {
         && old.status.conditions.get(&reasons::POD_SCHEDULED) != Some(condition)
     {
         told.push(
-            Told::about("pod.unschedulable", change)
+            FactFields::about("pod.unschedulable", change)
                 .with("reason", &condition.reason)
                 .with("message", &condition.message),
         );
     }
     if restarts(new) > restarts(old) {
         told.push(
-            Told::about("pod.restarted", change)
+            FactFields::about("pod.restarted", change)
                 .with("restarts", restarts(new))
                 .with("why", last_end(old, new)),
         );
@@ -235,13 +237,13 @@ fn last_end(old: &Pod, new: &Pod) -> String {
     end.map(|end| format!("{}, {}", end.reason, end.exit_code)).unwrap_or_default()
 }
 
-fn node(change: &Change, old: &Node, new: &Node) -> Vec<Told> {
+fn node(change: &Change, old: &Node, new: &Node) -> Vec<FactFields> {
     let mut told = Vec::new();
     let ready = |node: &Node| node.status.conditions.status(&reasons::READY);
     if ready(old) != ready(new) {
         let condition = new.status.conditions.get(&reasons::READY);
         told.push(
-            Told::about("node.ready", change)
+            FactFields::about("node.ready", change)
                 .with("status", ready(new).map_or("-".into(), |status| format!("{status:?}")))
                 .with("reason", condition.map(|found| found.reason.as_str()).unwrap_or_default()),
         );
@@ -250,7 +252,7 @@ fn node(change: &Change, old: &Node, new: &Node) -> Vec<Told> {
         let holds = |node: &Node| node.status.conditions.is_true(&kind);
         if holds(old) != holds(new) {
             told.push(
-                Told::about("node.pressure", change)
+                FactFields::about("node.pressure", change)
                     .with("condition", &kind)
                     .with("holds", holds(new)),
             );
@@ -263,19 +265,19 @@ fn node(change: &Change, old: &Node, new: &Node) -> Vec<Told> {
     };
     let (added, removed) = (missing(new, old), missing(old, new));
     if !added.is_empty() {
-        told.push(Told::about("node.tainted", change).with("taints", added.join(",")));
+        told.push(FactFields::about("node.tainted", change).with("taints", added.join(",")));
     }
     if !removed.is_empty() {
-        told.push(Told::about("node.untainted", change).with("taints", removed.join(",")));
+        told.push(FactFields::about("node.untainted", change).with("taints", removed.join(",")));
     }
     if old.spec.unschedulable != new.spec.unschedulable {
         let cordoned = new.spec.unschedulable;
-        told.push(Told::about("node.cordoned", change).with("cordoned", cordoned));
+        told.push(FactFields::about("node.cordoned", change).with("cordoned", cordoned));
     }
     told
 }
 
-fn deployment(change: &Change, old: &Deployment, new: &Deployment) -> Vec<Told> {
+fn deployment(change: &Change, old: &Deployment, new: &Deployment) -> Vec<FactFields> {
     let mut told = Vec::new();
     if old.spec.replicas != new.spec.replicas {
         told.push(scaled(change, old.spec.replicas, new.spec.replicas));
@@ -283,13 +285,15 @@ fn deployment(change: &Change, old: &Deployment, new: &Deployment) -> Vec<Told> 
     if old.spec.template != new.spec.template {
         let images: Vec<&str> =
             new.spec.template.spec.containers.iter().map(|c| c.image.as_str()).collect();
-        told.push(Told::about("deployment.template", change).with("images", images.join(",")));
+        told.push(
+            FactFields::about("deployment.template", change).with("images", images.join(",")),
+        );
     }
     if old.status.available_replicas != new.status.available_replicas
         || old.status.updated_replicas != new.status.updated_replicas
     {
         told.push(
-            Told::about("deployment.progress", change)
+            FactFields::about("deployment.progress", change)
                 .with("updated", new.status.updated_replicas)
                 .with("available", new.status.available_replicas)
                 .with("wanted", new.spec.replicas),
@@ -298,7 +302,11 @@ fn deployment(change: &Change, old: &Deployment, new: &Deployment) -> Vec<Told> 
     told
 }
 
-fn budget(change: &Change, old: &PodDisruptionBudget, new: &PodDisruptionBudget) -> Vec<Told> {
+fn budget(
+    change: &Change,
+    old: &PodDisruptionBudget,
+    new: &PodDisruptionBudget,
+) -> Vec<FactFields> {
     let (before, after) = (&old.status, &new.status);
     if before.disruptions_allowed == after.disruptions_allowed
         && before.current_healthy == after.current_healthy
@@ -306,7 +314,7 @@ fn budget(change: &Change, old: &PodDisruptionBudget, new: &PodDisruptionBudget)
         return Vec::new();
     }
     vec![
-        Told::about("budget.counted", change)
+        FactFields::about("budget.counted", change)
             .with("healthy", after.current_healthy)
             .with("desired", after.desired_healthy)
             .with("allowed", after.disruptions_allowed),
@@ -325,7 +333,7 @@ pub fn used(quota: &ResourceQuota) -> String {
 }
 
 /// Another kind that makes pods of a template.
-fn workload(change: &Change, old: &Object, new: &Object) -> Vec<Told> {
+fn workload(change: &Change, old: &Object, new: &Object) -> Vec<FactFields> {
     let mut told = Vec::new();
     if let (Some(from), Some(to)) = (old.replicas(), new.replicas())
         && from != to
@@ -336,7 +344,9 @@ fn workload(change: &Change, old: &Object, new: &Object) -> Vec<Told> {
         && before != after
     {
         let images: Vec<&str> = after.spec.containers.iter().map(|c| c.image.as_str()).collect();
-        told.push(Told::about("deployment.template", change).with("images", images.join(",")));
+        told.push(
+            FactFields::about("deployment.template", change).with("images", images.join(",")),
+        );
     }
     // A ReplicationController knows no new pods and old ones.
     if new.kind() != Kind::ReplicationController
@@ -344,7 +354,7 @@ fn workload(change: &Change, old: &Object, new: &Object) -> Vec<Told> {
         && (before.available != after.available || before.updated != after.updated)
     {
         told.push(
-            Told::about("deployment.progress", change)
+            FactFields::about("deployment.progress", change)
                 .with("updated", after.updated)
                 .with("available", after.available)
                 .with("wanted", after.wanted),
@@ -353,18 +363,18 @@ fn workload(change: &Change, old: &Object, new: &Object) -> Vec<Told> {
     told
 }
 
-fn replica_set(change: &Change, old: &ReplicaSet, new: &ReplicaSet) -> Vec<Told> {
+fn replica_set(change: &Change, old: &ReplicaSet, new: &ReplicaSet) -> Vec<FactFields> {
     if old.spec.replicas == new.spec.replicas {
         return Vec::new();
     }
     vec![scaled(change, old.spec.replicas, new.spec.replicas)]
 }
 
-fn scaled(change: &Change, from: i32, to: i32) -> Told {
-    Told::about("object.scaled", change).with("from", from).with("to", to)
+fn scaled(change: &Change, from: i32, to: i32) -> FactFields {
+    FactFields::about("object.scaled", change).with("from", from).with("to", to)
 }
 
-fn endpoints(change: &Change, old: &EndpointSlice, new: &EndpointSlice) -> Vec<Told> {
+fn endpoints(change: &Change, old: &EndpointSlice, new: &EndpointSlice) -> Vec<FactFields> {
     let ready = |slice: &EndpointSlice| {
         slice.endpoints.iter().filter(|endpoint| endpoint.conditions.ready).count()
     };
@@ -373,7 +383,7 @@ fn endpoints(change: &Change, old: &EndpointSlice, new: &EndpointSlice) -> Vec<T
     }
     let service = new.meta().labels.get(&SERVICE_NAME_LABEL).cloned().unwrap_or_default();
     vec![
-        Told::about("endpoints.ready", change)
+        FactFields::about("endpoints.ready", change)
             .with("service", service)
             .with("from", ready(old))
             .with("to", ready(new)),

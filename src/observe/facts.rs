@@ -1,6 +1,6 @@
 //! Notable facts with their causes.
 //!
-//! Facts are tied by [`Web`], from each cause to its consequences. They
+//! Facts are tied by [`CausalGraph`], from each cause to its consequences. They
 //! are only what a person would tell: objects that changed in a way that matters, Events,
 //! elections, faults, commands. What lies between two facts (messages, timers) is passed over by
 //! inheritance: every delivery knows the nearest fact behind it.
@@ -26,7 +26,7 @@ use crate::wire::api::{ApiReply, CallId, WatchChange};
 use crate::wire::etcd::Revision;
 
 use super::calls::{begun, ended};
-use super::causal_graph::Web;
+use super::causal_graph::CausalGraph;
 use super::fault_impact::Harms;
 use super::model::Change;
 use super::notable::{is_backstage, is_notable, matters, restarted};
@@ -64,7 +64,7 @@ pub struct Facts {
     /// What happens to single pods is left out.
     brief: bool,
     facts: Chunks<Fact, 64>,
-    web: Web,
+    web: CausalGraph,
     /// The nearest fact behind each event, by the event's number; 0 for none, else fact + 1.
     behind: Chunks<u32, 512>,
     /// The same in a brief story, where only the few events have one that made a fact.

@@ -43,6 +43,7 @@ extern crate self as observe;
 use prova_engine::{api, cluster, kernel, raft, wire};
 
 mod alarm;
+mod aliases;
 mod audit_log;
 mod backlog;
 mod calls;
@@ -78,12 +79,12 @@ pub use audit_log::audit_json;
 pub use backlog::Backlog;
 pub use causal_chain::{Reason, chain, explain, explain_held};
 pub use etcd_history::{History, Operation};
-pub use fact_fields::{Told, columns, lost_name, role_name, tell, used};
+pub use fact_fields::{FactFields, columns, lost_name, role_name, tell, used};
 pub use facts::{Fact, FactId, Facts, What};
 pub use invariants::{Invariants, Violation};
 pub use key_prefixes::{Folder, Folders};
 pub use latency::Latency;
-pub use message_log::{Call, Delivery, Tape};
+pub use message_log::{Call, Delivery, MessageLog};
 pub use metrics::{Metrics, RequestCounts};
 pub use model::{Change, Model, is_of_system};
 pub use operating_cost::Upkeep;
@@ -114,6 +115,9 @@ use crate::wire::audit::AuditEvent;
 use crate::wire::observer_notes::{AppliedRevision, RaftNote};
 use journal::{Entry, Journal};
 
+#[doc(hidden)]
+pub use crate::aliases::root::*;
+
 /// Everything that is observed of one run; a value, like the run itself.
 #[derive(Clone, Debug)]
 pub struct Observation {
@@ -136,7 +140,7 @@ pub struct Observation {
     /// Whether the laws held.
     pub invariants: Invariants,
     /// The last messages and calls, one by one.
-    pub tape: Tape,
+    pub tape: MessageLog,
     /// What programs have written.
     pub disks: Disks,
     /// What typed commands were answered.
@@ -167,7 +171,7 @@ impl Observation {
             flow: Flow::default(),
             ways: Ways::new(brief),
             invariants: Invariants::default(),
-            tape: Tape::new(brief),
+            tape: MessageLog::new(brief),
             disks: Disks::default(),
             answers: Chunks::default(),
             history: History::default(),

@@ -82,18 +82,18 @@ pub struct Call {
 
 /// The last deliveries and calls.
 #[derive(Clone, Debug, Default)]
-pub struct Tape {
+pub struct MessageLog {
     /// Nothing is kept.
     brief: bool,
     deliveries: Ring<Delivery>,
     calls: Ring<Call>,
 }
 
-impl Tape {
+impl MessageLog {
     /// An empty tape; a brief one stays empty.
     #[must_use]
     pub fn new(brief: bool) -> Self {
-        Tape { brief, ..Tape::default() }
+        MessageLog { brief, ..MessageLog::default() }
     }
 
     /// The last deliveries and losses, oldest first.

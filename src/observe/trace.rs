@@ -20,7 +20,7 @@ pub const TRACE_SCHEMA: u32 = 1;
 pub fn trace_lines(facts: &Facts, id: FactId, directory: &Directory) -> Vec<String> {
     let Some(fact) = facts.get(id) else { return Vec::new() };
     let causes: Vec<Value> = facts.causes(id).map(|cause| cause.0.into()).collect();
-    let line = |told: super::fact_fields::Told| {
+    let line = |told: super::fact_fields::FactFields| {
         let mut map = Map::new();
         map.insert("v".into(), TRACE_SCHEMA.into());
         map.insert("n".into(), id.0.into());

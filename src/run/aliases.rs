@@ -22,3 +22,9 @@ pub(crate) mod tell {
     pub use crate::tell::observed_values as sights;
     pub use crate::tell::request_path as way;
 }
+
+pub(crate) mod lab {
+    pub use crate::lab::HostContainers as Aboard;
+    pub use crate::lab::HostFailure as Fallen;
+    pub use crate::lab::OperatingCost as Kept;
+}

@@ -4,7 +4,7 @@ use prova::api::{
     Condition, ConditionStatus, Kind, Object, ObjectMeta, OwnerReference, Pod, ReplicaSet, Str,
     Time, Uid, reasons,
 };
-use prova::dashboard::app::Look;
+use prova::dashboard::app::DisplayOptions;
 use prova::kernel::SimTime;
 use prova::observe::Model;
 use prova::wire::etcd::Value;
@@ -102,7 +102,7 @@ const MANY: &str = r#"(
 
 #[test]
 fn pods_that_fail_are_told_where_no_pod_is_drawn() {
-    let mut app = open_text(MANY, Look::default());
+    let mut app = open_text(MANY, DisplayOptions::default());
     keys(&mut app, "g 25s enter");
     assert!(screen_text(&mut app).contains("yolunda"));
     keys(&mut app, "g 55s enter");

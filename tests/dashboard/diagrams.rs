@@ -1,7 +1,7 @@
 //! The ways with stations: a call through the guards, a request from name to answer, a queue, a value on
 //! its way to the disk, a table of addresses. Each marks where it ends, and answers "why?".
 
-use prova::dashboard::app::{App, Look};
+use prova::dashboard::app::{App, DisplayOptions};
 use prova::dashboard::diagram::{Diagram, Passing};
 use prova::dashboard::page_model::Block;
 use prova::dashboard::plain::sentences;
@@ -10,7 +10,7 @@ use prova::dashboard::theme::Theme;
 use crate::stage::{keys, open, screen_text};
 
 fn at(name: &str, line: &str) -> App {
-    let mut app = open(name, Look::default());
+    let mut app = open(name, DisplayOptions::default());
     keys(&mut app, line);
     app.hush();
     app
@@ -137,10 +137,13 @@ fn golden_screens_of_the_ways() {
         ("key", "secret-at-rest", "g 60s enter : etcd enter / secrets/default/kasa enter enter"),
         ("machine", "before-kubernetes-six", "g 60s enter t enter"),
     ];
-    let plain = Look { ascii: true, theme: Theme::monochrome(), ..Look::default() };
-    let wide = Look { size: (120, 36), ..Look::default() };
+    let plain =
+        DisplayOptions { ascii: true, theme: Theme::monochrome(), ..DisplayOptions::default() };
+    let wide = DisplayOptions { size: (120, 36), ..DisplayOptions::default() };
     for (way, name, line) in ways {
-        for (form, look) in [("80x24", Look::default()), ("120x36", wide), ("ascii", plain)] {
+        for (form, look) in
+            [("80x24", DisplayOptions::default()), ("120x36", wide), ("ascii", plain)]
+        {
             let mut app = open(name, look);
             keys(&mut app, line);
             app.hush();

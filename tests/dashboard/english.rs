@@ -4,7 +4,7 @@ use prova::course::assets;
 use prova::course::exercise::spoken;
 use prova::course::grading::{Work, work};
 use prova::course::scenario_translations::{Texts, bookmark_names};
-use prova::dashboard::app::Look;
+use prova::dashboard::app::DisplayOptions;
 use prova::scenario::source::Texts as Files;
 use prova::scenario::{Overrides, load};
 use prova::texts::Lang;
@@ -37,9 +37,10 @@ fn every_bookmark_that_travels_with_the_program_has_an_english_name() {
 
 #[test]
 fn a_bookmark_is_shown_in_the_language_and_found_in_both() {
-    for (look, shown, other) in
-        [(English::look(), "noticed", "fark edildi"), (Look::default(), "fark edildi", "noticed")]
-    {
+    for (look, shown, other) in [
+        (English::look(), "noticed", "fark edildi"),
+        (DisplayOptions::default(), "fark edildi", "noticed"),
+    ] {
         for typed in ["noticed", "fark space edildi"] {
             let mut app = open("node-failure", look);
             keys(&mut app, &format!("g {typed} enter"));

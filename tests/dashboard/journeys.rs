@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use prova::course::Progress;
-use prova::dashboard::app::{App, Look, Opened};
+use prova::dashboard::app::{App, DisplayOptions, Opened};
 use prova::dashboard::keys::{Key, Press, line_of_keys};
 use prova::kernel::{Digest, SimTime, Span};
 use prova::lab::{Options, Run, Timeline};
@@ -20,7 +20,10 @@ fn large() -> (Arc<Plan>, App) {
     let loaded = load(&["b.ron"], &Overrides::default(), &Texts::new().with("b.ron", text));
     let plan = Arc::new(loaded.value.expect("a scenario"));
     let (name, text) = ("b.ron".to_owned(), Some(text.to_owned()));
-    let mut app = App::new(Look { size: (160, 24), ..Look::default() }, Progress::default());
+    let mut app = App::new(
+        DisplayOptions { size: (160, 24), ..DisplayOptions::default() },
+        Progress::default(),
+    );
     app.open(Opened { name, text, plan: plan.clone(), lesson: None }).expect("a checked plan");
     (plan, app)
 }
@@ -122,7 +125,7 @@ fn a_branch_of_a_large_cluster_is_played_to_the_present_and_compared_on_its_way(
 
 #[test]
 fn in_a_small_cluster_a_key_is_answered_at_once() {
-    let mut app = open("node-failure", Look::default());
+    let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, "end");
     let mut seen = BTreeMap::new();
     for line in ["home", "g 300s enter", "left", "g 110s enter", "shift+left", "g #5000 enter"] {
@@ -168,7 +171,7 @@ fn what_is_counted_of_a_crowd_is_what_is_there() {
     }
     assert_eq!(folders.whole("/registry").keys, stored("/registry").len());
 
-    let mut app = open_text(CROWD, Look { size: (120, 60), ..Look::default() });
+    let mut app = open_text(CROWD, DisplayOptions { size: (120, 60), ..DisplayOptions::default() });
     let mut sees = |line: &str, said: &[&str]| {
         keys(&mut app, line);
         let text = screen_text(&mut app);

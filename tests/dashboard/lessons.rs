@@ -1,7 +1,7 @@
 //! A run beside its lesson: what is to be predicted is asked before it happens, what an exercise asks
 //! is told nowhere, and an election opens by itself.
 
-use prova::dashboard::app::{App, Focus, Look};
+use prova::dashboard::app::{App, DisplayOptions, Focus};
 use prova::dashboard::key_bindings::Command;
 use prova::dashboard::page_model::Page;
 use prova::dashboard::picture::Picture;
@@ -35,7 +35,7 @@ fn now(app: &mut App) -> SimTime {
 #[test]
 fn a_prediction_is_asked_before_its_moment_and_the_reason_is_one_key_away() {
     for size in [(80, 24), (120, 36), (160, 45)] {
-        let mut app = open("node-failure", Look { size, ..Look::default() });
+        let mut app = open("node-failure", DisplayOptions { size, ..DisplayOptions::default() });
         play(&mut app);
         assert_eq!(now(&mut app), SimTime::from_secs(60), "{size:?}");
         let text = screen_text(&mut app);
@@ -54,7 +54,7 @@ fn a_prediction_is_asked_before_its_moment_and_the_reason_is_one_key_away() {
 
 #[test]
 fn who_steps_from_event_to_event_is_asked_too_and_may_go_on() {
-    let mut app = open("node-failure", Look::default());
+    let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, "g 59s enter");
     let mut asked = Vec::new();
     while now(&mut app) < SimTime::from_secs(100) {
@@ -68,7 +68,7 @@ fn who_steps_from_event_to_event_is_asked_too_and_may_go_on() {
 
 #[test]
 fn a_scenario_to_which_a_chapter_comes_late_opens_with_its_own_notes() {
-    let mut app = open("node-unreachable", Look::default());
+    let mut app = open("node-unreachable", DisplayOptions::default());
     keys(&mut app, "tab");
     let text = sentences(&app.screen()).join("\n");
     assert!(text.contains("kontrol düzlemiyle bağlantısı 60. saniyede kopar"), "{text}");
@@ -87,7 +87,7 @@ fn main_page(app: &mut App) -> std::sync::Arc<Page> {
 #[test]
 fn an_election_opens_while_it_plays_and_closes_again() {
     for (name, from) in [("leader-election", "59s"), ("split-vote", "59s")] {
-        let mut app = open(name, Look::default());
+        let mut app = open(name, DisplayOptions::default());
         keys(&mut app, &format!("g {from} enter space"));
         let mut seen: Vec<(bool, SimTime)> = Vec::new();
         for _ in 0..600 {
@@ -117,7 +117,7 @@ fn nodes_stand_in_the_order_of_their_numbers_however_many_they_are() {
         let text = format!(
             "(title: \"x\", until: \"30s\", cluster: (nodes: [(name: \"n\", count: {count})]))"
         );
-        let mut app = open_text(&text, Look::default());
+        let mut app = open_text(&text, DisplayOptions::default());
         keys(&mut app, "g 20s enter");
         let page = main_page(&mut app);
         let Some(Picture::Cluster(cluster)) = page.picture() else { panic!("a cluster") };
@@ -130,7 +130,7 @@ fn nodes_stand_in_the_order_of_their_numbers_however_many_they_are() {
 #[test]
 fn a_node_never_moves_when_another_one_joins() {
     for (size, name) in [((80, 24), "add-node"), ((120, 36), "add-node"), ((80, 24), "first-pod")] {
-        let mut app = open(name, Look { size, ..Look::default() });
+        let mut app = open(name, DisplayOptions { size, ..DisplayOptions::default() });
         let mut found = Vec::new();
         for moment in ["3s", "5s", "100s", "130s", "200s"] {
             keys(&mut app, &format!("g {moment} enter"));
@@ -148,7 +148,7 @@ fn a_node_never_moves_when_another_one_joins() {
 
 #[test]
 fn yaml_has_the_whole_room() {
-    let mut app = open("node-failure", Look::default());
+    let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, "g 52s enter down y");
     let text = screen_text(&mut app);
     let begins = text.lines().position(|line| line.starts_with("apiVersion")).expect("YAML");
@@ -165,7 +165,7 @@ fn yaml_has_the_whole_room() {
 #[test]
 fn no_pod_lies_on_the_large_letters() {
     for size in [(80, 24), (120, 36), (160, 45)] {
-        let mut app = open("node-failure", Look { size, ..Look::default() });
+        let mut app = open("node-failure", DisplayOptions { size, ..DisplayOptions::default() });
         keys(&mut app, "g 70s enter");
         app.command(Command::Projector);
         app.hush();
@@ -185,7 +185,7 @@ fn letters_of(row: &&str) -> bool {
 
 #[test]
 fn going_to_one_bookmark_does_not_tell_when_the_next_comes() {
-    let mut app = open("node-failure", Look::default());
+    let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, "g fark enter 2");
     let names: Vec<String> =
         app.screen().strip.into_iter().flat_map(|own| own.marks).map(|mark| mark.name).collect();

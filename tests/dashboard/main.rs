@@ -20,7 +20,7 @@ mod telling;
 mod view_pages;
 mod views;
 
-use prova::dashboard::app::{App, Effect, Look};
+use prova::dashboard::app::{App, DisplayOptions, Effect};
 use prova::dashboard::export::{ansi, cells, svg, text};
 use prova::dashboard::key_bindings::{BINDINGS, Binding, Command};
 use prova::dashboard::keymap::Keymap;
@@ -41,7 +41,8 @@ const SIZES: [(u16, u16); 3] = [(60, 16), (80, 24), (120, 36)];
 fn golden_screens_of_every_view() {
     for lang in [Lang::Tr, Lang::En] {
         for size in SIZES {
-            let mut app = open("node-failure", Look { lang, size, ..Look::default() });
+            let mut app =
+                open("node-failure", DisplayOptions { lang, size, ..DisplayOptions::default() });
             keys(&mut app, "g 110s enter");
             for view in VIEWS {
                 keys(&mut app, &view.keys());
@@ -69,20 +70,23 @@ fn golden_screens_of_what_lies_over_a_view() {
         ("detail", "2 enter enter"),
     ];
     for (name, line) in over {
-        let mut app = open("node-failure", Look::default());
+        let mut app = open("node-failure", DisplayOptions::default());
         keys(&mut app, "g 110s enter");
         keys(&mut app, line);
         insta::assert_snapshot!(format!("over-{name}"), screen_text(&mut app));
     }
-    let mut home = App::new(Look::default(), prova::course::Progress::default());
+    let mut home = App::new(DisplayOptions::default(), prova::course::Progress::default());
     insta::assert_snapshot!("home", screen_text(&mut home));
-    let mut huge = open("node-failure", Look { size: (160, 45), ..Look::default() });
+    let mut huge =
+        open("node-failure", DisplayOptions { size: (160, 45), ..DisplayOptions::default() });
     keys(&mut huge, "g 110s enter");
     insta::assert_snapshot!("huge", screen_text(&mut huge));
-    let mut tiny = open("node-failure", Look { size: (30, 6), ..Look::default() });
+    let mut tiny =
+        open("node-failure", DisplayOptions { size: (30, 6), ..DisplayOptions::default() });
     keys(&mut tiny, "g 110s enter");
     insta::assert_snapshot!("tiny", screen_text(&mut tiny));
-    let mut plain = open("node-failure", Look { ascii: true, ..Look::default() });
+    let mut plain =
+        open("node-failure", DisplayOptions { ascii: true, ..DisplayOptions::default() });
     keys(&mut plain, "g 110s enter");
     let text = screen_text(&mut plain);
     assert!(text.is_ascii(), "{text}");
@@ -92,7 +96,7 @@ fn golden_screens_of_what_lies_over_a_view() {
 /// What issue and README promise to a new user, by keys that the screen shows.
 #[test]
 fn the_node_failure_can_be_played_rewound_explained_forked_and_compared() {
-    let mut app = open("node-failure", Look::default());
+    let mut app = open("node-failure", DisplayOptions::default());
     app.press(Press::letter(' '));
     assert!(app.tick(Span::millis(1_000)), "playing moves at once");
     app.press(Press::letter(' '));
@@ -137,7 +141,8 @@ fn the_node_failure_can_be_played_rewound_explained_forked_and_compared() {
 
 #[test]
 fn every_key_of_the_bar_does_what_the_table_says_and_help_is_the_table() {
-    let mut app = open("node-failure", Look { size: (200, 60), ..Look::default() });
+    let mut app =
+        open("node-failure", DisplayOptions { size: (200, 60), ..DisplayOptions::default() });
     let (bar, table) = (app.screen().bar, Keymap::default());
     let shown = |row: &Binding| table.shown(row.command);
     for hint in &bar {
@@ -163,7 +168,7 @@ fn every_key_of_the_bar_does_what_the_table_says_and_help_is_the_table() {
 /// Whatever a screen of cells shows is said in sentences, too.
 #[test]
 fn the_plain_transcript_says_what_the_screen_shows() {
-    let mut app = open("node-failure", Look::default());
+    let mut app = open("node-failure", DisplayOptions::default());
     for moment in ["çökme", "fark", "tahliye"] {
         keys(&mut app, &format!("g {moment} enter"));
         for view in VIEWS {
@@ -192,7 +197,7 @@ fn the_plain_transcript_says_what_the_screen_shows() {
 fn looking_changes_no_run() {
     let plan = common::plan("leader-election");
     let wanted = Run::new(plan, Options::default()).expect("a run").finish().digest;
-    let mut app = open("leader-election", Look::default());
+    let mut app = open("leader-election", DisplayOptions::default());
     keys(&mut app, "1 2 enter 3 4 5 6 7 8 9 w esc tab tab shift+right shift+right left b x enter");
     keys(&mut app, "g 70s enter pgup f enter end");
     settle(&mut app);
@@ -201,7 +206,7 @@ fn looking_changes_no_run() {
 
 #[test]
 fn a_saved_session_is_a_scenario_that_plays_the_same() {
-    let mut app = open("node-failure", Look::default());
+    let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, "g 30s enter : eylem space crash(target:etcd(1),for:\"5s\") enter");
     keys(&mut app, "pgdn : eylem space scale(\"deployment/frontend\",5) enter end");
     settle(&mut app);
@@ -225,7 +230,7 @@ fn a_saved_session_is_a_scenario_that_plays_the_same() {
 
 #[test]
 fn a_forked_flag_is_saved_with_the_session() {
-    let mut app = open("node-failure", Look::default());
+    let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, ": ayar space default-unreachable-toleration-seconds=30 enter end");
     settle(&mut app);
     let wanted = app.digest().expect("a digest");
@@ -235,7 +240,7 @@ fn a_forked_flag_is_saved_with_the_session() {
 
 #[test]
 fn wrong_words_are_answered_and_nothing_typed_is_lost() {
-    let mut app = open("node-failure", Look::default());
+    let mut app = open("node-failure", DisplayOptions::default());
     for line in ["g yarın enter", ": zıpla enter", ": eylem space crash(nod( enter"] {
         keys(&mut app, line);
         let seen = app.screen();
@@ -263,7 +268,7 @@ fn wrong_words_are_answered_and_nothing_typed_is_lost() {
 
 #[test]
 fn the_four_letters_i_type_themselves_but_are_one_key() {
-    let mut app = open("node-failure", Look::default());
+    let mut app = open("node-failure", DisplayOptions::default());
     keys(&mut app, "/ ıİiI");
     let typed = app.screen().overlay.and_then(|over| over.input).map(|(_, typed)| typed);
     assert_eq!(typed.as_deref(), Some("ıİiI"));
@@ -272,7 +277,7 @@ fn the_four_letters_i_type_themselves_but_are_one_key() {
 #[test]
 fn the_choice_shows_in_every_theme_and_pictures_carry_words() {
     for theme in THEMES {
-        let mut app = open("node-failure", Look { theme, ..Look::default() });
+        let mut app = open("node-failure", DisplayOptions { theme, ..DisplayOptions::default() });
         keys(&mut app, "g 110s enter 2");
         let seen = app.screen();
         let drawn = cells(&seen, theme);
@@ -302,7 +307,7 @@ fn english_speaks_english_and_the_language_turns() {
 #[test]
 fn ctrl_c_quits_from_everywhere() {
     for line in ["", "g", ":", "c", "tab", "?"] {
-        let mut app = open("node-failure", Look::default());
+        let mut app = open("node-failure", DisplayOptions::default());
         keys(&mut app, line);
         app.press(Press { key: Key::Letter('c'), shift: false, ctrl: true });
         assert_eq!(app.effects(), [Effect::Quit], "{line}");
@@ -312,7 +317,7 @@ fn ctrl_c_quits_from_everywhere() {
 #[test]
 fn every_scenario_opens_and_every_view_is_drawn_at_every_size() {
     for name in common::scenario_names() {
-        let mut app = open(&name, Look::default());
+        let mut app = open(&name, DisplayOptions::default());
         keys(&mut app, "g 20s enter");
         for size in [(20, 5), (40, 8), (60, 16), (80, 24), (160, 45)] {
             app.resize(size.0, size.1);

@@ -1,7 +1,7 @@
 //! Keys of a reader's own: they do the thing, and every place that names a key names them.
 
 use prova::course::Progress;
-use prova::dashboard::app::{App, Effect, Look};
+use prova::dashboard::app::{App, DisplayOptions, Effect};
 use prova::dashboard::keyfile::parse;
 use prova::dashboard::keys::{Key, Press};
 use prova::dashboard::plain;
@@ -22,7 +22,7 @@ fn own(app: &mut App) {
 
 #[test]
 fn own_keys_do_the_thing_and_the_old_ones_nothing() {
-    let mut app = open("node-failure", Look::default());
+    let mut app = open("node-failure", DisplayOptions::default());
     own(&mut app);
     let start = app.screen().top.letters();
     keys(&mut app, "shift+right >");
@@ -48,7 +48,8 @@ fn own_keys_do_the_thing_and_the_old_ones_nothing() {
 
 #[test]
 fn bar_help_palette_and_sentences_show_own_keys() {
-    let mut app = open("node-failure", Look { size: (240, 80), ..Look::default() });
+    let mut app =
+        open("node-failure", DisplayOptions { size: (240, 80), ..DisplayOptions::default() });
     own(&mut app);
     let seen = app.screen();
     let bar: Vec<(&str, &str)> =
@@ -72,7 +73,7 @@ fn bar_help_palette_and_sentences_show_own_keys() {
 
 #[test]
 fn lists_are_read_with_own_keys_and_questions_with_their_fixed_ones() {
-    let mut app = App::new(Look::default(), Progress::default());
+    let mut app = App::new(DisplayOptions::default(), Progress::default());
     own(&mut app);
     let said = plain::sentences(&app.screen()).join("\n");
     assert!(said.contains("p oynatır, ö sonraki olaya gider, F nedenini"), "{said}");
@@ -100,7 +101,7 @@ fn lists_are_read_with_own_keys_and_questions_with_their_fixed_ones() {
 #[test]
 fn no_screen_shows_the_hole_of_a_key() {
     for lang in [Lang::Tr, Lang::En] {
-        let look = Look { lang, size: (160, 45), ..Look::default() };
+        let look = DisplayOptions { lang, size: (160, 45), ..DisplayOptions::default() };
         let mut lines = vec!["n", ": kaydet enter", "c", "v", "/", "s", "?", "f", "tab h", "m"];
         lines.extend(["e", "r"]);
         let hints: Vec<String> = VIEWS.iter().map(|view| format!("{} h", view.keys())).collect();

@@ -3,7 +3,7 @@
 //! Quiet when well: no orange, no red. One focus: colour stands only where something is wrong, its
 //! column says where and its layer says what. A node never moves.
 
-use prova::dashboard::app::{App, Focus, Look};
+use prova::dashboard::app::{App, DisplayOptions, Focus};
 use prova::dashboard::colors::Tint;
 use prova::dashboard::export::cells;
 use prova::dashboard::key_bindings::Command;
@@ -16,7 +16,7 @@ use ratatui::style::{Color, Modifier};
 use crate::stage::{English, keys, open, open_text, screen_text};
 
 fn at(name: &str, moment: &str, size: (u16, u16)) -> App {
-    let mut app = open(name, Look { size, ..Look::default() });
+    let mut app = open(name, DisplayOptions { size, ..DisplayOptions::default() });
     keys(&mut app, &format!("g {moment} enter"));
     app.hush();
     app
@@ -183,7 +183,7 @@ fn a_long_silence_is_felt() {
 }
 
 /// A cluster of its own, at a moment.
-fn of_text(text: &str, moment: &str, look: Look) -> App {
+fn of_text(text: &str, moment: &str, look: DisplayOptions) -> App {
     let mut app = open_text(text, look);
     keys(&mut app, &format!("g {moment} enter"));
     app.hush();
@@ -268,7 +268,7 @@ fn who_asks_why_without_choosing_asks_about_what_has_just_changed() {
 fn on_a_large_screen_the_answer_stands_there_unasked() {
     // No chapter plays this scenario: its place is free.
     let text = FULL.replace("400", "40");
-    let look = Look { size: (160, 45), ..Look::default() };
+    let look = DisplayOptions { size: (160, 45), ..DisplayOptions::default() };
     let mut app = of_text(&text, "60s", look);
     let about = asked(&mut app).expect("a panel with the causes");
     assert!(about.starts_with("pod/frontend-"), "{about}\n{}", screen_text(&mut app));
@@ -299,7 +299,7 @@ fn zones_have_their_whole_names_and_closed_nodes_their_sign() {
         "(title: \"Bölgeler\", until: \"1m\", cluster: (nodes: [{nodes}]), \
          steps: [(at: \"20s\", do: cordon(\"a1\"))])"
     );
-    let look = Look { size: (120, 36), ..Look::default() };
+    let look = DisplayOptions { size: (120, 36), ..DisplayOptions::default() };
     let text = screen_text(&mut of_text(&text, "30s", look));
     for said in ["eu-central-1a", "eu-central-1b", "⊘ a1", "⊘ 1 pod almaz"] {
         assert!(text.contains(said), "{said}: {text}");
@@ -321,7 +321,7 @@ const FULL: &str = r#"(
 fn all_waiting_pods_are_counted_and_machines_keep_their_frames() {
     let mono = THEMES.last().expect("a theme without colours");
     for size in [(80, 24), (120, 36), (160, 45)] {
-        let look = Look { size, theme: mono, ..Look::default() };
+        let look = DisplayOptions { size, theme: mono, ..DisplayOptions::default() };
         let mut app = of_text(FULL, "60s", look);
         let text = screen_text(&mut app);
         let first = text.lines().next().expect("a sentence");
@@ -346,7 +346,11 @@ fn five_and_seven_members_stay_in_their_boxes() {
                 "(title: \"x\", until: \"2m\", cluster: (control_planes: 1, etcd: {count}, \
                  nodes: [(name: \"n\", count: 1)]), steps: [(at: \"60s\", do: crash(leader(etcd)))])"
             );
-            let mut app = of_text(&text, moment, Look { size, theme: mono, ..Look::default() });
+            let mut app = of_text(
+                &text,
+                moment,
+                DisplayOptions { size, theme: mono, ..DisplayOptions::default() },
+            );
             keys(&mut app, "5");
             let text = screen_text(&mut app);
             let rows: Vec<Vec<char>> = text.lines().map(|line| line.chars().collect()).collect();
@@ -375,7 +379,7 @@ fn the_names_of_the_views_stay_while_they_fit() {
 
 #[test]
 fn the_names_of_the_views_fit_in_english_too() {
-    let mut app = open("node-failure", Look { size: (80, 24), ..English::look() });
+    let mut app = open("node-failure", DisplayOptions { size: (80, 24), ..English::look() });
     for line in ["1", "2"] {
         keys(&mut app, line);
         let text = screen_text(&mut app);

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use prova::course::Progress;
-use prova::dashboard::app::{App, Effect, Look, Opened};
+use prova::dashboard::app::{App, DisplayOptions, Effect, Opened};
 use prova::kernel::Digest;
 use prova::lab::{Options, Run};
 use prova::scenario::generate::{Written, written};
@@ -29,7 +29,7 @@ fn named(names: &[&str], overrides: &Overrides) -> (Plan, Written) {
 }
 
 fn opened(plan: Plan, Written { name, text }: Written) -> App {
-    let mut app = App::new(Look::default(), Progress::default());
+    let mut app = App::new(DisplayOptions::default(), Progress::default());
     let (plan, text) = (Arc::new(plan), Some(text));
     app.open(Opened { name, text, plan, lesson: None }).expect("a checked plan is built");
     app
@@ -49,7 +49,7 @@ fn a_branch_without_a_step_is_saved() {
     let steps = common::plan("reconcile").steps.len();
     let mut seen = std::collections::BTreeSet::new();
     for number in 0..steps {
-        let mut app = open("reconcile", Look::default());
+        let mut app = open("reconcile", DisplayOptions::default());
         keys(&mut app, "c");
         keys(&mut app, &"down ".repeat(2 + number));
         keys(&mut app, "enter");
@@ -59,7 +59,7 @@ fn a_branch_without_a_step_is_saved() {
     }
     assert_eq!(seen.len(), steps, "each is another run");
     // Of a flag, without a step, with an action, without that action.
-    let mut app = open("node-failure", Look::default());
+    let mut app = open("node-failure", DisplayOptions::default());
     keys(
         &mut app,
         ": ayar space default-unreachable-toleration-seconds=30 enter c down down enter",
@@ -129,7 +129,7 @@ fn a_text_that_plays_something_else_is_not_given_out() {
 
 #[test]
 fn a_manifest_that_is_applied_by_hand_is_part_of_the_saved_session() {
-    let mut app = open("node-failure", Look::default());
+    let mut app = open("node-failure", DisplayOptions::default());
     let words = "apply(\"manifests/shop/frontend.yaml\")";
     keys(&mut app, &format!("g 15s enter : eylem space {words} enter"));
     assert_eq!(app.effects(), [Effect::Apply(words.to_owned())]);

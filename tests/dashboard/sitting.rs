@@ -8,7 +8,7 @@ use prova::course::attempt::{MORE_SEEDS, attempt, on_seed};
 use prova::course::exercise::spoken;
 use prova::course::grading::shelved;
 use prova::course::{Progress, State, exercise, work};
-use prova::dashboard::app::{App, Effect, Look, News};
+use prova::dashboard::app::{App, DisplayOptions, Effect, News};
 use prova::dashboard::plain::sentences;
 use prova::kernel::SimTime;
 use prova::scenario::insert_entry::with_field;
@@ -19,7 +19,7 @@ use crate::stage::{keys, screen_text, settle};
 
 /// The dashboard with an exercise open, whose file holds a text of the shelf; the further seeds are
 /// still to come.
-fn sit(id: &str, file: &str, look: Look) -> App {
+fn sit(id: &str, file: &str, look: DisplayOptions) -> App {
     let mut app = App::new(look, Progress::default());
     app.sit(id).expect("an exercise");
     assert_eq!(app.effects(), [Effect::Sit(id.to_owned())]);
@@ -59,20 +59,20 @@ fn said(app: &mut App) -> String {
 fn golden_screens_of_an_exercise() {
     for lang in [Lang::Tr, Lang::En] {
         for size in [(60, 16), (80, 24), (120, 36), (160, 45)] {
-            let look = Look { lang, size, ..Look::default() };
+            let look = DisplayOptions { lang, size, ..DisplayOptions::default() };
             let mut app = sit("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron", look);
             let name = format!("task-{}x{}-{}", size.0, size.1, lang.code());
             insta::assert_snapshot!(name, screen_text(&mut app));
         }
     }
-    let mut open = sit("14-a-dugum-zaman-cizgisi", "start.ron", Look::default());
+    let mut open = sit("14-a-dugum-zaman-cizgisi", "start.ron", DisplayOptions::default());
     insta::assert_snapshot!("task-predict", screen_text(&mut open));
-    let mut right = sit("14-a-dugum-zaman-cizgisi", "solution.ron", Look::default());
+    let mut right = sit("14-a-dugum-zaman-cizgisi", "solution.ron", DisplayOptions::default());
     insta::assert_snapshot!("task-predicted", screen_text(&mut right));
-    let mut list = sit("14-b-alarmi-kisalt", "start.ron", Look::default());
+    let mut list = sit("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
     keys(&mut list, "l");
     insta::assert_snapshot!("task-list", screen_text(&mut list));
-    let mut done = sit("14-b-alarmi-kisalt", "solution.ron", Look::default());
+    let mut done = sit("14-b-alarmi-kisalt", "solution.ron", DisplayOptions::default());
     insta::assert_snapshot!("task-done", screen_text(&mut done));
 }
 
@@ -80,7 +80,7 @@ fn golden_screens_of_an_exercise() {
 #[test]
 fn manual_samples_include_an_exercise() {
     let page = "book/manual/exercises.md";
-    let look = Look { lang: Lang::En, ..Look::default() };
+    let look = DisplayOptions { lang: Lang::En, ..DisplayOptions::default() };
     let mut app = sit("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron", look);
     let drawn = screen_text(&mut app);
     let text = std::fs::read_to_string(page).expect("the page");
@@ -95,7 +95,7 @@ fn manual_samples_include_an_exercise() {
 
 #[test]
 fn the_violation_is_gone_to_asked_about_and_left_again() {
-    let mut app = sit("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron", Look::default());
+    let mut app = sit("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron", DisplayOptions::default());
     keys(&mut app, "g");
     settle(&mut app);
     let text = said(&mut app);
@@ -120,7 +120,7 @@ fn seconds(said: &str) -> u64 {
 #[test]
 fn a_prediction_opens_the_run_and_is_written_into_the_learners_own_file() {
     let id = "14-a-dugum-zaman-cizgisi";
-    let mut app = sit(id, "start.ron", Look::default());
+    let mut app = sit(id, "start.ron", DisplayOptions::default());
     assert_eq!(app.digest(), None, "nothing is played before the bets are placed");
     keys(&mut app, "g");
     assert_eq!(app.digest(), None);
@@ -172,7 +172,7 @@ fn a_prediction_opens_the_run_and_is_written_into_the_learners_own_file() {
 #[test]
 fn what_is_done_on_the_map_can_be_written_into_the_learners_file() {
     let id = "03-b-suc-ortagi-yok";
-    let mut app = sit(id, "start.ron", Look::default());
+    let mut app = sit(id, "start.ron", DisplayOptions::default());
     keys(&mut app, "tab g 4900ms enter : eylem space crash(kubelet(\"n1\")) enter enter");
     let written = app
         .effects()
@@ -183,7 +183,7 @@ fn what_is_done_on_the_map_can_be_written_into_the_learners_file() {
     save(&mut app, id, &text, 20);
     assert_eq!(app.progress().state(id), State::Done, "{text}");
     // Where the steps are the difficulty, nothing is offered.
-    let mut app = sit("14-b-alarmi-kisalt", "start.ron", Look::default());
+    let mut app = sit("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
     keys(&mut app, "tab : eylem space crash(node(\"n1\")) enter");
     assert!(app.screen().overlay.is_none());
 }
@@ -191,7 +191,7 @@ fn what_is_done_on_the_map_can_be_written_into_the_learners_file() {
 #[test]
 fn an_order_is_answered_by_numbers() {
     for typed in ["3,5,2,1,4", "3 5 2 1 4", "35214"] {
-        let mut app = sit("03-a-sirala", "start.ron", Look::default());
+        let mut app = sit("03-a-sirala", "start.ron", DisplayOptions::default());
         keys(&mut app, "enter");
         app.paste(typed);
         keys(&mut app, "enter");
@@ -206,7 +206,7 @@ fn an_order_is_answered_by_numbers() {
 #[test]
 fn nothing_that_is_asked_stands_on_the_timeline_or_in_the_lesson() {
     for (id, told) in [("02-b-kim-canli", "fark edildi"), ("14-c-iki-kopya", "kavuşma")] {
-        let mut app = sit(id, "start.ron", Look::default());
+        let mut app = sit(id, "start.ron", DisplayOptions::default());
         for line in ["", "tab", "tab", "B", "esc c", "esc f", "esc end", "B", "esc tab", "tab", "3"]
         {
             keys(&mut app, line);
@@ -218,7 +218,7 @@ fn nothing_that_is_asked_stands_on_the_timeline_or_in_the_lesson() {
 
 #[test]
 fn an_action_on_the_run_of_a_case_leaves_the_judged_run_alone() {
-    let mut app = sit("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron", Look::default());
+    let mut app = sit("14-b-alarmi-kisalt", "yanlis-cok-kisa.ron", DisplayOptions::default());
     keys(&mut app, "g");
     let judged = app.digest();
     keys(&mut app, ": eylem space crash(target:node(\"n1\"),for:\"5s\") enter");
@@ -240,7 +240,7 @@ fn an_action_on_the_run_of_a_case_leaves_the_judged_run_alone() {
 fn a_save_closes_a_list_of_the_old_run_and_keeps_a_line_that_is_typed() {
     let id = "14-a-dugum-zaman-cizgisi";
     let start = assets::text(&assets::path_of(id, "start.ron")).expect("a start");
-    let mut app = sit(id, "start.ron", Look::default());
+    let mut app = sit(id, "start.ron", DisplayOptions::default());
     keys(&mut app, "enter");
     app.paste("48");
     save(&mut app, id, &start.replace("hazir: None", "hazir: 9"), 0);
@@ -249,7 +249,7 @@ fn a_save_closes_a_list_of_the_old_run_and_keeps_a_line_that_is_typed() {
         matches!(effect, Effect::Answer { name, value, .. } if name == "fark_edilme" && value == "48")
     });
     assert!(written, "the answer goes into the file as it is then");
-    let mut app = sit("14-b-alarmi-kisalt", "start.ron", Look::default());
+    let mut app = sit("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
     keys(&mut app, "tab v");
     let text = assets::text(&assets::path_of("14-b-alarmi-kisalt", "start.ron")).expect("a start");
     save(&mut app, "14-b-alarmi-kisalt", text, 0);
@@ -259,7 +259,7 @@ fn a_save_closes_a_list_of_the_old_run_and_keeps_a_line_that_is_typed() {
 #[test]
 fn a_save_keeps_the_readers_own_bookmarks() {
     let id = "14-b-alarmi-kisalt";
-    let mut app = sit(id, "start.ron", Look::default());
+    let mut app = sit(id, "start.ron", DisplayOptions::default());
     keys(&mut app, "tab g 1 0 0 s enter b");
     app.paste("buraya dön");
     keys(&mut app, "enter");
@@ -273,7 +273,7 @@ fn a_save_keeps_the_readers_own_bookmarks() {
 #[test]
 fn a_solution_is_done_after_all_seeds_and_then_shown() {
     let id = "14-b-alarmi-kisalt";
-    let mut app = sit(id, "start.ron", Look::default());
+    let mut app = sit(id, "start.ron", DisplayOptions::default());
     keys(&mut app, "s");
     assert!(said(&mut app).contains("bitince gösterilir"));
     let solution = assets::text(&assets::path_of(id, "solution.ron")).expect("a solution");
@@ -292,7 +292,7 @@ fn a_solution_is_done_after_all_seeds_and_then_shown() {
 
 #[test]
 fn every_hint_is_a_rung_and_the_last_says_so() {
-    let mut app = sit("14-b-alarmi-kisalt", "start.ron", Look::default());
+    let mut app = sit("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
     for rung in 1..=4 {
         keys(&mut app, "h");
         let text = said(&mut app);
@@ -308,7 +308,7 @@ fn every_hint_is_a_rung_and_the_last_says_so() {
 #[test]
 fn a_broken_file_is_told_with_its_place_and_the_next_save_is_judged() {
     let id = "14-b-alarmi-kisalt";
-    let mut app = sit(id, "start.ron", Look::default());
+    let mut app = sit(id, "start.ron", DisplayOptions::default());
     save(&mut app, id, "(\n  title: \"x\",\n  untl: \"5m\",\n)\n", 0);
     let text = said(&mut app);
     assert!(text.contains("dosya okunamadı") && text.contains("untl"), "{text}");
@@ -321,7 +321,7 @@ fn a_broken_file_is_told_with_its_place_and_the_next_save_is_judged() {
 
 #[test]
 fn a_file_without_its_difficulty_gets_the_note_and_no_seeds() {
-    let mut app = sit("14-b-alarmi-kisalt", "yanlis-adim-yok.ron", Look::default());
+    let mut app = sit("14-b-alarmi-kisalt", "yanlis-adim-yok.ron", DisplayOptions::default());
     let text = said(&mut app);
     assert!(text.contains("Arızayı silmek onu onarmak değildir"), "{text}");
     assert!(!text.contains("tohumlar:") && !text.contains("20 tohumun"), "{text}");
@@ -339,7 +339,7 @@ fn a_lucky_solution_is_compared_with_a_seed_that_passes() {
     lines[1].at = Some(SimTime::from_secs(215));
     lines[1].seen = "hazır olan 0".to_owned();
     let text = assets::text(&assets::path_of(id, "solution.ron")).expect("a text").to_owned();
-    let mut app = App::new(Look::default(), Progress::default());
+    let mut app = App::new(DisplayOptions::default(), Progress::default());
     app.sit(id).expect("an exercise");
     app.news(News::Judged { text, attempt: Box::new(tried), saved: true });
     for seed in MORE_SEEDS {
@@ -362,12 +362,12 @@ fn every_exercise_opens_at_every_size_with_every_file() {
         let loaded = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
         if loaded.program.is_some() {
             // A program is written, compiled and played on the command line.
-            let refused = App::new(Look::default(), Progress::default()).sit(id);
+            let refused = App::new(DisplayOptions::default(), Progress::default()).sit(id);
             assert!(refused.is_err_and(|why| why.contains(&format!("prova learn {id}"))));
             continue;
         }
         for file in ["start.ron", "solution.ron"] {
-            let mut app = sit(id, file, Look::default());
+            let mut app = sit(id, file, DisplayOptions::default());
             for size in [(40, 8), (60, 16), (80, 24), (120, 36), (160, 45)] {
                 app.resize(size.0, size.1);
                 assert!(!screen_text(&mut app).is_empty());
@@ -385,7 +385,7 @@ fn every_exercise_opens_at_every_size_with_every_file() {
 #[test]
 fn the_reasons_of_right_answers_come_into_sight() {
     let id = "14-a-dugum-zaman-cizgisi";
-    let mut app = sit(id, "start.ron", Look::default());
+    let mut app = sit(id, "start.ron", DisplayOptions::default());
     save(&mut app, id, "(fark_edilme: 49, tahliye: 349, hazir: 353)", 0);
     let text = screen_text(&mut app);
     assert!(text.contains("Neden böyle oldu?") && text.contains("Gerçek kümelerde"), "{text}");

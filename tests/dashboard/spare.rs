@@ -1,6 +1,6 @@
 //! A large screen is used: what a page leaves empty shows what the chosen line opens, and what happened.
 
-use prova::dashboard::app::Look;
+use prova::dashboard::app::DisplayOptions;
 
 use crate::stage::{keys, open, screen_text};
 
@@ -41,7 +41,7 @@ fn no_view_leaves_a_quarter_of_the_screen_empty() {
     ];
     let mut empty = Vec::new();
     for size in [(120, 36), (160, 45)] {
-        let mut app = open("node-failure", Look { size, ..Look::default() });
+        let mut app = open("node-failure", DisplayOptions { size, ..DisplayOptions::default() });
         keys(&mut app, "g 120s enter");
         for view in views {
             keys(&mut app, &format!("1 {} {view}", &view[..1].replace(':', "1")));
@@ -58,7 +58,8 @@ fn no_view_leaves_a_quarter_of_the_screen_empty() {
 
 #[test]
 fn the_spare_room_follows_the_chosen_line() {
-    let mut app = open("node-failure", Look { size: (120, 36), ..Look::default() });
+    let mut app =
+        open("node-failure", DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
     keys(&mut app, "g 120s enter 2 down");
     assert!(screen_text(&mut app).contains("Seçili satırın içi  Node (4)"));
     keys(&mut app, "down");
@@ -69,7 +70,7 @@ fn the_spare_room_follows_the_chosen_line() {
 fn no_view_cuts_a_word_on_a_large_screen() {
     let mut cut = Vec::new();
     for size in [(120, 36), (160, 45)] {
-        let mut app = open("node-failure", Look { size, ..Look::default() });
+        let mut app = open("node-failure", DisplayOptions { size, ..DisplayOptions::default() });
         keys(&mut app, "g 120s enter");
         for view in '1'..='9' {
             keys(&mut app, &view.to_string());
@@ -84,7 +85,8 @@ fn no_view_cuts_a_word_on_a_large_screen() {
 
 #[test]
 fn what_repeats_itself_is_one_line_until_it_is_asked_for() {
-    let mut app = open("node-failure", Look { size: (120, 36), ..Look::default() });
+    let mut app =
+        open("node-failure", DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
     let mut rows = |pressed: &str, word: &str| {
         keys(&mut app, pressed);
         screen_text(&mut app).lines().filter(|row| row.contains(word)).count()

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use prova::api::Kind;
 use prova::course::Progress;
 use prova::course::scenario_translations::Texts;
-use prova::dashboard::app::{App, Look, Opened};
+use prova::dashboard::app::{App, DisplayOptions, Opened};
 use prova::dashboard::export::{cells, text};
 use prova::dashboard::keys::line_of_keys;
 use prova::dashboard::page_model::{Block, Page, Target};
@@ -22,13 +22,13 @@ use crate::common;
 pub(crate) struct English;
 
 impl English {
-    pub(crate) fn look() -> Look {
-        Look { lang: Lang::En, ..Look::default() }
+    pub(crate) fn look() -> DisplayOptions {
+        DisplayOptions { lang: Lang::En, ..DisplayOptions::default() }
     }
 }
 
 /// The dashboard with a scenario open.
-pub(crate) fn open(name: &str, look: Look) -> App {
+pub(crate) fn open(name: &str, look: DisplayOptions) -> App {
     let file = format!("scenarios/{name}.ron");
     let text = common::Files.read(&file).ok();
     let mut plan = std::sync::Arc::unwrap_or_clone(common::plan(name));
@@ -37,11 +37,16 @@ pub(crate) fn open(name: &str, look: Look) -> App {
 }
 
 /// The dashboard with a scenario that is no file.
-pub(crate) fn open_text(text: &str, look: Look) -> App {
+pub(crate) fn open_text(text: &str, look: DisplayOptions) -> App {
     opened("benim.ron".to_owned(), Some(text.to_owned()), std::sync::Arc::new(planned(text)), look)
 }
 
-fn opened(file: String, text: Option<String>, plan: std::sync::Arc<Plan>, look: Look) -> App {
+fn opened(
+    file: String,
+    text: Option<String>,
+    plan: std::sync::Arc<Plan>,
+    look: DisplayOptions,
+) -> App {
     let mut app = App::new(look, Progress::default());
     app.open(Opened { name: file, text, plan, lesson: None }).expect("a checked plan is built");
     app

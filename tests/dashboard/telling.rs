@@ -1,6 +1,6 @@
 //! What the map says is so, `w` asks about it, and a lesson tells nothing too early.
 
-use prova::dashboard::app::Look;
+use prova::dashboard::app::DisplayOptions;
 
 use crate::stage::{keys, open, screen_text};
 
@@ -19,7 +19,8 @@ fn the_map_is_not_calm_while_work_is_left_undone() {
         ("component-accounts", "50s", "generic-garbage-collector işini yapamıyor"),
     ];
     for (scenario, at, said) in rows {
-        let mut app = open(scenario, Look { size: (120, 36), ..Look::default() });
+        let mut app =
+            open(scenario, DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
         keys(&mut app, &format!("g {at} enter 1"));
         let text = screen_text(&mut app);
         assert!(text.contains(said), "{text}");
@@ -34,7 +35,8 @@ fn why_is_asked_of_what_the_sentence_speaks_of() {
         ("refused-pods", "75s", "FailedCreate"),
     ];
     for (scenario, at, said) in rows {
-        let mut app = open(scenario, Look { size: (120, 36), ..Look::default() });
+        let mut app =
+            open(scenario, DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
         keys(&mut app, &format!("g {at} enter 1 w"));
         let text = screen_text(&mut app);
         assert!(text.contains(said) && !text.contains("Neden?  node/"), "{text}");
@@ -43,7 +45,8 @@ fn why_is_asked_of_what_the_sentence_speaks_of() {
 
 #[test]
 fn why_beside_a_lesson_is_asked_of_the_map() {
-    let mut app = open("node-failure", Look { size: (120, 36), ..Look::default() });
+    let mut app =
+        open("node-failure", DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
     keys(&mut app, "g 109s enter tab w");
     let text = screen_text(&mut app);
     assert!(text.contains("Neden?  node/n2"), "{text}");
@@ -51,7 +54,8 @@ fn why_beside_a_lesson_is_asked_of_the_map() {
 
 #[test]
 fn a_heading_does_not_answer_the_question_above_it() {
-    let mut app = open("rolling-update", Look { size: (160, 45), ..Look::default() });
+    let mut app =
+        open("rolling-update", DisplayOptions { size: (160, 45), ..DisplayOptions::default() });
     assert!(!screen_text(&mut app).contains("Kimse fark etmedi"));
     keys(&mut app, "g 61s enter tab up up up up up up up up");
     assert!(screen_text(&mut app).contains("Kimse fark etmedi"), "{}", screen_text(&mut app));
@@ -59,7 +63,8 @@ fn a_heading_does_not_answer_the_question_above_it() {
 
 #[test]
 fn a_machine_outlives_its_node() {
-    let mut app = open("node-failure", Look { size: (120, 36), ..Look::default() });
+    let mut app =
+        open("node-failure", DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
     keys(&mut app, "g 30s enter : eylem space delete(\"node/n1\") enter g 40s enter 1");
     let text = screen_text(&mut app);
     assert!(text.contains("makinesi çalışıyor: n1") && text.contains("n1 silindi"), "{text}");
@@ -68,7 +73,7 @@ fn a_machine_outlives_its_node() {
 #[test]
 fn who_has_no_vote_is_no_follower() {
     for (at, said) in [("105s", "çıkarıldı"), ("150s", "öğrenci")] {
-        let mut app = open("etcd-member", Look::default());
+        let mut app = open("etcd-member", DisplayOptions::default());
         for line in [format!("g {at} enter 5"), "t".to_owned()] {
             keys(&mut app, &line);
             let text = screen_text(&mut app);
@@ -79,7 +84,10 @@ fn who_has_no_vote_is_no_follower() {
 
 #[test]
 fn the_world_before_kubernetes_has_none_of_its_parts() {
-    let mut app = open("before-kubernetes-two", Look { size: (120, 36), ..Look::default() });
+    let mut app = open(
+        "before-kubernetes-two",
+        DisplayOptions { size: (120, 36), ..DisplayOptions::default() },
+    );
     keys(&mut app, "g 1h enter 6");
     assert!(screen_text(&mut app).contains("Bu senaryoda Kubernetes yok"));
     keys(&mut app, "3 / kube-proxy@ enter");

@@ -296,7 +296,7 @@ fn a_lost_request_and_a_decision_are_told_from_their_own_story() {
     let seen = run.seen().expect("the run is observed");
     let last = |what: &str, about: &str| {
         let told = |fact: &prova::observe::Fact| prova::observe::tell(fact, &seen.directory);
-        let is = |one: &prova::observe::Told| {
+        let is = |one: &prova::observe::FactFields| {
             let text = format!("{:?}", one.object);
             one.what == what && text.contains(about)
         };

@@ -86,7 +86,7 @@ fn run_at(name: &str, secs: u64) -> Run {
 /// What a fact says, in the words of the trace: `pod.ready default/web-1 ready=false`.
 fn says(seen: &Observation, fact: &Fact) -> String {
     let told = tell(fact, &seen.directory);
-    let line = |told: &prova::observe::Told| {
+    let line = |told: &prova::observe::FactFields| {
         let object = told.object.as_ref().map(|(kind, key)| format!("{kind} {key}"));
         let fields = told.fields.iter().map(|(name, value)| format!("{name}={value}"));
         let fields: Vec<String> = fields.collect();

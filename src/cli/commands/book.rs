@@ -9,7 +9,7 @@ use crate::texts::book::BookTalk;
 
 use crate::cli::exit::Exit;
 use crate::cli::number_format;
-use crate::cli::options::BookWishes;
+use crate::cli::options::BookArgs;
 use crate::cli::output::console::{Paint, Screen};
 
 /// What is to be done with the book.
@@ -28,7 +28,7 @@ pub(in crate::cli) enum Task {
 const OUT: &str = "target/book";
 
 /// Carries out `prova book`.
-pub(in crate::cli) fn book(wishes: &BookWishes, screen: &mut Screen) -> Exit {
+pub(in crate::cli) fn book(wishes: &BookArgs, screen: &mut Screen) -> Exit {
     let root = Path::new(".");
     if !root.join("book/src/SUMMARY.md").exists() {
         screen.complain(BookTalk::NoBook.text(screen.lang));

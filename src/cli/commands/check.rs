@@ -6,12 +6,12 @@ use crate::texts::Key as _;
 use crate::texts::cli::Talk;
 
 use crate::cli::exit::Exit;
-use crate::cli::options::CheckWishes;
+use crate::cli::options::CheckArgs;
 use crate::cli::output::console::Screen;
-use crate::cli::prepare::{Staged, load_given};
+use crate::cli::prepare::{Prepared, load_given};
 
 /// Checks what a person named: scenarios one by one, manifests together.
-pub(in crate::cli) fn check(wishes: &CheckWishes, screen: &mut Screen) -> Exit {
+pub(in crate::cli) fn check(wishes: &CheckArgs, screen: &mut Screen) -> Exit {
     let is_scenario = |name: &&String| name.ends_with(".ron");
     let scenarios: Vec<Vec<String>> =
         wishes.files.iter().filter(is_scenario).map(|name| vec![name.clone()]).collect();
@@ -27,7 +27,7 @@ pub(in crate::cli) fn check(wishes: &CheckWishes, screen: &mut Screen) -> Exit {
     worst
 }
 
-fn fine(staged: &Staged, as_json: bool, screen: &mut Screen) {
+fn fine(staged: &Prepared, as_json: bool, screen: &mut Screen) {
     let (lang, plan) = (screen.lang, &staged.plan);
     let file = staged.names.join(", ");
     if as_json {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use crate::kernel::{OrderedSet, Span};
-use crate::lab::{Kept, Run, Verdict};
+use crate::lab::{OperatingCost, Run, Verdict};
 use crate::scenario::Plan;
 use crate::scenario::plan::PlannedStep;
 use crate::tell::verdict as words;
@@ -14,22 +14,22 @@ use crate::texts::Lang;
 use crate::texts::verdict::{Compares, Results};
 
 use crate::cli::exit::Exit;
-use crate::cli::options::CompareWishes;
+use crate::cli::options::CompareArgs;
 use crate::cli::output::console::{Paint, Screen};
-use crate::cli::prepare::{Staged, begin, load_given};
+use crate::cli::prepare::{Prepared, begin, load_given};
 use crate::cli::{number_format, output::report};
 
 /// A scenario that has been played to its end.
 struct Side {
-    staged: Staged,
-    kept: Kept,
+    staged: Prepared,
+    kept: OperatingCost,
     verdict: Arc<Verdict>,
     /// Why it did not pass.
     reason: Option<String>,
 }
 
 /// Plays both and shows what each took.
-pub(in crate::cli) fn compare(wishes: &CompareWishes, screen: &mut Screen) -> Exit {
+pub(in crate::cli) fn compare(wishes: &CompareArgs, screen: &mut Screen) -> Exit {
     let mut sides = Vec::new();
     for file in &wishes.files {
         match side(file, wishes, screen) {
@@ -52,13 +52,13 @@ pub(in crate::cli) fn compare(wishes: &CompareWishes, screen: &mut Screen) -> Ex
     worse.map_or(Exit::Fine, |verdict| report::exit_of(verdict))
 }
 
-fn side(file: &String, wishes: &CompareWishes, screen: &mut Screen) -> Result<Side, Exit> {
+fn side(file: &String, wishes: &CompareArgs, screen: &mut Screen) -> Result<Side, Exit> {
     let given = std::slice::from_ref(file);
     let staged = load_given(given, &wishes.overrides, wishes.json, screen)?;
     let mut run: Run = begin(&staged, screen)?;
     let end = run.finish();
     let seen = run.seen().expect("a run that is begun here is observed");
-    let kept = Kept::of(seen, run.now());
+    let kept = OperatingCost::of(seen, run.now());
     let reason = words::main_reason(&run, &end, screen.lang);
     Ok(Side { staged, kept, verdict: end.verdict, reason })
 }
@@ -83,8 +83,9 @@ fn differing(one: &Plan, two: &Plan) -> Vec<Compares> {
 
 fn table((one, two): (&Side, &Side), screen: &mut Screen) {
     let lang = screen.lang;
-    let number =
-        |of: fn(&Kept) -> u64| [one, two].map(|side| number_format::count(lang, of(&side.kept)));
+    let number = |of: fn(&OperatingCost) -> u64| {
+        [one, two].map(|side| number_format::count(lang, of(&side.kept)))
+    };
     let mut rows = vec![
         (Compares::Downtime, [one, two].map(|side| long(lang, side.kept.downtime))),
         (Compares::Lost, number(|kept| kept.lost)),
@@ -173,7 +174,7 @@ fn long(lang: Lang, span: Span) -> String {
 
 fn to_json(sides: &[Side], differing: &[Compares], lang: Lang) -> Value {
     let one = |side: &Side| {
-        let Kept { downtime, lost, served, actions, set_up, databases, most } = side.kept;
+        let OperatingCost { downtime, lost, served, actions, set_up, databases, most } = side.kept;
         json!({
             "files": side.staged.names, "title": side.staged.plan.title,
             "downtime_ms": downtime.as_millis(), "requests_lost": lost, "requests_served": served,

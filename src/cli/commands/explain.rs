@@ -22,7 +22,7 @@ use crate::cli::commands::etcd;
 use crate::cli::commands::network::Network;
 use crate::cli::commands::who_can::WhoCan;
 use crate::cli::exit::Exit;
-use crate::cli::options::ExplainWishes;
+use crate::cli::options::ExplainArgs;
 use crate::cli::output::console::{Paint, Screen};
 use crate::cli::playback::play;
 use crate::cli::prepare::{begin, load_given};
@@ -32,7 +32,7 @@ use crate::cli::{number_format, object_state, output::report};
 const LABEL: usize = 14;
 
 /// Explains a code or an object.
-pub(in crate::cli) fn explain(wishes: &ExplainWishes, screen: &mut Screen) -> Exit {
+pub(in crate::cli) fn explain(wishes: &ExplainArgs, screen: &mut Screen) -> Exit {
     if is_code(&wishes.what) && wishes.object.is_none() {
         return page(&wishes.what, screen);
     }
@@ -118,7 +118,7 @@ struct Question {
     at: Option<SimTime>,
 }
 
-fn question(wishes: &ExplainWishes, lang: Lang) -> Result<Question, String> {
+fn question(wishes: &ExplainArgs, lang: Lang) -> Result<Question, String> {
     let Some(word) = wishes.object.clone() else {
         return Err(Talk::Missing.fill(lang, &[("word", "pod/…")]));
     };

@@ -9,12 +9,12 @@ use crate::kernel::Span;
 
 use crate::cli::exercises::workspace::keys;
 use crate::cli::exit::Exit;
-use crate::cli::options::{FrameWishes, Picture};
+use crate::cli::options::{FrameArgs, Picture};
 use crate::cli::output::console::{Colour, Screen};
 use crate::cli::tui::dashboard::{Depth, begin, depth};
 
 /// Draws one frame.
-pub(in crate::cli) fn frame(wishes: &FrameWishes, screen: &mut Screen) -> Exit {
+pub(in crate::cli) fn frame(wishes: &FrameArgs, screen: &mut Screen) -> Exit {
     // A picture has its own colours, whatever the terminal knows.
     if wishes.form == Picture::Svg && screen.look.colour == Colour::Auto {
         screen.look.colour = Colour::Always;

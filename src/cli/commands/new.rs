@@ -18,7 +18,7 @@ use crate::texts::output::Output;
 
 use crate::cli::exercises::workspace::trouble;
 use crate::cli::exit::Exit;
-use crate::cli::options::NewWishes;
+use crate::cli::options::NewArgs;
 use crate::cli::output::atomic;
 use crate::cli::output::console::Screen;
 use crate::cli::prepare::load_given;
@@ -26,11 +26,11 @@ use crate::cli::sources::{not_found, short};
 use crate::cli::tui::session::{self, SESSION};
 
 /// Writes a scenario; a file that is there is never written over.
-pub(in crate::cli) fn new(wishes: &NewWishes, screen: &mut Screen) -> Exit {
+pub(in crate::cli) fn new(wishes: &NewArgs, screen: &mut Screen) -> Exit {
     create(wishes, screen).err().unwrap_or(Exit::Fine)
 }
 
-fn create(wishes: &NewWishes, screen: &mut Screen) -> Result<(), Exit> {
+fn create(wishes: &NewArgs, screen: &mut Screen) -> Result<(), Exit> {
     let (lang, file) = (screen.lang, wishes.file.as_str());
     if let Some(why) = wrong_ending(file, lang) {
         return Err(refused(&why, Exit::Usage, screen));

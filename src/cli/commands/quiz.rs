@@ -14,11 +14,11 @@ use crate::texts::course::Course;
 use crate::texts::{decimal, fold};
 
 use crate::cli::exit::Exit;
-use crate::cli::options::QuizWishes;
+use crate::cli::options::QuizArgs;
 use crate::cli::output::console::{Paint, Screen};
 
 /// Does what the command line wants.
-pub(in crate::cli) fn quiz(wishes: &QuizWishes, screen: &mut Screen) -> Exit {
+pub(in crate::cli) fn quiz(wishes: &QuizArgs, screen: &mut Screen) -> Exit {
     let Some(named) = wishes.chapter.as_deref() else {
         list(screen);
         return Exit::Fine;

@@ -18,7 +18,7 @@ use crate::texts::verdict::Replays;
 use crate::cli::engine_version::Build;
 use crate::cli::exit::Exit;
 use crate::cli::number_format;
-use crate::cli::options::ReplayWishes;
+use crate::cli::options::ReplayArgs;
 use crate::cli::output::console::{Paint, Screen};
 use crate::cli::output::io_errors::reason;
 use crate::cli::output::recording::Recording;
@@ -55,7 +55,7 @@ impl Reader for Comparer {
 }
 
 /// Plays again and compares.
-pub(in crate::cli) fn replay(wishes: &ReplayWishes, screen: &mut Screen) -> Exit {
+pub(in crate::cli) fn replay(wishes: &ReplayArgs, screen: &mut Screen) -> Exit {
     let lang = screen.lang;
     let recording = match read(&wishes.file, lang) {
         Ok(recording) => recording,

@@ -14,17 +14,17 @@ use crate::texts::Key as _;
 use crate::texts::cli::Talk;
 
 use crate::cli::exit::Exit;
-use crate::cli::options::RunWishes;
+use crate::cli::options::RunArgs;
 use crate::cli::output::console::Screen;
 use crate::cli::output::io_errors::reason;
 use crate::cli::output::narrate::Narrator;
 use crate::cli::output::recording::Writer;
 use crate::cli::playback::{Reader, play};
-use crate::cli::prepare::{Staged, begin, load_given};
+use crate::cli::prepare::{Prepared, begin, load_given};
 use crate::cli::{number_format, output::destination, output::report, output::verdict};
 
 /// Plays, tells, judges.
-pub(in crate::cli) fn run(wishes: &RunWishes, screen: &mut Screen) -> Exit {
+pub(in crate::cli) fn run(wishes: &RunArgs, screen: &mut Screen) -> Exit {
     let staged = match load_given(&wishes.files, &wishes.overrides, wishes.json, screen) {
         Ok(staged) => staged,
         Err(exit) => return exit,
@@ -66,9 +66,9 @@ pub(in crate::cli) fn run(wishes: &RunWishes, screen: &mut Screen) -> Exit {
 
 /// Plays with the readers that were wished for.
 fn tell(
-    staged: &Staged,
+    staged: &Prepared,
     run: &mut Run,
-    wishes: &RunWishes,
+    wishes: &RunArgs,
     writers: &mut [(String, Writer)],
     screen: &mut Screen,
 ) {

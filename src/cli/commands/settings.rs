@@ -10,11 +10,11 @@ use crate::texts::settings::Listing;
 use crate::texts::{Key as _, Lang};
 
 use crate::cli::exit::Exit;
-use crate::cli::options::SettingsWishes;
+use crate::cli::options::SettingsArgs;
 use crate::cli::output::console::{Paint, Screen};
 
 /// Lists what matches the filter. Without a filter, only JSON has the many names that are not simulated.
-pub(in crate::cli) fn settings(wishes: &SettingsWishes, screen: &mut Screen) -> Exit {
+pub(in crate::cli) fn settings(wishes: &SettingsArgs, screen: &mut Screen) -> Exit {
     let filter = wishes.filter.as_deref().unwrap_or_default();
     let simulated = catalog::simulated(filter);
     let with_others = wishes.json || wishes.filter.is_some();

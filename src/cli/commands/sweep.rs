@@ -20,9 +20,9 @@ use crate::texts::cli::Talk;
 use crate::texts::verdict::{Results, Sweeps, Verdict};
 
 use crate::cli::exit::Exit;
-use crate::cli::options::{Form, SweepWishes};
+use crate::cli::options::{Form, SweepArgs};
 use crate::cli::output::console::{Paint, Screen};
-use crate::cli::prepare::{Staged, again, load_given};
+use crate::cli::prepare::{Prepared, again, load_given};
 use crate::cli::{expectations, number_format, output::report, output::verdict, panics};
 
 /// Most seeds of one sweep.
@@ -33,7 +33,7 @@ const SHOWN_MAX: usize = 12;
 const USUAL: &[&str] = &["recovery-time", "requests-lost", "leaderless-time", "write-gap"];
 
 /// Plays every seed and shows the distributions.
-pub(in crate::cli) fn sweep(wishes: &SweepWishes, screen: &mut Screen) -> Exit {
+pub(in crate::cli) fn sweep(wishes: &SweepArgs, screen: &mut Screen) -> Exit {
     let lang = screen.lang;
     let asked =
         seeds(&wishes.seeds, lang).and_then(|seeds| Ok((seeds, measures(&wishes.measures, lang)?)));
@@ -95,7 +95,7 @@ fn inconclusive(result: &Sweep) -> Vec<u64> {
 }
 
 /// The run of the first inconclusive seed where none failed, played again to show its reasons.
-fn objected(staged: &Staged, result: &Sweep) -> Option<(Run, Report)> {
+fn objected(staged: &Prepared, result: &Sweep) -> Option<(Run, Report)> {
     let seed = *inconclusive(result).first().filter(|_| result.status() == Status::Inconclusive)?;
     let options = Options { seed: Some(seed), observe: true };
     let mut run = Run::new(staged.plan.clone(), options).ok()?;
@@ -153,7 +153,7 @@ fn measures(names: &[String], lang: Lang) -> Result<Vec<&'static Measure>, Strin
 }
 
 fn play(
-    staged: &Staged,
+    staged: &Prepared,
     seeds: RangeInclusive<u64>,
     measures: &[&'static Measure],
     threads: Option<usize>,
@@ -192,7 +192,7 @@ fn pool_size(asked: Option<usize>, seeds: u64) -> usize {
     asked.unwrap_or(0).min(seeds).min(cores * PER_CORE_MAX)
 }
 
-fn to_text(staged: &Staged, result: &Sweep, measures: &[&Measure], screen: &mut Screen) {
+fn to_text(staged: &Prepared, result: &Sweep, measures: &[&Measure], screen: &mut Screen) {
     let lang = screen.lang;
     let seed =
         |sample: Option<&Sample>| sample.map(|sample| sample.seed.to_string()).unwrap_or_default();
@@ -252,7 +252,7 @@ fn shape_lines(shape: &Distribution, size: f64, screen: &mut Screen) {
 }
 
 /// The seeds that broke something, and what.
-fn failures(staged: &Staged, result: &Sweep, screen: &mut Screen) {
+fn failures(staged: &Prepared, result: &Sweep, screen: &mut Screen) {
     let lang = screen.lang;
     for assumption in assumptions(result, lang) {
         screen.wrapped("· ", &assumption, Paint::Dim, 2);
@@ -301,7 +301,7 @@ fn failures(staged: &Staged, result: &Sweep, screen: &mut Screen) {
 }
 
 /// The steps that a failure needs, as they stand in a scenario.
-fn counterexample(staged: &Staged, sample: &Sample, kept: &[usize], screen: &mut Screen) {
+fn counterexample(staged: &Prepared, sample: &Sample, kept: &[usize], screen: &mut Screen) {
     let (lang, plan) = (screen.lang, &staged.plan);
     let args = [
         ("seed", sample.seed.to_string()),
@@ -323,7 +323,7 @@ fn counterexample(staged: &Staged, sample: &Sample, kept: &[usize], screen: &mut
 }
 
 /// A step as its author wrote it; of one that takes several lines only its word.
-fn written(staged: &Staged, number: usize) -> String {
+fn written(staged: &Prepared, number: usize) -> String {
     let step = &staged.plan.steps[number];
     let (word, span) = (step.action.value.word(), step.action.span);
     let texts = staged.shelf.read_so_far();
@@ -364,7 +364,7 @@ type Found<'a> = (&'a Sweep, Option<(&'a Sample, &'a [usize])>, Option<&'a (Run,
 
 /// One object for one measure, a list of them for several.
 fn to_json(
-    staged: &Staged,
+    staged: &Prepared,
     (result, shrunk, objected): Found<'_>,
     measures: &[&Measure],
     lang: Lang,

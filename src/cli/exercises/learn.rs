@@ -21,7 +21,7 @@ use crate::texts::dashboard::task::Task;
 use crate::texts::learn::Learn;
 
 use crate::cli::exit::Exit;
-use crate::cli::options::LearnWishes;
+use crate::cli::options::LearnArgs;
 use crate::cli::output::console::{Paint, Screen};
 use crate::cli::sources::Shelf;
 use crate::cli::{
@@ -33,11 +33,11 @@ use crate::cli::{
 const VERIFY_SEEDS: u64 = 100;
 
 /// Does what the command line wants.
-pub(in crate::cli) fn learn(wishes: &LearnWishes, screen: &mut Screen) -> Exit {
+pub(in crate::cli) fn learn(wishes: &LearnArgs, screen: &mut Screen) -> Exit {
     begin(wishes, screen).unwrap_or_else(|exit| exit)
 }
 
-fn begin(wishes: &LearnWishes, screen: &mut Screen) -> Result<Exit, Exit> {
+fn begin(wishes: &LearnArgs, screen: &mut Screen) -> Result<Exit, Exit> {
     if wishes.verify {
         return verify_all(wishes, screen);
     }
@@ -166,7 +166,7 @@ pub(in crate::cli) fn broken(why: &str, screen: &mut Screen) -> Exit {
     Exit::Invalid
 }
 
-fn verify_all(wishes: &LearnWishes, screen: &mut Screen) -> Result<Exit, Exit> {
+fn verify_all(wishes: &LearnArgs, screen: &mut Screen) -> Result<Exit, Exit> {
     let seeds = wishes.seeds.unwrap_or(VERIFY_SEEDS);
     if seeds > limits::SEEDS {
         let most = [("most", number_format::count(screen.lang, limits::SEEDS))];

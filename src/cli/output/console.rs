@@ -45,7 +45,7 @@ pub(in crate::cli) enum Colour {
 
 /// How things shall look.
 #[derive(Clone, Copy, Debug, Default)]
-pub(in crate::cli) struct Look {
+pub(in crate::cli) struct OutputOptions {
     /// When to use colour.
     pub(in crate::cli) colour: Colour,
     /// Words instead of signs.
@@ -93,7 +93,7 @@ pub(in crate::cli) struct Screen {
     /// The language.
     pub(in crate::cli) lang: Lang,
     /// How things shall look.
-    pub(in crate::cli) look: Look,
+    pub(in crate::cli) look: OutputOptions,
     out: BufWriter<Stdout>,
     colour: bool,
     width: Option<usize>,
@@ -106,7 +106,7 @@ pub(in crate::cli) struct Screen {
 
 impl Screen {
     /// stdout as it is now.
-    pub(in crate::cli) fn new(lang: Lang, look: Look) -> Self {
+    pub(in crate::cli) fn new(lang: Lang, look: OutputOptions) -> Self {
         let out = std::io::stdout();
         let (colour, width) = (has_colour(look, &out), width(terminal_size_of(&out)));
         let out = BufWriter::new(out);
@@ -234,7 +234,7 @@ fn rendered(text: &str) -> String {
     text.split(MARKER.as_str()).map(printable).collect::<Vec<_>>().join("\u{1b}[")
 }
 
-fn has_colour(look: Look, out: &impl IsTerminal) -> bool {
+fn has_colour(look: OutputOptions, out: &impl IsTerminal) -> bool {
     let wanted = match look.colour {
         Colour::Always => true,
         Colour::Never => false,

@@ -16,11 +16,11 @@ use crate::texts::output::Output;
 
 use crate::cli::exercises::workspace::trouble;
 use crate::cli::exit::Exit;
-use crate::cli::options::RunWishes;
+use crate::cli::options::RunArgs;
 use crate::cli::output::atomic;
 use crate::cli::output::console::Screen;
 use crate::cli::output::recording::{Header, VERSION, Writer};
-use crate::cli::prepare::Staged;
+use crate::cli::prepare::Prepared;
 
 /// Names of open file descriptors: their owner reads the open file, not one that took its name.
 const DESCRIPTORS: [&str; 3] = ["/dev/fd", "/dev/stderr", "/proc"];
@@ -94,8 +94,8 @@ impl Write for Destination {
 ///
 /// Errors: the exit code, after the reason was shown.
 pub(in crate::cli) fn open_all(
-    wishes: &RunWishes,
-    staged: &Staged,
+    wishes: &RunArgs,
+    staged: &Prepared,
     seed: u64,
     screen: &mut Screen,
 ) -> Result<Vec<(String, Writer)>, Exit> {

@@ -26,7 +26,7 @@ use crate::texts::escape::{printable, restored_json};
 use crate::cli::engine_version::Build;
 use crate::cli::output::destination::Destination;
 use crate::cli::playback::Reader;
-use crate::cli::prepare::Staged;
+use crate::cli::prepare::Prepared;
 
 /// The version of the form.
 pub(in crate::cli) const VERSION: u32 = 1;
@@ -71,7 +71,7 @@ pub(in crate::cli) struct Header {
 
 impl Header {
     /// The header for a run that is about to be played.
-    pub(in crate::cli) fn of(staged: &Staged, seed: u64, events: bool) -> Self {
+    pub(in crate::cli) fn of(staged: &Prepared, seed: u64, events: bool) -> Self {
         let Build { version, engine } = Build::current();
         Header {
             prova: "recording".to_owned(),

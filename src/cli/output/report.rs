@@ -14,7 +14,7 @@ use crate::texts::verdict::Verdict;
 
 use crate::cli::exit::Exit;
 use crate::cli::expectations;
-use crate::cli::prepare::{Staged, again};
+use crate::cli::prepare::{Prepared, again};
 pub(in crate::cli) use crate::tell::cause::{nearest_cause, sentence};
 use crate::tell::{drain, verdict as words};
 
@@ -52,7 +52,7 @@ pub(in crate::cli) fn leaderless(seen: &Observation, now: SimTime) -> Span {
 }
 
 /// The whole report for programs.
-pub(in crate::cli) fn to_json(staged: &Staged, run: &Run, report: &Report, lang: Lang) -> Value {
+pub(in crate::cli) fn to_json(staged: &Prepared, run: &Run, report: &Report, lang: Lang) -> Value {
     let plan = run.plan();
     let verdict = match exit_of(&report.verdict) {
         Exit::Fine => "passed",
@@ -118,7 +118,7 @@ fn drains(report: &Report) -> Value {
     causes.chain(&report.verdict.remarks).filter_map(drain).collect()
 }
 
-fn remarks(staged: &Staged, run: &Run, report: &Report, lang: Lang) -> Value {
+fn remarks(staged: &Prepared, run: &Run, report: &Report, lang: Lang) -> Value {
     let halted = report.verdict.remarks.iter().filter(|own| matches!(own, Cause::ControlPlane(_)));
     let dns = report.verdict.assumptions.iter().filter(|own| **own == Assumption::DnsResolves);
     let all = staged.remarks.iter().cloned();

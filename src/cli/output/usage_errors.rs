@@ -7,13 +7,13 @@ use crate::texts::Lang;
 use crate::texts::cli::Talk;
 
 use crate::cli::exit::Exit;
-use crate::cli::output::console::{Look, Screen, whisper};
+use crate::cli::output::console::{OutputOptions, Screen, whisper};
 use crate::cli::sources::built_in_names;
 
 /// Shows what clap wants to say: help on stdout, a complaint on stderr.
 pub(in crate::cli) fn complain(error: &clap::Error, words: &[String], lang: Lang) -> Exit {
     if matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion) {
-        let mut screen = Screen::new(lang, Look::default());
+        let mut screen = Screen::new(lang, OutputOptions::default());
         screen.write(&error.to_string());
         return screen.finish(Exit::Fine);
     }

@@ -15,7 +15,7 @@ use crate::texts::cli::Talk;
 use crate::texts::verdict::{Compares, Results, Verdict};
 
 use crate::cli::output::console::{Paint, Screen};
-use crate::cli::prepare::{Staged, again};
+use crate::cli::prepare::{Prepared, again};
 use crate::cli::{expectations, number_format, observed_values, output::report};
 
 /// Columns of the labels.
@@ -26,7 +26,7 @@ const PODS_MAX: usize = 5;
 const LINES_MAX: usize = 12;
 
 /// What a run is about, before it begins.
-pub(in crate::cli) fn opening(staged: &Staged, seed: u64, screen: &mut Screen) {
+pub(in crate::cli) fn opening(staged: &Prepared, seed: u64, screen: &mut Screen) {
     let (lang, plan) = (screen.lang, &staged.plan);
     let title = Verdict::Scenario.fill(lang, &[("title", plan.title.as_str())]);
     screen.wrapped("", &title, Paint::Bold, 0);
@@ -54,7 +54,7 @@ pub(in crate::cli) fn opening(staged: &Staged, seed: u64, screen: &mut Screen) {
 }
 
 /// The verdict block.
-pub(in crate::cli) fn closing(staged: &Staged, run: &Run, end: &Report, screen: &mut Screen) {
+pub(in crate::cli) fn closing(staged: &Prepared, run: &Run, end: &Report, screen: &mut Screen) {
     let plan = run.plan();
     headline(run, end, screen);
     expectations(run, end, screen);

@@ -14,7 +14,7 @@ use crossterm::event::{Event, KeyEventKind, MouseButton, MouseEvent, MouseEventK
 use ratatui::Terminal;
 use ratatui_crossterm::CrosstermBackend;
 
-use crate::dashboard::app::{App, Look as Looks, Opened};
+use crate::dashboard::app::{App, DisplayOptions as Looks, Opened};
 use crate::dashboard::cells::{Hit, What, draw};
 use crate::dashboard::key_bindings::Command;
 use crate::dashboard::keys::{Key, Press};
@@ -29,10 +29,10 @@ use crate::cli::exercises::editor::edit;
 use crate::cli::exercises::watch::Watch;
 use crate::cli::exercises::workspace;
 use crate::cli::exit::Exit;
-use crate::cli::options::DashboardWishes;
+use crate::cli::options::DashboardArgs;
 use crate::cli::output::console::{Colour, Screen, no_colour};
 use crate::cli::output::io_errors::reason;
-use crate::cli::prepare::{Staged, load_given};
+use crate::cli::prepare::{Prepared, load_given};
 use crate::cli::tui::effects::{Host, Next};
 use crate::cli::tui::plain_dashboard;
 use crate::cli::tui::signals::Ending;
@@ -48,7 +48,7 @@ const LOOK: Duration = Duration::from_millis(250);
 const IDLE: Duration = Duration::from_millis(500);
 
 /// Opens the dashboard.
-pub(in crate::cli) fn dashboard(wishes: &DashboardWishes, screen: &mut Screen) -> Exit {
+pub(in crate::cli) fn dashboard(wishes: &DashboardArgs, screen: &mut Screen) -> Exit {
     match begin(wishes, screen) {
         Ok(app) => show(app, wishes.mouse, screen),
         Err(exit) => exit,
@@ -59,7 +59,7 @@ pub(in crate::cli) fn dashboard(wishes: &DashboardWishes, screen: &mut Screen) -
 pub(in crate::cli) fn learn(
     id: &str,
     warning: Option<String>,
-    wishes: &DashboardWishes,
+    wishes: &DashboardArgs,
     screen: &mut Screen,
 ) -> Exit {
     let mut app = match begin(wishes, screen) {
@@ -106,7 +106,7 @@ fn show(mut app: App, mouse: bool, screen: &mut Screen) -> Exit {
 /// The dashboard with what was named open.
 ///
 /// Errors: the exit code, after the reason was shown.
-pub(in crate::cli) fn begin(wishes: &DashboardWishes, screen: &mut Screen) -> Result<App, Exit> {
+pub(in crate::cli) fn begin(wishes: &DashboardArgs, screen: &mut Screen) -> Result<App, Exit> {
     let theme = match wishes.theme.as_deref() {
         Some(name) => Theme::named(name).ok_or_else(|| {
             let names: Vec<&str> = THEMES.iter().map(|theme| theme.id).collect();
@@ -155,7 +155,7 @@ pub(in crate::cli) fn begin(wishes: &DashboardWishes, screen: &mut Screen) -> Re
 
 /// What was named, with the text into which sessions can be saved: words of the command line belong
 /// to the run that is saved.
-fn opened(staged: &Staged, wishes: &DashboardWishes) -> Opened {
+fn opened(staged: &Prepared, wishes: &DashboardArgs) -> Opened {
     let names: Vec<&str> = staged.names.iter().map(String::as_str).collect();
     let written = written(&names, &staged.overrides, &staged.plan, &staged.shelf);
     let first = || staged.names.first().cloned().unwrap_or_default();

@@ -5,7 +5,7 @@ use crate::texts::Lang;
 
 /// How the screen shall look.
 #[derive(Clone, Copy, Debug)]
-pub struct Look {
+pub struct DisplayOptions {
     /// The language.
     pub lang: Lang,
     /// Signs of ASCII only.
@@ -22,9 +22,9 @@ pub struct Look {
     pub size: (u16, u16),
 }
 
-impl Default for Look {
+impl Default for DisplayOptions {
     fn default() -> Self {
-        Look {
+        DisplayOptions {
             lang: Lang::default(),
             ascii: false,
             still: false,

@@ -63,7 +63,7 @@ use super::keys::{Key, Press};
 use super::page_model::{Role, Text};
 use super::selectable_lines::Stop;
 
-pub use display_options::Look;
+pub use display_options::DisplayOptions;
 pub use exercise::News;
 pub use open_scenario::{Focus, Opened};
 
@@ -71,6 +71,9 @@ use exercise::Sitting;
 use open_scenario::Stage;
 use prompt::Overlay;
 use selection::Pane;
+
+#[doc(hidden)]
+pub use crate::aliases::dashboard_app::*;
 
 /// Something that the host must do.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -135,7 +138,7 @@ const fn arrows(press: Press) -> Option<Command> {
 /// The dashboard.
 #[derive(Debug)]
 pub struct App {
-    look: Look,
+    look: DisplayOptions,
     keys: Keymap,
     progress: Progress,
     /// Lessons and scenarios, and where the reader stands among them.
@@ -154,7 +157,7 @@ pub struct App {
 impl App {
     /// The list of lessons and scenarios.
     #[must_use]
-    pub fn new(look: Look, progress: Progress) -> App {
+    pub fn new(look: DisplayOptions, progress: Progress) -> App {
         App {
             look,
             keys: Keymap::default(),
@@ -198,7 +201,7 @@ impl App {
 
     /// How it looks.
     #[must_use]
-    pub fn look(&self) -> Look {
+    pub fn look(&self) -> DisplayOptions {
         self.look
     }
 

@@ -14,7 +14,7 @@ use crate::dashboard::view_context::Scene;
 use crate::kernel::SimTime;
 use crate::kernel::Slot;
 use crate::kernel::{ActorState, OrderedMap};
-use crate::observe::{Alike, Fact, Health, Model, PodState, Told, tell};
+use crate::observe::{Alike, Fact, FactFields, Health, Model, PodState, tell};
 use crate::tell::Tone;
 use crate::tell::number_format;
 use crate::tell::sentence::one_sentence;
@@ -67,7 +67,7 @@ pub(super) const fn role_of(tone: Tone) -> Role {
 }
 
 /// What one thing told says, with its sign.
-pub(super) fn said(told: &Told, scene: &Scene<'_>) -> Text {
+pub(super) fn said(told: &FactFields, scene: &Scene<'_>) -> Text {
     let (tone, sentence) = one_sentence(told, scene.lang);
     let role = role_of(tone);
     match role.sign(scene.ascii) {
@@ -77,7 +77,7 @@ pub(super) fn said(told: &Told, scene: &Scene<'_>) -> Text {
 }
 
 /// Everything that a fact says.
-pub(super) fn told(fact: &Fact, scene: &Scene<'_>) -> Vec<Told> {
+pub(super) fn told(fact: &Fact, scene: &Scene<'_>) -> Vec<FactFields> {
     tell(fact, &scene.seen.directory)
 }
 

@@ -6,7 +6,7 @@
 use crate::api::Str;
 use crate::cluster::Group;
 use crate::cluster::Role as Seat;
-use crate::controllers::Desk;
+use crate::controllers::QueueStatus;
 use crate::dashboard::diagram::Diagram;
 use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
 use crate::dashboard::view_context::Scene;
@@ -94,7 +94,7 @@ fn page(scene: &Scene<'_>) -> Page {
 }
 
 /// What a controller did last, and how long ago.
-fn last(scene: &Scene<'_>, desk: &Desk) -> [Text; 2] {
+fn last(scene: &Scene<'_>, desk: &QueueStatus) -> [Text; 2] {
     let Some((at, key, well)) = &desk.last else {
         return [Text::new(Role::Faint, W::Never.text(scene.lang)), Text::default()];
     };

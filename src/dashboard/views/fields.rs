@@ -1,6 +1,6 @@
 //! Formats the named fields of a fact.
 
-use crate::observe::Told;
+use crate::observe::FactFields;
 use crate::tell::sentence;
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -64,7 +64,7 @@ const VALUES: &[(&str, &str, F)] = &[
 ];
 
 /// Everything that a fact names, with its value; what is empty is left out.
-pub(super) fn fields(told: &Told, lang: Lang) -> Vec<(String, String)> {
+pub(super) fn fields(told: &FactFields, lang: Lang) -> Vec<(String, String)> {
     let there = told.fields.iter().filter(|(_, value)| !value.is_empty());
     there.map(|(name, value)| (name_of(name, lang), value_of(told, name, value, lang))).collect()
 }
@@ -74,7 +74,7 @@ fn name_of(name: &str, lang: Lang) -> String {
     known.map_or_else(|| name.to_owned(), |(_, word)| word.text(lang).to_owned())
 }
 
-fn value_of(told: &Told, name: &str, value: &str, lang: Lang) -> String {
+fn value_of(told: &FactFields, name: &str, value: &str, lang: Lang) -> String {
     if told.what == "request.lost" && name == "reason" {
         return sentence::lost_words(value, lang).to_owned();
     }
@@ -92,7 +92,7 @@ mod tests {
     #[test]
     fn a_lost_request_is_told_in_the_readers_words() {
         let fields = vec![("client", "c".to_owned()), ("reason", "timed-out".to_owned())];
-        let told = Told { what: "request.lost", object: None, fields };
+        let told = FactFields { what: "request.lost", object: None, fields };
         let said = super::fields(&told, Lang::Tr);
         let want = [("istemci", "c"), ("neden", "zaman aşımı")];
         assert!(said.iter().map(|(a, b)| (a.as_str(), b.as_str())).eq(want), "{said:?}");

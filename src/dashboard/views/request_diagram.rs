@@ -16,7 +16,7 @@ use crate::texts::request_path::WayWords;
 use crate::wire::dns::Answer;
 use crate::wire::observer_notes::RequestLost;
 use crate::wire::request_hop::Hop;
-use crate::wire::runtime::Door;
+use crate::wire::runtime::EntryPoint;
 
 use super::common::headline;
 
@@ -112,7 +112,9 @@ fn links(scene: &Scene<'_>, entry: Option<&Hop>, broken: Option<Link>) -> Vec<Li
     let is_on = |link: &Link| match link {
         _ if broken == Some(*link) => true,
         Link::Name => entry.is_some_and(|hop| hop.lookup.is_some()),
-        Link::Door => entry.is_some_and(|hop| hop.lookup.is_none() && hop.door != Door::Inside),
+        Link::Door => {
+            entry.is_some_and(|hop| hop.lookup.is_none() && hop.door != EntryPoint::Inside)
+        }
         // Without Kubernetes an address leads to its container and nowhere else.
         Link::Rule => scene.run.plan().by_hand.is_none(),
         Link::Policy => false,

@@ -2,7 +2,7 @@
 //! resolves a queued key to its object.
 
 use crate::api::{Kind, ObjectKey};
-use crate::controllers::Desk;
+use crate::controllers::QueueStatus;
 use crate::dashboard::diagram::{Diagram, Passing, Station};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::view_context::Scene;
@@ -43,7 +43,7 @@ pub(super) struct Controller {
     pub(super) name: &'static str,
     pub(super) waiting: usize,
     pub(super) working: usize,
-    pub(super) desk: Desk,
+    pub(super) desk: QueueStatus,
 }
 
 impl Controller {

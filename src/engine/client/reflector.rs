@@ -20,7 +20,7 @@ const STALE_LISTS_MAX: u8 = 3;
 
 /// What a reflector is doing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Doing {
+enum Phase {
     /// Belongs to an earlier life of the process; only its alarms' tickets still matter.
     Retired,
     /// Waits for a connection.
@@ -75,7 +75,7 @@ pub(super) struct Reflector {
     pub(super) again: Alarm,
     pub(super) resync: Option<Span>,
     pub(super) resync_alarm: Alarm,
-    doing: Doing,
+    doing: Phase,
     /// The version of the store; none means that a list is needed.
     version: Option<u64>,
     /// The highest version ever seen; a list below it lags behind.
@@ -95,7 +95,7 @@ impl Reflector {
             again: Alarm::default(),
             resync: None,
             resync_alarm: Alarm::default(),
-            doing: Doing::Nothing,
+            doing: Phase::Nothing,
             version: None,
             seen: 0,
             stale_lists: 0,
@@ -105,19 +105,19 @@ impl Reflector {
 
     /// Whether it has something open on the connection.
     pub(super) const fn is_watching(&self) -> bool {
-        matches!(self.doing, Doing::Watching { .. })
+        matches!(self.doing, Phase::Watching { .. })
     }
 
     /// The process died.
     pub(super) fn retire(&mut self) {
-        self.doing = Doing::Retired;
+        self.doing = Phase::Retired;
         self.again.stop();
         self.resync_alarm.stop();
     }
 
     /// Whether it belongs to an earlier life.
     pub(super) fn is_retired(&self) -> bool {
-        self.doing == Doing::Retired
+        self.doing == Phase::Retired
     }
 
     /// Takes the place of a retired one: its stale timers must not be taken for new ones.
@@ -137,25 +137,25 @@ impl Reflector {
 
     /// A list was asked for.
     pub(super) fn listing(&mut self) {
-        self.doing = Doing::Listing;
+        self.doing = Phase::Listing;
     }
 
     /// A watch was asked for.
     pub(super) fn watching(&mut self, watch: WatchId, now: SimTime) {
-        self.doing = Doing::Watching { watch, place: 0, since: now };
+        self.doing = Phase::Watching { watch, place: 0, since: now };
     }
 
     /// The connection is gone.
     pub(super) fn disconnected(&mut self) {
         if !self.is_retired() {
             self.again.stop();
-            self.doing = Doing::Nothing;
+            self.doing = Phase::Nothing;
         }
     }
 
     /// How long to wait after a failure.
     pub(super) fn later(&mut self, cx: &mut Cx<'_>) -> Span {
-        self.doing = Doing::Waiting;
+        self.doing = Phase::Waiting;
         let now = cx.now();
         self.steps.next(now, cx.chance(Purpose::named("client.relist")))
     }
@@ -175,7 +175,7 @@ impl Reflector {
 
     /// A message arrived on some watch of this client.
     pub(super) fn event(&mut self, event: WatchEvent, now: SimTime) -> Seen {
-        let Doing::Watching { watch, place, since } = &mut self.doing else {
+        let Phase::Watching { watch, place, since } = &mut self.doing else {
             return Seen::Nothing;
         };
         if *watch != event.watch {
@@ -215,7 +215,7 @@ impl Reflector {
 
     /// Whether this reflector has `watch` open.
     pub(super) fn has(&self, wanted: WatchId) -> bool {
-        matches!(self.doing, Doing::Watching { watch, .. } if watch == wanted)
+        matches!(self.doing, Phase::Watching { watch, .. } if watch == wanted)
     }
 }
 

@@ -34,7 +34,7 @@ use crate::scheduler::Scheduler;
 use crate::traffic::Client;
 use crate::traffic::Origin;
 use crate::traffic::Traffic;
-use crate::wire::runtime::Door;
+use crate::wire::runtime::EntryPoint;
 
 use super::actor_directory::{Counts, Directory, Machine, Role};
 use super::cloud::Provisioning;
@@ -401,11 +401,11 @@ impl Actors<'_> {
             let machine =
                 |name: &Str| runtime_of(name).ok_or_else(|| BuildError::NoSuchNode(name.clone()));
             let (origin, door) = match &traffic.from {
-                ClientPlace::Node(name) => (Origin::Machine(machine(name)?), Door::Inside),
-                ClientPlace::Anywhere => (Origin::Outside(all.clone()), Door::Any),
-                ClientPlace::Outside => (Origin::Outside(first.clone()), Door::Outside),
+                ClientPlace::Node(name) => (Origin::Machine(machine(name)?), EntryPoint::Inside),
+                ClientPlace::Anywhere => (Origin::Outside(all.clone()), EntryPoint::Any),
+                ClientPlace::Outside => (Origin::Outside(first.clone()), EntryPoint::Outside),
                 ClientPlace::OutsideAt(name) => {
-                    (Origin::Outside([machine(name)?].into()), Door::NodePort)
+                    (Origin::Outside([machine(name)?].into()), EntryPoint::NodePort)
                 }
             };
             let client = Client {

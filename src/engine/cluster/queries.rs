@@ -12,7 +12,7 @@ use crate::api::ObjectKey;
 use crate::api::Pod;
 use crate::api::Str;
 use crate::api::service::{Endpoint, EndpointSlice};
-use crate::controllers::Desk;
+use crate::controllers::QueueStatus;
 use crate::etcd::Member;
 use crate::hosts::Hosts;
 use crate::kernel::SimTime;
@@ -214,7 +214,7 @@ impl Cluster {
     /// The controllers of a controller manager with what lies before each; of very many keys only the
     /// first `most`.
     #[must_use]
-    pub fn controller_desks(&self, number: u32, most: usize) -> Vec<(&'static str, Desk)> {
+    pub fn controller_desks(&self, number: u32, most: usize) -> Vec<(&'static str, QueueStatus)> {
         let manager = usize::try_from(number).ok().and_then(|n| self.controllers.get(n));
         manager.into_iter().flat_map(|manager| manager.desks(most)).collect()
     }

@@ -30,7 +30,7 @@ use crate::wire::api::{ApiCall, DeleteOptions, Patch};
 use super::config::Config;
 use super::informers::Change;
 use super::pods_by_pvc::claims;
-use super::reconcile::{Answer, Controller, Next, Plan, Queue, Said, View};
+use super::reconcile::{Answer, Controller, Next, PendingEvent, Plan, Queue, View};
 
 /// How long a machine that does not answer keeps its disks.
 /// Source: kubernetes/kubernetes:pkg/controller/volume/attachdetach/attach_detach_controller.go
@@ -93,7 +93,7 @@ fn users<'v>(view: &View<'v>, volume: &PersistentVolume) -> OrderedMap<Str, Vec<
 #[derive(Default)]
 struct Todo {
     calls: Vec<ApiCall>,
-    events: Vec<Said>,
+    events: Vec<PendingEvent>,
     again: Option<Span>,
 }
 
@@ -131,7 +131,7 @@ impl AttachDetachController {
             self.told.remove(&(volume.clone(), pod.metadata.uid));
             let about = ObjectReference::to(Kind::Pod, &pod.metadata);
             let message = format!("AttachVolume.Attach succeeded for volume \"{volume}\"");
-            todo.events.push(Said::normal(about, SUCCESSFUL_ATTACH_VOLUME, message));
+            todo.events.push(PendingEvent::normal(about, SUCCESSFUL_ATTACH_VOLUME, message));
         }
     }
 
@@ -188,7 +188,7 @@ impl AttachDetachController {
             };
             let message = format!("Multi-Attach error for volume \"{volume}\" {why}");
             let about = ObjectReference::to(Kind::Pod, &pod.metadata);
-            todo.events.push(Said::warning(about, FAILED_ATTACH_VOLUME, message));
+            todo.events.push(PendingEvent::warning(about, FAILED_ATTACH_VOLUME, message));
         }
     }
 }

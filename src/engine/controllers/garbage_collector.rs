@@ -27,7 +27,12 @@ use crate::wire::api::{ApiCall, DeleteOptions, Patch, Propagation, StatusReason}
 
 use super::config::Config;
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, Said, View, answered_object, is_failure};
+use super::reconcile::{
+    Answer, Controller, PendingEvent, Plan, Queue, View, answered_object, is_failure,
+};
+
+#[doc(hidden)]
+pub use crate::aliases::controllers_garbage_collector::*;
 
 /// Finalizer of a foreground deletion.
 /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/types.go `FinalizerDeleteDependents`.
@@ -61,7 +66,7 @@ pub enum Work {
 
 /// What the calls under way are for.
 #[derive(Clone, Debug)]
-pub enum Doing {
+pub enum Phase {
     /// The object is read afresh.
     Fresh,
     /// Its owners are.
@@ -91,7 +96,7 @@ pub struct GarbageCollector {
 
 impl Controller for GarbageCollector {
     type Key = Work;
-    type Progress = Doing;
+    type Progress = Phase;
 
     const NAME: &'static str = "garbage-collector-controller";
     const ACCOUNT: &'static str = "generic-garbage-collector";
@@ -145,7 +150,7 @@ impl Controller for GarbageCollector {
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &Work) -> Plan<Doing> {
+    fn reconcile(&mut self, view: &View<'_>, key: &Work) -> Plan<Phase> {
         match key {
             Work::Delete(id) => {
                 let cached = view.caches.object(id.kind, &id.key);
@@ -159,12 +164,12 @@ impl Controller for GarbageCollector {
                 if cached.as_ref().is_some_and(goes) {
                     return Plan::done();
                 }
-                Plan::then(vec![get(id.kind, id.key.clone())], Doing::Fresh)
+                Plan::then(vec![get(id.kind, id.key.clone())], Phase::Fresh)
             }
             Work::Orphan(id) => {
                 let dependents = view.caches.dependents(id.uid);
                 let calls = dependents.filter_map(|object| disown(&object, id.uid));
-                Plan::then(calls.collect(), Doing::Orphaning)
+                Plan::then(calls.collect(), Phase::Orphaning)
             }
             Work::Remove(id) => {
                 let options = DeleteOptions { uid: Some(id.uid), ..DeleteOptions::default() };
@@ -177,27 +182,27 @@ impl Controller for GarbageCollector {
         &mut self,
         view: &View<'_>,
         key: &Work,
-        progress: Doing,
+        progress: Phase,
         answers: Vec<Answer>,
-    ) -> Plan<Doing> {
+    ) -> Plan<Phase> {
         let (Work::Delete(id) | Work::Orphan(id) | Work::Remove(id)) = key;
         match progress {
-            Doing::Fresh => self.fresh(view, id, answers.into_iter().next()),
-            Doing::Owners { latest, asked, absent } => {
+            Phase::Fresh => self.fresh(view, id, answers.into_iter().next()),
+            Phase::Owners { latest, asked, absent } => {
                 self.owners(view, &latest, (asked, absent), &answers)
             }
-            Doing::Orphaning | Doing::Unblocking(_) if answers.iter().any(is_failure) => {
+            Phase::Orphaning | Phase::Unblocking(_) if answers.iter().any(is_failure) => {
                 Plan::retry()
             }
-            Doing::Orphaning => Plan::last(vec![remove_finalizer(id, FINALIZER_ORPHAN)]),
-            Doing::Unblocking(latest) => Plan::last(vec![delete(&latest, Propagation::Foreground)]),
+            Phase::Orphaning => Plan::last(vec![remove_finalizer(id, FINALIZER_ORPHAN)]),
+            Phase::Unblocking(latest) => Plan::last(vec![delete(&latest, Propagation::Foreground)]),
         }
     }
 }
 
 impl GarbageCollector {
     /// The object as it really is.
-    fn fresh(&mut self, view: &View<'_>, id: &Identity, answer: Option<Answer>) -> Plan<Doing> {
+    fn fresh(&mut self, view: &View<'_>, id: &Identity, answer: Option<Answer>) -> Plan<Phase> {
         let latest = match answer {
             Some(Ok(_)) => answer.as_ref().and_then(answered_object).cloned(),
             // It is gone; the informer will say so, and its dependents have their turn then.
@@ -239,7 +244,7 @@ impl GarbageCollector {
                 asked.push(owner);
             }
         }
-        Plan::then(calls, Doing::Owners { latest: latest.clone(), asked, absent })
+        Plan::then(calls, Phase::Owners { latest: latest.clone(), asked, absent })
     }
 
     /// The owners as they really are: solid ones keep the object, dangling ones are dropped, and
@@ -250,7 +255,7 @@ impl GarbageCollector {
         latest: &Object,
         (asked, mut dangling): (Vec<OwnerReference>, Vec<OwnerReference>),
         answers: &[Answer],
-    ) -> Plan<Doing> {
+    ) -> Plan<Phase> {
         let (mut solid, mut waiting, mut events) = (0, Vec::new(), Vec::new());
         for (owner, answer) in asked.into_iter().zip(answers) {
             if is_failure(answer) {
@@ -282,7 +287,7 @@ impl GarbageCollector {
             if view.caches.dependents(uid).any(waits) {
                 // Perhaps a circle, in which each would wait for the next.
                 let calls = unblock(latest);
-                return Plan::then(calls, Doing::Unblocking(latest.clone())).saying(events);
+                return Plan::then(calls, Phase::Unblocking(latest.clone())).saying(events);
             }
             Propagation::Foreground
         } else if has_finalizer(latest.meta(), &FINALIZER_ORPHAN) {
@@ -372,7 +377,7 @@ fn wrong_namespace(
     view: &View<'_>,
     object: &Object,
     (kind, owner): (Kind, &OwnerReference),
-) -> Option<Said> {
+) -> Option<PendingEvent> {
     let namespace = &object.meta().namespace;
     let elsewhere =
         kind.is_namespaced() && view.caches.find(kind, owner.uid)?.namespace != *namespace;
@@ -383,7 +388,7 @@ fn wrong_namespace(
         owner.uid,
     );
     let about = ObjectReference::to(object.kind(), object.meta());
-    elsewhere.then(|| Said::warning(about, OWNER_REF_INVALID_NAMESPACE, message))
+    elsewhere.then(|| PendingEvent::warning(about, OWNER_REF_INVALID_NAMESPACE, message))
 }
 
 fn has_finalizer(meta: &ObjectMeta, finalizer: &Str) -> bool {

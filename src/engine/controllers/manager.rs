@@ -18,8 +18,8 @@ use crate::wire::metrics::{MetricsIn, Usage};
 
 use super::config::Config;
 use super::informers::{Caches, Change};
-use super::reconcile::{Answer, CONTROLLERS, Question, Said, View};
-use super::runner::{Desk, Place, Run};
+use super::reconcile::{Answer, CONTROLLERS, PendingEvent, Question, View};
+use super::runner::{Place, QueueStatus, Run};
 
 /// The Lease that the working manager holds.
 const LEASE: Str = arcstr::literal!("kube-controller-manager");
@@ -170,7 +170,7 @@ impl ControllerManager {
     }
 
     /// Each controller's name, and what lies before it; of very many keys only the first `most`.
-    pub fn desks(&self, most: usize) -> impl Iterator<Item = (&'static str, Desk)> {
+    pub fn desks(&self, most: usize) -> impl Iterator<Item = (&'static str, QueueStatus)> {
         self.runners.iter().map(move |runner| (runner.name(), runner.desk(most)))
     }
 
@@ -306,7 +306,7 @@ impl ControllerManager {
         &mut self,
         cx: &mut Cx<'_>,
         controller: usize,
-        act: impl FnOnce(&mut Box<dyn Run>, &View<'_>) -> Vec<Said>,
+        act: impl FnOnce(&mut Box<dyn Run>, &View<'_>) -> Vec<PendingEvent>,
     ) {
         let (now, event) = (Time(cx.now()), cx.event_in_detail());
         let view = View { now, event, caches: &self.caches, config: &self.config };

@@ -82,7 +82,7 @@ use crate::wire::api::{ApiCall, Spelling, Status, StatusReason};
 pub use config::{Config, SETTINGS, SIGNING_DURATION, WallClock};
 pub use manager::ControllerManager;
 use reconcile::Answer;
-pub use runner::Desk;
+pub use runner::QueueStatus;
 
 /// The end of a look that made an object, unless somebody else was first or its namespace goes.
 fn made_or_there<P>(answers: &[Answer]) -> reconcile::Plan<P> {

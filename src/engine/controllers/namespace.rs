@@ -23,6 +23,9 @@ use super::config::Config;
 use super::informers::Change;
 use super::reconcile::{Answer, Controller, Next, Plan, Queue, View, answered_object, is_failure};
 
+#[doc(hidden)]
+pub use crate::aliases::controllers_namespace::*;
+
 /// How long it waits after a deletion was asked for, so that every API server knows of it.
 /// Source: kubernetes/kubernetes:pkg/controller/namespace/namespace_controller.go
 /// `namespaceDeletionGracePeriod`.
@@ -37,7 +40,7 @@ pub struct NamespaceController;
 
 /// What the calls under way are for.
 #[derive(Clone, Debug)]
-pub enum Doing {
+pub enum Phase {
     /// The namespace is read afresh.
     Fresh,
     /// Everything in it is listed.
@@ -50,7 +53,7 @@ pub enum Doing {
 
 impl Controller for NamespaceController {
     type Key = ObjectKey;
-    type Progress = Doing;
+    type Progress = Phase;
 
     const NAME: &'static str = "namespace-controller";
     const KINDS: &'static [Kind] = &[Kind::Namespace];
@@ -77,38 +80,38 @@ impl Controller for NamespaceController {
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Doing> {
+    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Phase> {
         let cached = view.caches.get::<Namespace>(key);
         if !cached.is_some_and(|namespace| namespace.metadata.is_terminating()) {
             return Plan::done();
         }
         let call = ApiCall::Get { kind: Kind::Namespace, key: key.clone() };
-        Plan::then(vec![call], Doing::Fresh)
+        Plan::then(vec![call], Phase::Fresh)
     }
 
     fn resume(
         &mut self,
         view: &View<'_>,
         key: &ObjectKey,
-        progress: Doing,
+        progress: Phase,
         answers: Vec<Answer>,
-    ) -> Plan<Doing> {
+    ) -> Plan<Phase> {
         if answers.iter().any(is_failure) {
             return Plan::retry();
         }
         match progress {
-            Doing::Fresh => match answers.first().and_then(answered_object) {
+            Phase::Fresh => match answers.first().and_then(answered_object) {
                 Some(object) if is_unfinished(object) => {
-                    Plan::then(lists(view, &key.name), Doing::List(object.clone()))
+                    Plan::then(lists(view, &key.name), Phase::List(object.clone()))
                 }
                 Some(_) | None => Plan::done(),
             },
-            Doing::List(namespace) => {
+            Phase::List(namespace) => {
                 let calls = found(&answers).map(delete).collect();
-                Plan::then(calls, Doing::Delete(namespace))
+                Plan::then(calls, Phase::Delete(namespace))
             }
-            Doing::Delete(namespace) => Plan::then(lists(view, &key.name), Doing::Count(namespace)),
-            Doing::Count(namespace) => count(view, &namespace, &answers),
+            Phase::Delete(namespace) => Plan::then(lists(view, &key.name), Phase::Count(namespace)),
+            Phase::Count(namespace) => count(view, &namespace, &answers),
         }
     }
 }
@@ -228,7 +231,7 @@ fn report(namespace: &Object, wanted: Vec<Condition>, now: Time) -> Option<ApiCa
 
 /// Nothing left: the namespace may go. Else: look again after half of the longest grace period, or,
 /// when discovery fails, later after each failure.
-fn count(view: &View<'_>, namespace: &Object, answers: &[Answer]) -> Plan<Doing> {
+fn count(view: &View<'_>, namespace: &Object, answers: &[Answer]) -> Plan<Phase> {
     let grace = |object: &Object| {
         let seconds = object.meta().deletion_grace_period_seconds.unwrap_or(0);
         u64::try_from(seconds).unwrap_or(0)

@@ -21,6 +21,9 @@ use super::config::Config;
 use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
+#[doc(hidden)]
+pub use crate::aliases::controllers_pod_gc::*;
+
 /// How often it looks.
 /// Source: kubernetes/kubernetes:pkg/controller/podgc/gc_controller.go `gcCheckPeriod`.
 pub const GC_CHECK_PERIOD: Span = Span::secs(20);
@@ -43,7 +46,7 @@ pub struct Sweep;
 
 /// What the calls under way are for.
 #[derive(Clone, Debug)]
-pub enum Doing {
+pub enum Phase {
     /// Missing nodes are asked for once more.
     Ask(Vec<Str>),
     /// Pods are marked as Failed.
@@ -60,7 +63,7 @@ pub type Doomed = (ObjectKey, Uid);
 
 impl Controller for PodGarbageCollector {
     type Key = Sweep;
-    type Progress = Doing;
+    type Progress = Phase;
 
     const NAME: &'static str = "pod-garbage-collector-controller";
     const ACCOUNT: &'static str = "pod-garbage-collector";
@@ -85,7 +88,7 @@ impl Controller for PodGarbageCollector {
         view.caches.all::<Pod>().len()
     }
 
-    fn reconcile(&mut self, view: &View<'_>, _key: &Sweep) -> Plan<Doing> {
+    fn reconcile(&mut self, view: &View<'_>, _key: &Sweep) -> Plan<Phase> {
         let missing = self.quarantined(view);
         if missing.is_empty() {
             return mark(victims(view, &[]), view.now);
@@ -94,18 +97,18 @@ impl Controller for PodGarbageCollector {
             kind: Kind::Node,
             key: ObjectKey { namespace: Str::new(), name: name.clone() },
         };
-        Plan::then(missing.iter().map(ask).collect(), Doing::Ask(missing))
+        Plan::then(missing.iter().map(ask).collect(), Phase::Ask(missing))
     }
 
     fn resume(
         &mut self,
         view: &View<'_>,
         _key: &Sweep,
-        progress: Doing,
+        progress: Phase,
         answers: Vec<Answer>,
-    ) -> Plan<Doing> {
+    ) -> Plan<Phase> {
         match progress {
-            Doing::Ask(names) => {
+            Phase::Ask(names) => {
                 let gone = |answer: &Answer| {
                     answer.as_ref().is_err_and(|status| status.reason == StatusReason::NotFound)
                 };
@@ -114,7 +117,7 @@ impl Controller for PodGarbageCollector {
                     answered.filter(|(_, answer)| gone(answer)).map(|(name, _)| name).collect();
                 mark(victims(view, &nodes), view.now)
             }
-            Doing::Mark { marked, ended } => {
+            Phase::Mark { marked, ended } => {
                 let marked = marked.into_iter().zip(&answers);
                 let marked = marked.filter(|(_, answer)| answer.is_ok()).map(|(pod, _)| pod);
                 Plan::last(ended.into_iter().chain(marked).map(delete).collect())
@@ -201,13 +204,13 @@ fn is_out_of_service(view: &View<'_>, node: &Str) -> bool {
 }
 
 /// Marks those that have not ended, and then deletes all of them.
-fn mark(victims: Vec<Victim>, now: Time) -> Plan<Doing> {
+fn mark(victims: Vec<Victim>, now: Time) -> Plan<Phase> {
     let (ended, running): (Vec<Victim>, Vec<Victim>) =
         victims.into_iter().partition(|(pod, _)| pod.is_terminal());
     let doomed = |(pod, _): &Victim| (pod.key(), pod.metadata.uid);
     let calls = running.iter().map(|victim| fail(victim, now)).collect();
     let marked = running.iter().map(doomed).collect();
-    Plan::then(calls, Doing::Mark { marked, ended: ended.iter().map(doomed).collect() })
+    Plan::then(calls, Phase::Mark { marked, ended: ended.iter().map(doomed).collect() })
 }
 
 fn fail((pod, message): &Victim, now: Time) -> ApiCall {

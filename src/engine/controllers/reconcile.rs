@@ -71,6 +71,9 @@ use super::taint_eviction::TaintEvictionController;
 use super::volume_binder::VolumeBinderController;
 use super::volume_provisioner::VolumeProvisioner;
 
+#[doc(hidden)]
+pub use crate::aliases::controllers_reconcile::*;
+
 /// Every controller of the manager, in the order in which they start.
 pub const CONTROLLERS: &[Entry] = &[
     Runner::<NamespaceController>::ENTRY,
@@ -259,7 +262,7 @@ pub struct Plan<P> {
     /// Calls to make, all at once.
     pub calls: Vec<ApiCall>,
     /// Events to record.
-    pub events: Vec<Said>,
+    pub events: Vec<PendingEvent>,
     /// What comes after the answers.
     pub next: Next<P>,
 }
@@ -281,7 +284,7 @@ pub enum Next<P> {
 
 /// An Event to record.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Said {
+pub struct PendingEvent {
     /// What it is about.
     pub about: ObjectReference,
     /// Good or worrying.
@@ -292,17 +295,17 @@ pub struct Said {
     pub message: Str,
 }
 
-impl Said {
+impl PendingEvent {
     /// As planned.
     #[must_use]
     pub fn normal(about: ObjectReference, reason: Str, message: impl Into<Str>) -> Self {
-        Said { about, kind: EventType::Normal, reason, message: message.into() }
+        PendingEvent { about, kind: EventType::Normal, reason, message: message.into() }
     }
 
     /// Worth a look.
     #[must_use]
     pub fn warning(about: ObjectReference, reason: Str, message: impl Into<Str>) -> Self {
-        Said { about, kind: EventType::Warning, reason, message: message.into() }
+        PendingEvent { about, kind: EventType::Warning, reason, message: message.into() }
     }
 }
 
@@ -311,7 +314,7 @@ impl Said {
 pub struct Voice {
     about: ObjectReference,
     /// What was said and is not recorded yet.
-    pub said: Vec<Said>,
+    pub said: Vec<PendingEvent>,
 }
 
 impl Voice {
@@ -323,16 +326,16 @@ impl Voice {
 
     /// As planned.
     pub fn say(&mut self, reason: impl Into<Str>, message: impl Into<Str>) {
-        self.said.push(Said::normal(self.about.clone(), reason.into(), message));
+        self.said.push(PendingEvent::normal(self.about.clone(), reason.into(), message));
     }
 
     /// Worth a look.
     pub fn warn(&mut self, reason: impl Into<Str>, message: impl Into<Str>) {
-        self.said.push(Said::warning(self.about.clone(), reason.into(), message));
+        self.said.push(PendingEvent::warning(self.about.clone(), reason.into(), message));
     }
 
     /// Everything that was said since the last time.
-    pub fn take(&mut self) -> Vec<Said> {
+    pub fn take(&mut self) -> Vec<PendingEvent> {
         std::mem::take(&mut self.said)
     }
 }
@@ -364,7 +367,7 @@ impl<P> Plan<P> {
     }
 
     /// With these Events.
-    pub fn saying(mut self, events: Vec<Said>) -> Self {
+    pub fn saying(mut self, events: Vec<PendingEvent>) -> Self {
         self.events = events;
         self
     }

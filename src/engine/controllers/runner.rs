@@ -17,7 +17,12 @@ use crate::wire::metrics::Usage;
 use super::config::Config;
 use super::enqueue_causes::Causes;
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Next, Plan, Question, Queue, Said, View, is_failure};
+use super::reconcile::{
+    Answer, Controller, Next, PendingEvent, Plan, Question, Queue, View, is_failure,
+};
+
+#[doc(hidden)]
+pub use crate::aliases::controllers_runner::*;
 
 /// How long a worker reads its caches and thinks when it goes through few objects.
 ///
@@ -63,9 +68,9 @@ pub trait Run: Send + Sync {
     /// The event because of which the worker works.
     fn cause(&self, worker: u16) -> Option<EventId>;
     /// The worker has thought.
-    fn work(&mut self, view: &View<'_>, worker: u16) -> Vec<Said>;
+    fn work(&mut self, view: &View<'_>, worker: u16) -> Vec<PendingEvent>;
     /// An answer to a call of a worker came; what is to be recorded when it was the last one.
-    fn answer(&mut self, view: &View<'_>, place: Place, answer: Answer) -> Vec<Said>;
+    fn answer(&mut self, view: &View<'_>, place: Place, answer: Answer) -> Vec<PendingEvent>;
     /// What it wants to ask the metrics server since the last time.
     fn questions(&mut self) -> Vec<Question>;
     /// The metrics server answered; none: there is no metrics server.
@@ -79,7 +84,7 @@ pub trait Run: Send + Sync {
     /// Keys that wait, and workers that work.
     fn load(&self) -> (usize, usize);
     /// The same by name, and what it did last; of very many keys only the first `most`.
-    fn desk(&self, most: usize) -> Desk;
+    fn desk(&self, most: usize) -> QueueStatus;
 }
 
 impl Debug for dyn Run {
@@ -97,7 +102,7 @@ impl Clone for Box<dyn Run> {
 
 /// What lies before a controller, for who looks on.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Desk {
+pub struct QueueStatus {
     /// Keys that wait for a worker, the next one first.
     pub waiting: Vec<String>,
     /// Keys that are being worked on.
@@ -179,7 +184,7 @@ impl<C: Controller> Runner<C> {
         worker: u16,
         (key, cause): (C::Key, Option<EventId>),
         mut plan: Plan<C::Progress>,
-    ) -> Vec<Said> {
+    ) -> Vec<PendingEvent> {
         let mut said = std::mem::take(&mut plan.events);
         // A plan without calls that wants to go on goes on at once.
         while plan.calls.is_empty() {
@@ -308,14 +313,14 @@ impl<C: Controller> Run for Runner<C> {
         self.workers.get(usize::from(worker))?.as_ref()?.cause
     }
 
-    fn work(&mut self, view: &View<'_>, worker: u16) -> Vec<Said> {
+    fn work(&mut self, view: &View<'_>, worker: u16) -> Vec<PendingEvent> {
         let job = self.workers.get_mut(usize::from(worker)).and_then(Option::take);
         let Some(Job { key, cause, next: None, .. }) = job else { return Vec::new() };
         let plan = self.controller.reconcile(view, &key);
         self.follow(view, worker, (key, cause), plan)
     }
 
-    fn answer(&mut self, view: &View<'_>, place: Place, answer: Answer) -> Vec<Said> {
+    fn answer(&mut self, view: &View<'_>, place: Place, answer: Answer) -> Vec<PendingEvent> {
         let slot = &mut self.workers[usize::from(place.worker)];
         let Some(job) = slot.as_mut() else { return Vec::new() };
         let was_missing = job.answers[usize::from(place.call)].replace(answer).is_none();
@@ -365,10 +370,10 @@ impl<C: Controller> Run for Runner<C> {
         (self.queue.len(), self.workers.iter().flatten().count())
     }
 
-    fn desk(&self, most: usize) -> Desk {
+    fn desk(&self, most: usize) -> QueueStatus {
         let working = self.workers.iter().flatten().map(|job| job.key.to_string());
         let delayed = self.queue.delayed().map(|(at, key)| (at, key.to_string()));
-        Desk {
+        QueueStatus {
             waiting: self.queue.waiting().take(most).map(ToString::to_string).collect(),
             working: working.take(most).collect(),
             delayed: delayed.take(most).collect(),

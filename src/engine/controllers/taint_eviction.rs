@@ -33,7 +33,7 @@ use crate::wire::api::{ApiCall, DeleteOptions, Patch};
 
 use super::config::Config;
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, Said, View, is_failure};
+use super::reconcile::{Answer, Controller, PendingEvent, Plan, Queue, View, is_failure};
 
 /// How many pods are ended at once.
 /// Source: kubernetes/kubernetes:pkg/controller/tainteviction/taint_eviction.go
@@ -330,13 +330,13 @@ impl Notice {
     /// Source: kubernetes/kubernetes:pkg/controller/tainteviction/taint_eviction.go
     /// `emitPodDeletionEvent` `emitCancelPodDeletionEvent`.
     #[must_use]
-    pub fn about(self, pod: &ObjectKey) -> Said {
+    pub fn about(self, pod: &ObjectKey) -> PendingEvent {
         let ObjectKey { namespace, name } = pod.clone();
         let about = ObjectReference { kind: Kind::Pod, namespace, name, uid: Uid::default() };
         let what = match self {
             Notice::Marked => "Marking for deletion Pod",
             Notice::Cancelled => "Cancelling deletion of Pod",
         };
-        Said::normal(about, TAINT_MANAGER_EVICTION, format!("{what} {pod}"))
+        PendingEvent::normal(about, TAINT_MANAGER_EVICTION, format!("{what} {pod}"))
     }
 }

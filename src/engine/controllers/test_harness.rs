@@ -19,7 +19,7 @@ use crate::wire::metrics::{ContainerSample, Measured, PodPlace, PodSample, Usage
 use super::config::Config;
 use super::informers::Caches;
 use super::metadata_cache::informer_of;
-use super::reconcile::{Controller, Question, Said, View};
+use super::reconcile::{Controller, PendingEvent, Question, View};
 use super::runner::{Entry, Place, Run, Runner};
 
 use store::Store;
@@ -37,7 +37,7 @@ pub(super) struct Rig {
     runners: Vec<Box<dyn Run>>,
     /// Every write that was asked for, in order.
     pub(super) writes: Vec<ApiCall>,
-    pub(super) said: Vec<Said>,
+    pub(super) said: Vec<PendingEvent>,
     /// Whether the informers hear anything.
     pub(super) watching: bool,
     asked: VecDeque<(usize, Place, ApiCall)>,

@@ -32,6 +32,9 @@ use super::config::Config;
 use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View, Voice, answered_object, is_failure};
 
+#[doc(hidden)]
+pub use crate::aliases::controllers_volume_binder::*;
+
 /// How often a claim without a volume is looked at again, by default.
 /// Source: kubernetes/kubernetes:pkg/controller/volume/persistentvolume/config/v1alpha1/defaults.go
 /// `PVClaimBinderSyncPeriod`.
@@ -52,7 +55,7 @@ pub enum Key {
 
 /// What the call under way is for.
 #[derive(Clone, Debug)]
-pub enum Doing {
+pub enum Phase {
     /// A claim and its volume are joined, one write after the other.
     Join(Arc<PersistentVolumeClaim>, Arc<PersistentVolume>),
     /// The claim of this volume is asked for once more.
@@ -63,7 +66,7 @@ pub enum Doing {
 
 impl Controller for VolumeBinderController {
     type Key = Key;
-    type Progress = Doing;
+    type Progress = Phase;
 
     const NAME: &'static str = "persistentvolume-binder-controller";
     const ACCOUNT: &'static str = "persistent-volume-binder";
@@ -98,7 +101,7 @@ impl Controller for VolumeBinderController {
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &Key) -> Plan<Doing> {
+    fn reconcile(&mut self, view: &View<'_>, key: &Key) -> Plan<Phase> {
         match key {
             Key::Claim(key) => match view.caches.get::<PersistentVolumeClaim>(key) {
                 None => Plan::done(),
@@ -118,13 +121,13 @@ impl Controller for VolumeBinderController {
         &mut self,
         _: &View<'_>,
         _: &Key,
-        progress: Doing,
+        progress: Phase,
         answers: Vec<Answer>,
-    ) -> Plan<Doing> {
+    ) -> Plan<Phase> {
         let Some(answer) = answers.first() else { return Plan::done() };
         let object = answered_object(answer);
         match progress {
-            Doing::Join(mut claim, mut volume) => {
+            Phase::Join(mut claim, mut volume) => {
                 let Some(object) = object else { return Plan::retry() };
                 if let Some(own) = PersistentVolumeClaim::of(object) {
                     claim = own.clone();
@@ -134,21 +137,21 @@ impl Controller for VolumeBinderController {
                 }
                 join(claim, volume)
             }
-            Doing::Ask(_) | Doing::End if is_failure(answer) => Plan::retry(),
-            Doing::Ask(volume) => {
+            Phase::Ask(_) | Phase::End if is_failure(answer) => Plan::retry(),
+            Phase::Ask(volume) => {
                 let uid = volume.spec.claim_ref.as_ref().map(|own| own.uid).unwrap_or_default();
                 let lives = object.is_some_and(|own| own.meta().uid == uid);
                 if lives { Plan::done() } else { set_phase(&volume, &RELEASED) }
             }
-            Doing::End => Plan::done(),
+            Phase::End => Plan::done(),
         }
     }
 }
 
 /// Goes on joining a claim and a volume.
-fn join(claim: Arc<PersistentVolumeClaim>, volume: Arc<PersistentVolume>) -> Plan<Doing> {
+fn join(claim: Arc<PersistentVolumeClaim>, volume: Arc<PersistentVolume>) -> Plan<Phase> {
     match missing(&claim, &volume) {
-        Some(call) => Plan::then(vec![call], Doing::Join(claim, volume)),
+        Some(call) => Plan::then(vec![call], Phase::Join(claim, volume)),
         None => Plan::done(),
     }
 }
@@ -203,15 +206,15 @@ fn status_of(volume: &PersistentVolume, phase: &Str) -> ApiCall {
 }
 
 /// Says of a volume how it stands, unless it says so already.
-fn set_phase(volume: &PersistentVolume, phase: &Str) -> Plan<Doing> {
+fn set_phase(volume: &PersistentVolume, phase: &Str) -> Plan<Phase> {
     if volume.status.phase == *phase {
         return Plan::done();
     }
-    Plan::then(vec![status_of(volume, phase)], Doing::End)
+    Plan::then(vec![status_of(volume, phase)], Phase::End)
 }
 
 /// Source: `syncVolume`.
-fn look_at_volume(view: &View<'_>, volume: &Arc<PersistentVolume>) -> Plan<Doing> {
+fn look_at_volume(view: &View<'_>, volume: &Arc<PersistentVolume>) -> Plan<Phase> {
     let owner = volume.spec.claim_ref.as_ref().filter(|own| !own.uid.is_unset());
     let Some((owner, key)) = owner.zip(volume.claim()) else {
         return set_phase(volume, &AVAILABLE);
@@ -224,14 +227,14 @@ fn look_at_volume(view: &View<'_>, volume: &Arc<PersistentVolume>) -> Plan<Doing
         // The cache may be a little behind.
         _ if volume.status.phase != RELEASED && volume.status.phase != reclaim::FAILED => {
             let kind = Kind::PersistentVolumeClaim;
-            Plan::then(vec![ApiCall::Get { kind, key }], Doing::Ask(volume.clone()))
+            Plan::then(vec![ApiCall::Get { kind, key }], Phase::Ask(volume.clone()))
         }
         _ => reclaim::reclaim(volume),
     }
 }
 
 /// Source: `syncBoundClaim`.
-fn look_at_bound(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>) -> Plan<Doing> {
+fn look_at_bound(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>) -> Plan<Phase> {
     let (name, uid) = (&claim.spec.volume_name, claim.metadata.uid);
     let volume = view.caches.get::<PersistentVolume>(&ObjectKey::new("", name.clone()));
     let lost = |reason: &str, message: &str| {
@@ -245,7 +248,7 @@ fn look_at_bound(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>) -> Plan<Do
             ..PersistentVolumeClaimStatus::default()
         };
         let claim = PersistentVolumeClaim { status, ..PersistentVolumeClaim::clone(claim) };
-        Plan::then(vec![patch_of(claim.into())], Doing::End).saying(voice.take())
+        Plan::then(vec![patch_of(claim.into())], Phase::End).saying(voice.take())
     };
     match volume {
         None if name.is_empty() => lost(
@@ -267,7 +270,7 @@ fn look_at_bound(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>) -> Plan<Do
 }
 
 /// Source: `syncUnboundClaim`.
-fn look_at_unbound(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>) -> Plan<Doing> {
+fn look_at_unbound(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>) -> Plan<Phase> {
     let mut voice = Voice::about(Kind::PersistentVolumeClaim, &claim.metadata);
     let name = &claim.spec.volume_name;
     if !name.is_empty() {
@@ -298,7 +301,7 @@ fn look_at_unbound(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>) -> Plan<
         let mut claim = PersistentVolumeClaim::clone(claim);
         claim.spec.storage_class_name = Some(class.metadata.name.clone());
         let call = ApiCall::Update { object: claim.into(), part: Part::Main };
-        return Plan::then(vec![call], Doing::End);
+        return Plan::then(vec![call], Phase::End);
     }
     if waits && claim.metadata.annotations.get(&SELECTED_NODE).is_none() {
         let (reason, message) = first_consumer(view, claim);
@@ -313,13 +316,13 @@ fn look_at_unbound(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>) -> Plan<
 }
 
 /// There is no volume for the claim now: it says so, and is looked at again later.
-fn wait(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>, mut voice: Voice) -> Plan<Doing> {
+fn wait(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>, mut voice: Voice) -> Plan<Phase> {
     if claim.status.phase == PENDING || claim.status.phase.is_empty() {
         return Plan::done_until(view.config.pvclaimbinder_sync_period).saying(voice.take());
     }
     let status = PersistentVolumeClaimStatus { phase: PENDING, ..Default::default() };
     let claim = PersistentVolumeClaim { status, ..PersistentVolumeClaim::clone(claim) };
-    Plan::then(vec![patch_of(claim.into())], Doing::End).saying(voice.take())
+    Plan::then(vec![patch_of(claim.into())], Phase::End).saying(voice.take())
 }
 
 /// Source: `emitEventForUnboundDelayBindingClaim`.
@@ -348,7 +351,7 @@ fn provision(
     claim: &Arc<PersistentVolumeClaim>,
     class: Option<&Arc<StorageClass>>,
     mut voice: Voice,
-) -> Plan<Doing> {
+) -> Plan<Phase> {
     let Some(class) = class else {
         let why = format!("storageclass.storage.k8s.io \"{}\" not found", claim.class());
         voice.warn("ProvisioningFailed", why);
@@ -373,7 +376,7 @@ fn provision(
     );
     let patch = Box::new(Patch::Annotations(vec![(PROVISIONER, Some(provisioner))]));
     let call = ApiCall::Patch { kind: Kind::PersistentVolumeClaim, key: claim.key(), patch };
-    Plan::then(vec![call], Doing::End).saying(voice.take())
+    Plan::then(vec![call], Phase::End).saying(voice.take())
 }
 
 #[cfg(test)]

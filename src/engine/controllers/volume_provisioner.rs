@@ -34,6 +34,9 @@ use super::config::Config;
 use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View, Voice, is_failure};
 
+#[doc(hidden)]
+pub use crate::aliases::controllers_volume_provisioner::*;
+
 /// How long it takes to make or delete a volume.
 ///
 /// Simplified: the usual time of a cloud's disk, and of the helper pod that makes a folder.
@@ -79,7 +82,7 @@ pub enum Key {
 
 /// What the calls under way are for.
 #[derive(Clone, Debug)]
-pub enum Doing {
+pub enum Phase {
     /// The driver's room is written; these calls follow, which delete that volume if one is named.
     Room(Vec<ApiCall>, Option<Uid>),
     /// A volume is written, or this one is deleted.
@@ -87,10 +90,10 @@ pub enum Doing {
 }
 
 /// Makes calls about a volume, after the one about the driver's room if there is one.
-fn after(room: Option<ApiCall>, calls: Vec<ApiCall>, deleted: Option<Uid>) -> Plan<Doing> {
+fn after(room: Option<ApiCall>, calls: Vec<ApiCall>, deleted: Option<Uid>) -> Plan<Phase> {
     match room {
-        Some(call) => Plan::then(vec![call], Doing::Room(calls, deleted)),
-        None => Plan::then(calls, Doing::Volume(deleted)),
+        Some(call) => Plan::then(vec![call], Phase::Room(calls, deleted)),
+        None => Plan::then(calls, Phase::Volume(deleted)),
     }
 }
 
@@ -111,7 +114,7 @@ impl VolumeProvisioner {
         delay
     }
 
-    fn make(&mut self, view: &View<'_>, claim: &PersistentVolumeClaim) -> Plan<Doing> {
+    fn make(&mut self, view: &View<'_>, claim: &PersistentVolumeClaim) -> Plan<Phase> {
         let meta = &claim.metadata;
         let class = view.caches.get::<StorageClass>(&ObjectKey::new("", claim.class()));
         let asked = meta.annotations.get(&PROVISIONER);
@@ -165,7 +168,7 @@ impl VolumeProvisioner {
         (claim, class): (&PersistentVolumeClaim, &StorageClass),
         why: &str,
         mut voice: Voice,
-    ) -> Plan<Doing> {
+    ) -> Plan<Phase> {
         let name = &class.metadata.name;
         voice.warn(
             "ProvisioningFailed",
@@ -184,7 +187,7 @@ impl VolumeProvisioner {
     ///
     /// Simplified: the resizer and the file system are one.
     /// Source: kubernetes-csi/external-resizer:pkg/controller/controller.go.
-    fn grow(&mut self, view: &View<'_>, claim: &PersistentVolumeClaim) -> Plan<Doing> {
+    fn grow(&mut self, view: &View<'_>, claim: &PersistentVolumeClaim) -> Plan<Phase> {
         let key = ObjectKey::new("", claim.spec.volume_name.clone());
         let Some(volume) = view.caches.get::<PersistentVolume>(&key) else { return Plan::done() };
         let wanted = claim.spec.resources.requests.get("storage").copied();
@@ -211,7 +214,7 @@ impl VolumeProvisioner {
         after(None, vec![call], None).saying(voice.take())
     }
 
-    fn delete(&mut self, view: &View<'_>, volume: &PersistentVolume) -> Plan<Doing> {
+    fn delete(&mut self, view: &View<'_>, volume: &PersistentVolume) -> Plan<Phase> {
         let (meta, spec) = (&volume.metadata, &volume.spec);
         let ours = meta.annotations.get(&PROVISIONED_BY).is_some()
             && spec.persistent_volume_reclaim_policy == "Delete"
@@ -371,7 +374,7 @@ fn only_where(key: Str, value: Str) -> VolumeNodeAffinity {
 
 impl Controller for VolumeProvisioner {
     type Key = Key;
-    type Progress = Doing;
+    type Progress = Phase;
 
     const NAME: &'static str = "external-provisioner";
     const KINDS: &'static [Kind] = &[Kind::PersistentVolumeClaim, Kind::PersistentVolume];
@@ -401,7 +404,7 @@ impl Controller for VolumeProvisioner {
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &Key) -> Plan<Doing> {
+    fn reconcile(&mut self, view: &View<'_>, key: &Key) -> Plan<Phase> {
         match key {
             Key::Claim(key) => match view.caches.get::<PersistentVolumeClaim>(key) {
                 Some(claim) if claim.is_bound() => self.grow(view, claim),
@@ -415,14 +418,14 @@ impl Controller for VolumeProvisioner {
         }
     }
 
-    fn resume(&mut self, _: &View<'_>, _: &Key, doing: Doing, answers: Vec<Answer>) -> Plan<Doing> {
+    fn resume(&mut self, _: &View<'_>, _: &Key, doing: Phase, answers: Vec<Answer>) -> Plan<Phase> {
         if answers.iter().any(is_failure) {
             return super::made_or_there(&answers);
         }
         match doing {
-            Doing::Room(calls, deleted) => return after(None, calls, deleted),
-            Doing::Volume(Some(uid)) => drop(self.since.remove(&uid)),
-            Doing::Volume(None) => {}
+            Phase::Room(calls, deleted) => return after(None, calls, deleted),
+            Phase::Volume(Some(uid)) => drop(self.since.remove(&uid)),
+            Phase::Volume(None) => {}
         }
         Plan::done()
     }

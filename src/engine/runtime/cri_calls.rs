@@ -245,7 +245,7 @@ impl Runtime {
         process.exit.stop();
         process.done.stop();
         let pod = process.pod;
-        let is_own_end = |played: &&shell::Course| matches!(played.end, shell::End::Exits(_, code) if code == end.code);
+        let is_own_end = |played: &&shell::Behavior| matches!(played.end, shell::End::Exits(_, code) if code == end.code);
         let words = process.played.as_deref().filter(is_own_end);
         let words = words.and_then(|played| played.last_words.clone());
         for request in std::mem::take(&mut process.queue) {

@@ -86,7 +86,10 @@ use process::Process;
 pub use program_defaults::listens;
 pub(crate) use proven::Proven;
 use sandbox::Sandbox;
-pub use usage::Stock;
+pub use usage::NodeUsage;
+
+#[doc(hidden)]
+pub use crate::aliases::runtime::*;
 
 /// What distinguishes this machine from others.
 #[derive(Clone, Debug)]
@@ -110,7 +113,7 @@ pub struct Machine {
     /// Its processors \[thousandths\].
     pub cpu_milli: u64,
     /// Its memory and its disk.
-    pub stock: Stock,
+    pub stock: NodeUsage,
     /// Where the other machines are.
     pub routes: Arc<Routes>,
 }

@@ -11,10 +11,10 @@ use crate::kernel::Shared;
 use crate::wire::cri::ContainerIndex;
 use crate::wire::runtime::AppModel;
 
-use super::shell::Course;
+use super::shell::Behavior;
 
 /// How the program of a container behaves, and what its command says of it.
-pub(super) type Program = (Arc<AppModel>, Option<Box<Course>>);
+pub(super) type Program = (Arc<AppModel>, Option<Box<Behavior>>);
 
 /// A container of a pod, and whether its machine knows of any Service yet.
 pub(super) type Start<'p> = (&'p Pod, ContainerIndex, bool);

@@ -8,7 +8,7 @@ use crate::api::{ObjectKey, Pod, Str};
 use crate::kernel::Slot;
 use crate::wire::Cx;
 use crate::wire::network_policies::{Barred, Caller, Policies};
-use crate::wire::runtime::{Dial, Door, Rules, Target};
+use crate::wire::runtime::{Dial, EntryPoint, Rules, Target};
 use crate::wire::traffic::TrafficIn;
 
 use super::Runtime;
@@ -47,9 +47,9 @@ impl Runtime {
         }
         let service = rules.get(&dial.service).map(|own| &own.service);
         match dial.door {
-            Door::Inside => Caller::Address(self.machine.address.clone()),
-            Door::Any if !service.is_some_and(|own| own.is_on_nodes()) => Caller::Somebody,
-            Door::Any | Door::Outside | Door::NodePort => {
+            EntryPoint::Inside => Caller::Address(self.machine.address.clone()),
+            EntryPoint::Any if !service.is_some_and(|own| own.is_on_nodes()) => Caller::Somebody,
+            EntryPoint::Any | EntryPoint::Outside | EntryPoint::NodePort => {
                 let keeps = service.is_some_and(|own| own.keeps_outside_local());
                 let stays = keeps || *node == self.machine.node;
                 let passed_on = || self.machine.address.clone();

@@ -9,7 +9,7 @@ use super::Runtime;
 use super::process::Process;
 use super::program_defaults::{self, Hook};
 use super::sandbox::Sandbox;
-use super::shell::{self, Files, Need, Sight};
+use super::shell::{self, Files, Need, ServiceLookup};
 
 impl Runtime {
     /// A container and the sandbox it lives in.
@@ -133,7 +133,7 @@ fn files_of(process: &Process, spec: &PodSpec, now: SimTime) -> Files {
 /// program decides, with `answer`.
 fn executed(
     (process, spec, now): (&Process, &PodSpec, SimTime),
-    (command, timeout, sight): (&[Str], Span, Sight<'_>),
+    (command, timeout, sight): (&[Str], Span, ServiceLookup<'_>),
     answer: (Span, ProbeOutcome),
 ) -> (Span, ProbeOutcome) {
     if !process.is_running() || process.hangs {

@@ -16,7 +16,7 @@ use crate::wire::runtime::{AppModel, Rules};
 use super::informers::{Informers, Knows};
 use super::program_defaults;
 use super::required_watches::Unsynced;
-use super::shell::Course;
+use super::shell::Behavior;
 
 /// A container.
 #[derive(Clone, Debug)]
@@ -27,7 +27,7 @@ pub(super) struct Process {
     pub(super) attempt: u32,
     pub(super) model: Arc<AppModel>,
     /// What its command says of it.
-    pub(super) played: Option<Box<Course>>,
+    pub(super) played: Option<Box<Behavior>>,
     /// The Services that there were when the container was made: they decided its environment. Kept only
     /// while its command waits for a Service.
     pub(super) links: Option<Arc<Rules>>,

@@ -25,10 +25,10 @@ use super::model_cache::{Program, Questions};
 use super::process::End;
 use super::program_defaults::warms_up;
 use super::sandbox::Sandbox;
-use super::shell::{self, Course, Need, Term};
+use super::shell::{self, Behavior, Need, Term};
 
 /// A model with what a command says of its program, which began `late` after the container.
-fn over(course: &Course, usual: &AppModel, late: Span) -> AppModel {
+fn over(course: &Behavior, usual: &AppModel, late: Span) -> AppModel {
     let mut model = usual.clone();
     match course.end {
         shell::End::Exits(after, code) => {
@@ -131,7 +131,7 @@ impl Runtime {
         &self,
         pod: &Pod,
         index: ContainerIndex,
-        (course, late): (Option<&Course>, Span),
+        (course, late): (Option<&Behavior>, Span),
     ) -> Arc<AppModel> {
         let suggested = self.suggested(pod, index);
         let model = course.map(|course| Arc::new(over(course, suggested, late)));
@@ -213,7 +213,7 @@ impl Runtime {
         pod: &Pod,
         index: ContainerIndex,
         (rules, questions): (&Rules, &Questions),
-    ) -> Option<Course> {
+    ) -> Option<Behavior> {
         let links = |name: &str| {
             let found = linked(rules, pod, name);
             if found.is_some() {

@@ -8,7 +8,7 @@ use crate::wire::dns::Answer;
 use crate::wire::observer_notes::RequestLost;
 use crate::wire::proxy::IpvsScheduler;
 use crate::wire::request_hop::{Choice, Chooser};
-use crate::wire::runtime::{Dial, Door, Rules, ServiceRules};
+use crate::wire::runtime::{Dial, EntryPoint, Rules, ServiceRules};
 
 use super::dns_resolver::named;
 use super::endpoints::{Ends, Here};
@@ -42,9 +42,11 @@ type Connected = (ObjectKey, i32, Slot, u32);
 /// Whether a client calls a name; from outside an address is called.
 pub(super) fn calls_name(rules: &Rules, dial: &Dial) -> bool {
     match dial.door {
-        Door::Inside => true,
-        Door::Any => !named(rules, &dial.service).is_some_and(|own| own.service.is_on_nodes()),
-        Door::Outside | Door::NodePort => false,
+        EntryPoint::Inside => true,
+        EntryPoint::Any => {
+            !named(rules, &dial.service).is_some_and(|own| own.service.is_on_nodes())
+        }
+        EntryPoint::Outside | EntryPoint::NodePort => false,
     }
 }
 
@@ -202,16 +204,16 @@ fn to(found: Option<Choice>) -> Way {
 ///
 /// Simplified: a client outside that calls a `ClusterIP` is told at once; in reality no router knows
 /// the way to the address, and it waits for its own time limit.
-fn comes_from_outside(service: &Service, door: Door) -> Result<bool, RequestLost> {
+fn comes_from_outside(service: &Service, door: EntryPoint) -> Result<bool, RequestLost> {
     let is_open = service.is_on_nodes();
     let is_pending =
         || service.spec.kind == ServiceType::LoadBalancer && service.ingress().next().is_none();
     match door {
-        Door::Inside => Ok(false),
-        Door::Any => Ok(is_open),
-        Door::Outside | Door::NodePort if !is_open => Err(RequestLost::Closed),
-        Door::Outside if is_pending() => Err(RequestLost::Pending),
-        Door::Outside | Door::NodePort => Ok(true),
+        EntryPoint::Inside => Ok(false),
+        EntryPoint::Any => Ok(is_open),
+        EntryPoint::Outside | EntryPoint::NodePort if !is_open => Err(RequestLost::Closed),
+        EntryPoint::Outside if is_pending() => Err(RequestLost::Pending),
+        EntryPoint::Outside | EntryPoint::NodePort => Ok(true),
     }
 }
 
@@ -231,11 +233,11 @@ mod tests {
     #[test]
     fn only_services_with_a_door_outside_take_clients_from_there() {
         let of = |kind: &str, door| comes_from_outside(&service("a", json!({"type": kind})), door);
-        assert_eq!(of("ClusterIP", Door::Outside), Err(RequestLost::Closed));
-        assert_eq!(of("ClusterIP", Door::Any), Ok(false), "it starts inside then");
-        assert_eq!(of("NodePort", Door::Outside), Ok(true));
-        assert_eq!(of("LoadBalancer", Door::Outside), Err(RequestLost::Pending));
-        assert_eq!(of("LoadBalancer", Door::NodePort), Ok(true));
+        assert_eq!(of("ClusterIP", EntryPoint::Outside), Err(RequestLost::Closed));
+        assert_eq!(of("ClusterIP", EntryPoint::Any), Ok(false), "it starts inside then");
+        assert_eq!(of("NodePort", EntryPoint::Outside), Ok(true));
+        assert_eq!(of("LoadBalancer", EntryPoint::Outside), Err(RequestLost::Pending));
+        assert_eq!(of("LoadBalancer", EntryPoint::NodePort), Ok(true));
     }
 
     #[test]

@@ -25,7 +25,7 @@ const MEMORY_PER_PROCESS: u64 = 128 << 10;
 
 /// Memory and disk of a machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Stock {
+pub struct NodeUsage {
     /// Memory that the pods may hold together \[bytes\]; beyond it the kernel ends processes.
     pub memory: u64,
     /// From so much held memory on the kubelet is told \[bytes\].
@@ -36,11 +36,11 @@ pub struct Stock {
     pub disk_watched: u64,
 }
 
-impl Default for Stock {
+impl Default for NodeUsage {
     /// A machine where nothing ever runs short.
     fn default() -> Self {
         let all = u64::MAX;
-        Stock { memory: all, memory_watched: all, disk: all, disk_watched: all }
+        NodeUsage { memory: all, memory_watched: all, disk: all, disk_watched: all }
     }
 }
 

@@ -11,7 +11,7 @@
 use crate::api::ObjectKey;
 use crate::kernel::{Purpose, Slot, Span, Ticket, Timer};
 use crate::wire::Cx;
-use crate::wire::runtime::{Door, RuntimeIn};
+use crate::wire::runtime::{EntryPoint, RuntimeIn};
 use crate::wire::traffic::{TrafficIn, TrafficTimer};
 
 use super::config::Config;
@@ -115,11 +115,11 @@ impl Balancer {
 
     /// A machine for a new connection; none when there is none at all. When no machine is healthy,
     /// all are tried, since the checks may be wrong.
-    pub(super) fn choose(&self, cx: &mut Cx<'_>, door: Door) -> Option<Slot> {
+    pub(super) fn choose(&self, cx: &mut Cx<'_>, door: EntryPoint) -> Option<Slot> {
         let unchecked = match door {
-            Door::Inside | Door::Any => false,
-            Door::Outside => !self.balanced,
-            Door::NodePort => true,
+            EntryPoint::Inside | EntryPoint::Any => false,
+            EntryPoint::Outside => !self.balanced,
+            EntryPoint::NodePort => true,
         };
         let all = self.healthy == 0 || unchecked;
         let count = if all { self.backends.len() } else { self.healthy };

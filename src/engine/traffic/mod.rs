@@ -20,7 +20,7 @@ use crate::wire::Cx;
 use crate::wire::ingress::{Led, Url};
 use crate::wire::network_policies::Barred;
 use crate::wire::observer_notes::{Note, RequestLost, RequestNote};
-use crate::wire::runtime::{Dial, Door, RuntimeIn};
+use crate::wire::runtime::{Dial, EntryPoint, RuntimeIn};
 use crate::wire::traffic::{RateCurve, TrafficIn, TrafficTimer};
 
 pub use config::{Config, SETTINGS};
@@ -54,7 +54,7 @@ pub struct Client {
     /// From where.
     pub origin: Origin,
     /// Through which door of the Service.
-    pub door: Door,
+    pub door: EntryPoint,
     /// From how many addresses, one after the other; at least 1.
     pub sources: u32,
 }
@@ -326,7 +326,7 @@ impl Traffic {
         };
         (request.passed, request.machine) = (request.passed + 1, from);
         let (client, service, pod) = (cx.me(), service.clone(), request.pod.take());
-        let (port, door, source) = (0, Door::Inside, 0);
+        let (port, door, source) = (0, EntryPoint::Inside, 0);
         let dial = Dial { client, request: number, service, port, door, source, pod, url };
         cx.send(from, RuntimeIn::Dial(Box::new(dial)));
         true

@@ -7,7 +7,7 @@ use crate::kernel::Slot;
 
 use super::dns::Lookup;
 use super::proxy::Balancing;
-use super::runtime::{Door, Target};
+use super::runtime::{EntryPoint, Target};
 
 /// What one machine did with a connection.
 #[derive(Clone, Debug)]
@@ -21,7 +21,7 @@ pub struct Hop {
     /// Which port of it; 0 means the first.
     pub port: i32,
     /// Through which door.
-    pub door: Door,
+    pub door: EntryPoint,
     /// What DNS said; none for whoever calls an address.
     pub lookup: Option<Lookup>,
     /// The Service as the machine's rules have it; none where they have none at that address.

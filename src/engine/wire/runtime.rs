@@ -26,6 +26,9 @@ use super::webhook::Review;
 
 pub use app_model::{AppModel, AppSaid};
 
+#[doc(hidden)]
+pub use crate::aliases::wire_runtime::*;
+
 /// The inbox of a node's machine.
 #[derive(Clone, Debug)]
 pub enum RuntimeIn {
@@ -200,7 +203,7 @@ pub struct Dial {
     /// Which port of it; 0 means the first.
     pub port: i32,
     /// Through which door it comes.
-    pub door: Door,
+    pub door: EntryPoint,
     /// Which of the client's addresses it comes from, for Services that keep clients with their pods.
     pub source: u32,
     /// The pod on this node that calls; none for everybody else.
@@ -212,7 +215,7 @@ pub struct Dial {
 
 /// Through which door a connection to a Service comes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Door {
+pub enum EntryPoint {
     /// From a pod or a node, by the Service's name.
     Inside,
     /// From outside where the Service has a door there, else from a pod inside.

@@ -43,6 +43,9 @@ use crate::scenario::manifest::Manifest;
 use crate::scenario::syntax_tree::{Node, Value};
 use object_index::Objects;
 
+#[doc(hidden)]
+pub use crate::aliases::scenario_caveats::*;
+
 /// How something that is not simulated could turn the answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Turn {
@@ -76,7 +79,7 @@ pub enum Turn {
 
 /// One thing that could turn the answer.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Doubt {
+pub struct Caveat {
     /// The object: `StatefulSet/default/db`.
     pub object: String,
     /// The field of it, or its kind.
@@ -95,7 +98,7 @@ pub struct Doubt {
 const EXTERNAL_NAME: &str = "spec.externalName";
 
 /// Everything in the manifests that could turn the answer about them.
-pub(super) fn find(manifests: &[&Manifest]) -> Vec<Doubt> {
+pub(super) fn find(manifests: &[&Manifest]) -> Vec<Caveat> {
     let written = || manifests.iter().flat_map(|manifest| &manifest.objects).map(|it| &it.object);
     let made = operators::made(&written().collect::<Vec<_>>());
     let objects = || written().chain(&made);
@@ -103,7 +106,7 @@ pub(super) fn find(manifests: &[&Manifest]) -> Vec<Doubt> {
     let bound = host_volumes::bound(&all);
     let mut doubts = Vec::new();
     for object in objects() {
-        let mut doubt = |field: &str, turn: Turn| doubts.push(Doubt::new(object, field, turn));
+        let mut doubt = |field: &str, turn: Turn| doubts.push(Caveat::new(object, field, turn));
         if let Some(spec) = object.pod_spec() {
             for (field, turn) in prerequisites::undecided(spec, &all) {
                 doubt(field, turn);
@@ -126,7 +129,7 @@ pub(super) fn find(manifests: &[&Manifest]) -> Vec<Doubt> {
             && service.spec.kind == ServiceType::ExternalName
             && service.alias_inside().is_none()
         {
-            doubts.push(Doubt::new(object, EXTERNAL_NAME, Turn::Blocks));
+            doubts.push(Caveat::new(object, EXTERNAL_NAME, Turn::Blocks));
         }
     }
     doubts.extend(admission::vetoes(&all));
@@ -144,7 +147,7 @@ pub(super) fn find(manifests: &[&Manifest]) -> Vec<Doubt> {
 
 /// ConfigMaps and Secrets that pods need and no manifest has, where a program of the manifests may
 /// create such objects: Argo CD, for one, makes the password of its Redis itself.
-fn brought(manifests: &[&Manifest], all: &Objects<'_>) -> Vec<Doubt> {
+fn brought(manifests: &[&Manifest], all: &Objects<'_>) -> Vec<Caveat> {
     let items = || manifests.iter().flat_map(|manifest| &manifest.objects);
     let is_there =
         |kind: Kind, namespace: &str, name: &str| all.named(kind, (namespace, name)).is_some();
@@ -166,7 +169,7 @@ fn brought(manifests: &[&Manifest], all: &Objects<'_>) -> Vec<Doubt> {
                 concerned.push(&item.object);
                 for name in needed {
                     let field = format!("{}/{name}", kind.name());
-                    let doubt = |it| Doubt::about(it, &item.object, &field, Turn::Brings);
+                    let doubt = |it| Caveat::about(it, &item.object, &field, Turn::Brings);
                     doubts.extend(concerned.iter().copied().map(doubt));
                 }
             }
@@ -211,7 +214,7 @@ fn needs<'a>(node: &'a Node, kind: Kind, found: &mut Vec<&'a str>) {
 fn drivers(
     object: &Object,
     (objects, bound): (&Objects<'_>, &host_volumes::Bound<'_>),
-) -> Vec<Doubt> {
+) -> Vec<Caveat> {
     let mut classes: Vec<&str> = Vec::new();
     let volumes = object.pod_spec().into_iter().flat_map(|spec| spec.volumes.iter());
     let claims = volumes.filter_map(|own| {
@@ -240,11 +243,11 @@ fn drivers(
     let found = found.filter(|own| StorageClass::of(own).is_some_and(|own| asks(own)));
     let mut doubts = Vec::new();
     for class in found {
-        doubts.push(Doubt::about(object, class, "provisioner", Turn::Asks));
+        doubts.push(Caveat::about(object, class, "provisioner", Turn::Asks));
         if StorageClass::of(class).is_some_and(|own| awaits_capacity(own, objects)) {
             // A Service waits with its pods.
             let concerned = objects.services_of(object).into_iter().chain([object]);
-            let doubt = |it| Doubt::about(it, class, "CSIStorageCapacity", Turn::Brings);
+            let doubt = |it| Caveat::about(it, class, "CSIStorageCapacity", Turn::Brings);
             doubts.extend(concerned.map(doubt));
         }
     }
@@ -259,17 +262,17 @@ fn awaits_capacity(class: &StorageClass, objects: &Objects<'_>) -> bool {
         && published.all(|own| Capacity::of(own, &class.metadata.name).is_none())
 }
 
-impl Doubt {
+impl Caveat {
     /// Something of `source` that decides on `object`.
-    fn about(object: &Object, source: &Object, field: &str, turn: Turn) -> Doubt {
+    fn about(object: &Object, source: &Object, field: &str, turn: Turn) -> Caveat {
         let told = format!("{}/{}", source.kind().name(), source.key());
-        Doubt { object: told, ..Doubt::new(object, field, turn) }
+        Caveat { object: told, ..Caveat::new(object, field, turn) }
     }
 
-    fn new(object: &Object, field: &str, turn: Turn) -> Doubt {
+    fn new(object: &Object, field: &str, turn: Turn) -> Caveat {
         let (kind, meta) = (object.kind(), object.meta());
         let (namespace, name) = (meta.namespace.to_string(), meta.name.to_string());
-        Doubt {
+        Caveat {
             object: format!("{}/{}", kind.name(), object.key()),
             field: field.to_owned(),
             turn,
@@ -392,7 +395,7 @@ impl Doubt {
     /// Whether an expectation that names `other` speaks of this object or of its pods; or, when that
     /// is enough, of its namespace.
     fn is_near(&self, other: &ObjectRef, namespace_is_enough: bool) -> bool {
-        let Doubt { of, .. } = self;
+        let Caveat { of, .. } = self;
         if other.kind == Kind::Namespace {
             return other.name == of.namespace && self.turn != Turn::Blocks;
         }
@@ -417,7 +420,7 @@ mod tests {
     use crate::scenario::source::Texts;
 
     /// What is found in a file of manifests.
-    pub(super) fn doubts(text: String) -> Vec<Doubt> {
+    pub(super) fn doubts(text: String) -> Vec<Caveat> {
         let sources = Texts::new().with("a.yaml", text);
         let read = manifests(&["a.yaml"], &sources).value.expect("manifests");
         find(&read.iter().collect::<Vec<_>>())

@@ -7,7 +7,7 @@ mod inline;
 mod texts;
 
 use crate::kernel::OrderedMap;
-use crate::scenario::caveats::{Doubt, Turn};
+use crate::scenario::caveats::{Caveat, Turn};
 use crate::scenario::check::{self, Check, World};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::dump::Standing;
@@ -234,7 +234,7 @@ impl<'s> Loading<'s> {
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
         manifest::note_stored_only(&all, &mut self.found);
         let mut doubts = caveats::find(&all);
-        doubts.retain(Doubt::holds_pods_back);
+        doubts.retain(Caveat::holds_pods_back);
         let plan = Plan::new(scenario, &manifests, &later);
         Some(self.plan(Plan { is_bare: true, doubts, ..plan }))
     }

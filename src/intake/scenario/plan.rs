@@ -13,7 +13,7 @@ use crate::cluster::Version;
 use crate::cluster::{DEFAULT_ZONE, NodeSpec, Snapshot};
 use crate::hosts::ByHand;
 use crate::kernel::{OrderedMap, SimTime, Span as TimeSpan};
-use crate::scenario::caveats::{Doubt, Turn};
+use crate::scenario::caveats::{Caveat, Turn};
 use crate::scenario::check::{machine_names, spare_names, split_service};
 use crate::scenario::dump::Standing;
 use crate::scenario::expect::Expectation;
@@ -58,7 +58,7 @@ pub struct Plan {
     /// end is the judge: all of it must be up and stay up, and nothing be refused.
     pub is_bare: bool,
     /// What is not simulated and could turn an answer.
-    pub doubts: Vec<Doubt>,
+    pub doubts: Vec<Caveat>,
     /// Clients.
     pub traffic: Vec<Traffic>,
     /// What happens, in the order of time (and of the text within one moment).
@@ -254,7 +254,7 @@ impl Plan {
     pub fn judged_by(mut self, expectations: impl IntoIterator<Item = Expectation>) -> Plan {
         self.expect = expectations.into_iter().map(Spanned::bare).collect();
         self.is_bare = false;
-        self.doubts.retain(Doubt::is_asked);
+        self.doubts.retain(Caveat::is_asked);
         self
     }
 
@@ -264,7 +264,7 @@ impl Plan {
     #[must_use]
     pub fn is_open(&self, expectation: &Expectation, broken: bool) -> bool {
         let counts =
-            |doubt: &&Doubt| !self.is_bare || doubt.turn == Turn::Brings || doubt.is_left_out();
+            |doubt: &&Caveat| !self.is_bare || doubt.turn == Turn::Brings || doubt.is_left_out();
         self.doubts.iter().filter(counts).any(|doubt| doubt.turns(expectation, broken))
     }
 }

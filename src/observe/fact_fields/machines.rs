@@ -3,16 +3,18 @@
 use crate::api::{Kind, ObjectKey};
 use crate::wire::cloud::{MachineDid, MachineNote};
 
-use super::Told;
+use super::FactFields;
 
 /// What a cloud did with a machine, which its node is called after.
-pub(super) fn told(it: &MachineNote) -> Told {
+pub(super) fn told(it: &MachineNote) -> FactFields {
     let what = match it.what {
         MachineDid::Ordered => "machine.ordered",
         MachineDid::Booted => "machine.booted",
         MachineDid::Returned => "machine.returned",
-        MachineDid::Exhausted => return Told::new("machine.exhausted").with("group", &it.group),
+        MachineDid::Exhausted => {
+            return FactFields::new("machine.exhausted").with("group", &it.group);
+        }
     };
     let node = ObjectKey::new("", it.machine.clone());
-    Told::of(what, Kind::Node, &node).with("group", &it.group)
+    FactFields::of(what, Kind::Node, &node).with("group", &it.group)
 }

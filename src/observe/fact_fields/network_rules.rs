@@ -5,10 +5,10 @@ use crate::api::network_policy::Direction;
 use crate::wire::ingress::Led;
 use crate::wire::network_policies::Barred;
 
-use super::Told;
+use super::FactFields;
 
 /// Which rule of an Ingress or of a route a request followed, if one.
-pub(super) fn led_by(told: Told, led: Option<&Led>) -> Told {
+pub(super) fn led_by(told: FactFields, led: Option<&Led>) -> FactFields {
     match led {
         Some(led) => {
             let by = if led.kind == Kind::Ingress { "ingress" } else { "route" };
@@ -19,7 +19,7 @@ pub(super) fn led_by(told: Told, led: Option<&Led>) -> Told {
 }
 
 /// Which network policy was in the way, if one was.
-pub(super) fn barred_by(told: Told, barred: Option<&Barred>) -> Told {
+pub(super) fn barred_by(told: FactFields, barred: Option<&Barred>) -> FactFields {
     let Some(Barred { policy, direction, by_name }) = barred else { return told };
     let direction = match direction {
         Direction::Ingress => "Ingress",

@@ -8,41 +8,45 @@ use crate::wire::etcd::member_number;
 use crate::wire::hosts::Hand;
 use crate::wire::observer_notes::{Denial, RaftNote, RaftRole, RequestLost, RequestNote};
 
-use super::{Told, machines, network_rules, restored};
+use super::{FactFields, machines, network_rules, restored};
 
 /// What a component has noted; none for what only other views show.
-pub(super) fn noted(note: &Note, directory: &Directory) -> Option<Told> {
+pub(super) fn noted(note: &Note, directory: &Directory) -> Option<FactFields> {
     Some(match note {
         Note::Kernel(kernel) => return kernel_note(*kernel, directory),
-        Note::Raft(RaftNote::Role { member, term, role, leader }) => Told::new("raft.role")
+        Note::Raft(RaftNote::Role { member, term, role, leader }) => FactFields::new("raft.role")
             .with("member", member_name(*member))
             .with("term", term)
             .with("role", role_name(*role))
             .with("leader", if *leader == 0 { Str::new() } else { member_name(*leader) }),
-        Note::Decision(decision) => Told::of("scheduler.decision", Kind::Pod, &decision.pod)
+        Note::Decision(decision) => FactFields::of("scheduler.decision", Kind::Pod, &decision.pod)
             .with("node", decision.node.clone().unwrap_or_default())
             .with("filtered", decision.filtered.len())
             .with("scored", decision.scored.len())
             .with("message", &decision.message),
-        Note::Leading { lease, identity, leads } => Told::new("lease.leader")
+        Note::Leading { lease, identity, leads } => FactFields::new("lease.leader")
             .with("lease", lease)
             .with("identity", identity)
             .with("leads", leads),
-        Note::Rules { node, service, endpoints } => Told::of("proxy.rules", Kind::Service, service)
-            .with("node", node)
-            .with("endpoints", endpoints),
+        Note::Rules { node, service, endpoints } => {
+            FactFields::of("proxy.rules", Kind::Service, service)
+                .with("node", node)
+                .with("endpoints", endpoints)
+        }
         Note::Files { pod, volume, source: (kind, key) } => {
             let source = format!("{}/{}", kind.name().to_ascii_lowercase(), key.name);
-            Told::of("pod.files", Kind::Pod, pod).with("volume", volume).with("source", source)
+            FactFields::of("pod.files", Kind::Pod, pod)
+                .with("volume", volume)
+                .with("source", source)
         }
         Note::Waits { pod, container, service, barred } => {
-            let told = Told::of("pod.waits", Kind::Pod, pod)
+            let told = FactFields::of("pod.waits", Kind::Pod, pod)
                 .with("container", container)
                 .with("service", &service.name);
             network_rules::barred_by(told, barred.as_deref())
         }
         Note::Request(request) => {
-            let told = Told::of("request.lost", Kind::Service, request.told_of())
+            let told = FactFields::of("request.lost", Kind::Service, request.told_of())
                 .with("client", &request.client)
                 .with("pod", request.pod.as_ref().map(ToString::to_string).unwrap_or_default())
                 .with("node", asked(request, directory))
@@ -53,21 +57,21 @@ pub(super) fn noted(note: &Note, directory: &Directory) -> Option<Told> {
             )
         }
         Note::Kubectl { command, outcome } => typed(command, outcome.as_ref()),
-        Note::Hand(hand) => Told::new(hand_name(hand.what))
+        Note::Hand(hand) => FactFields::new(hand_name(hand.what))
             .with("machine", &hand.machine)
             .with("container", &hand.container)
             .with("count", hand.count),
         Note::Machine(it) => machines::told(it),
         Note::EvictionRefused { pod, why } => {
-            Told::of("pod.held", Kind::Pod, pod).with("message", why)
+            FactFields::of("pod.held", Kind::Pod, pod).with("message", why)
         }
         Note::Denied(denial) => denied(denial),
-        Note::Warned(text) => Told::new("access.warned").with("message", text),
+        Note::Warned(text) => FactFields::new("access.warned").with("message", text),
         Note::Fault { name, target, .. } => {
-            Told::new("fault").with("name", name).with("target", target)
+            FactFields::new("fault").with("name", name).with("target", target)
         }
         Note::Restored(it) => restored::told(it),
-        Note::Bookmark(name) => Told::new("bookmark").with("name", name),
+        Note::Bookmark(name) => FactFields::new("bookmark").with("name", name),
         Note::Raft(_)
         | Note::Applied(_)
         | Note::Call(_)
@@ -84,8 +88,8 @@ fn member_name(id: u64) -> Str {
 }
 
 /// A command, or what came of it.
-fn typed(command: &Str, outcome: Option<&Result<Str, Str>>) -> Told {
-    let told = Told::new("kubectl").with("command", command);
+fn typed(command: &Str, outcome: Option<&Result<Str, Str>>) -> FactFields {
+    let told = FactFields::new("kubectl").with("command", command);
     match outcome {
         None => told,
         Some(Ok(text)) => told.with("answer", text),
@@ -94,8 +98,8 @@ fn typed(command: &Str, outcome: Option<&Result<Str, Str>>) -> Told {
 }
 
 /// Who was turned away, and what the server knows of it.
-fn denied(denial: &Denial) -> Told {
-    let told = Told::new("access.denied")
+fn denied(denial: &Denial) -> FactFields {
+    let told = FactFields::new("access.denied")
         .with("user", &denial.user)
         .with("code", denial.reason.code())
         .with("message", &denial.log);
@@ -131,7 +135,7 @@ fn asked(request: &RequestNote, directory: &Directory) -> Str {
     machine.map(|machine| machine.name.clone()).unwrap_or_default()
 }
 
-fn kernel_note(note: KernelNote, directory: &Directory) -> Option<Told> {
+fn kernel_note(note: KernelNote, directory: &Directory) -> Option<FactFields> {
     let (what, slot) = match note {
         KernelNote::Crashed(slot) => ("process.crashed", slot),
         KernelNote::Restarted(slot) => ("process.started", slot),
@@ -139,7 +143,7 @@ fn kernel_note(note: KernelNote, directory: &Directory) -> Option<Told> {
         KernelNote::Resumed(slot) => ("process.resumed", slot),
         KernelNote::Lost { .. } | KernelNote::Held { .. } => return None,
     };
-    Some(Told::new(what).with("process", directory.name(slot)))
+    Some(FactFields::new(what).with("process", directory.name(slot)))
 }
 
 /// A role as the Raft paper names it.

@@ -2,11 +2,11 @@
 
 use crate::wire::etcd_restore::{Lost, Restored};
 
-use super::Told;
+use super::FactFields;
 
 /// What a restored etcd does not know: how many objects, and the names of the first few that nobody
 /// controls.
-pub(super) fn told(it: &Restored) -> Told {
+pub(super) fn told(it: &Restored) -> FactFields {
     let names = |all: &[Lost]| {
         let own = all.iter().filter(|one| one.is_own);
         let name = |one: &Lost| {
@@ -18,7 +18,7 @@ pub(super) fn told(it: &Restored) -> Told {
         own.map(name).collect::<Vec<_>>().join(", ")
     };
     let forgotten = &it.forgotten;
-    Told::new("etcd.restored")
+    FactFields::new("etcd.restored")
         .with("saved_ns", it.saved.as_nanos())
         .with("revision", it.revision)
         .with("made", forgotten.made.len())

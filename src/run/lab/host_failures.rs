@@ -11,7 +11,7 @@ use super::run::Run;
 
 /// What a person started and does not run, or whom it does not serve.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Fallen {
+pub enum HostFailure {
     /// These containers of a machine do not run.
     Containers {
         /// The machine.
@@ -34,31 +34,31 @@ pub enum Fallen {
 
 /// Everything of that kind; nothing in a run with Kubernetes.
 #[must_use]
-pub fn fallen(run: &Run) -> Vec<Fallen> {
+pub fn fallen(run: &Run) -> Vec<HostFailure> {
     if run.plan().by_hand.is_none() {
         return Vec::new();
     }
     let machines = run.plan().cluster.nodes.iter();
     let containers = machines.filter_map(|machine| {
-        let Aboard { is_off, down, .. } = aboard(run, &machine.name);
+        let HostContainers { is_off, down, .. } = aboard(run, &machine.name);
         let machine = Str::from(machine.name.as_str());
-        (!down.is_empty()).then_some(Fallen::Containers { machine, is_off, down })
+        (!down.is_empty()).then_some(HostFailure::Containers { machine, is_off, down })
     });
     containers.chain(unanswered(run)).collect()
 }
 
 /// The clients that lose requests at the end, with Kubernetes or without.
-pub fn unanswered(run: &Run) -> impl Iterator<Item = Fallen> {
+pub fn unanswered(run: &Run) -> impl Iterator<Item = HostFailure> {
     let clients = run.seen().into_iter().flat_map(|seen| &seen.metrics.clients);
     clients.filter_map(|(name, counts)| {
         let (lost, of) = counts.lately();
-        (lost > 0 && lost * 5 >= of).then(|| Fallen::Client { name: name.clone(), lost, of })
+        (lost > 0 && lost * 5 >= of).then(|| HostFailure::Client { name: name.clone(), lost, of })
     })
 }
 
 /// The containers that a person has on one machine.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Aboard {
+pub struct HostContainers {
     /// Whether the machine is off or frozen.
     pub is_off: bool,
     /// Containers that should run by now.
@@ -69,7 +69,7 @@ pub struct Aboard {
 
 /// How the containers of a machine without Kubernetes stand.
 #[must_use]
-pub fn aboard(run: &Run, machine: &str) -> Aboard {
+pub fn aboard(run: &Run, machine: &str) -> HostContainers {
     let (sim, now) = (run.sim(), run.now());
     let own = run.plan().by_hand.iter().flat_map(|plan| &plan.containers);
     let own = own.filter(|own| own.machine == machine);
@@ -81,5 +81,9 @@ pub fn aboard(run: &Run, machine: &str) -> Aboard {
     let living = living.filter(|(_, life)| !is_off && *life != Life::Rests);
     let living: OrderedSet<Str> = living.map(|(pod, _)| pod.metadata.name.clone()).collect();
     let down = planned.iter().filter(|name| !living.contains(**name));
-    Aboard { is_off, planned: planned.len(), down: down.map(|name| (*name).clone()).collect() }
+    HostContainers {
+        is_off,
+        planned: planned.len(),
+        down: down.map(|name| (*name).clone()).collect(),
+    }
 }

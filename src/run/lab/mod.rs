@@ -57,10 +57,10 @@ pub use final_health::{Failure, Halt, Missing, Why, down, failed, halt};
 pub use fork::Change;
 #[doc(hidden)]
 pub use former::{Entry, Journal, strip};
-pub use host_failures::{Aboard, Fallen, aboard, fallen, unanswered};
+pub use host_failures::{HostContainers, HostFailure, aboard, fallen, unanswered};
 pub use judge::{Finding, Judge, Outcome};
 pub use measure::{MEASURES, Measure, measure};
-pub use operating_cost::Kept;
+pub use operating_cost::OperatingCost;
 pub use parallel::each;
 #[doc(hidden)]
 pub use parallel::running_seed;
@@ -75,3 +75,6 @@ pub use sweep::{Distribution, Sample, Sweep, quantiles, sweep};
 pub use timeline::{Mark, MarkKind, Moment, Timeline};
 pub use user_actions::{UserAction, UserActions};
 pub use verdict::{Assumption, Cause, Reason, Status, Verdict, standing_caveat};
+
+#[doc(hidden)]
+pub use crate::aliases::lab::*;

@@ -14,7 +14,7 @@ const _: () = assert!(APPLY_AT.as_nanos() == SET_UP_AT.as_nanos());
 
 /// The price of a run so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Kept {
+pub struct OperatingCost {
     /// How long the shop was down, in all.
     pub downtime: Span,
     /// Orders that were placed and lost.
@@ -31,13 +31,13 @@ pub struct Kept {
     pub most: u64,
 }
 
-impl Kept {
+impl OperatingCost {
     /// What `seen` has cost until `now`.
     #[must_use]
-    pub fn of(seen: &Observation, now: SimTime) -> Kept {
+    pub fn of(seen: &Observation, now: SimTime) -> OperatingCost {
         let (served, lost) = seen.metrics.all_requests();
         let databases = seen.disks.databases();
-        Kept {
+        OperatingCost {
             downtime: seen.upkeep.downtime(now),
             lost,
             served,
@@ -58,9 +58,9 @@ impl Kept {
     }
 }
 
-impl fmt::Display for Kept {
+impl fmt::Display for OperatingCost {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Kept { downtime, actions, databases, .. } = self;
+        let OperatingCost { downtime, actions, databases, .. } = self;
         write!(f, "human actions {actions}, down for {downtime}, databases {databases}")
     }
 }

@@ -25,7 +25,7 @@ use crate::kernel::Standstill;
 use crate::kernel::{Detail, OrderedMap};
 use crate::observe::Observation;
 use crate::observe::Violation;
-use crate::scenario::context::{ActiveFaults, Hands};
+use crate::scenario::context::{ActiveFaults, StepContext};
 use crate::scenario::plan::Plan;
 use crate::wire::proxy::ProxyIn;
 
@@ -379,7 +379,7 @@ impl Run {
         }
     }
 
-    fn hands<'r>(&'r mut self, objects: &'r [Object]) -> Hands<'r> {
+    fn hands<'r>(&'r mut self, objects: &'r [Object]) -> StepContext<'r> {
         // Without them nobody watches for webhooks and policies, and the run is cheaper.
         if objects.iter().any(is_registration) {
             self.sim.world_mut().watch_registrations();
@@ -402,7 +402,7 @@ impl Run {
                 }
             }
         }
-        Hands::new(&mut self.sim, &mut self.active, objects)
+        StepContext::new(&mut self.sim, &mut self.active, objects)
     }
 
     fn flush(&mut self) {

@@ -11,12 +11,12 @@ pub(crate) mod subject;
 use crate::api::{Kind, ObjectKey};
 use crate::kernel::OrderedSet;
 use crate::observe::Violation;
-use crate::scenario::caveats::Doubt;
+use crate::scenario::caveats::Caveat;
 use crate::scenario::expect::Expectation;
 
 use super::drains::{self, Drain};
 use super::final_health::{Failure, Halt, Why, down_and_exempt, failed, halt};
-use super::host_failures::{Fallen, fallen, unanswered};
+use super::host_failures::{HostFailure, fallen, unanswered};
 use super::judge::Outcome;
 use super::run::Run;
 pub use assumptions::Assumption;
@@ -64,11 +64,11 @@ pub enum Cause {
     /// These objects are not up at the end, and were no better in the dump that the run began with.
     DownInDump(Vec<(Kind, ObjectKey)>),
     /// Containers that were started by hand do not run, or a client gets no answers.
-    Host(Fallen),
+    Host(HostFailure),
     /// The control plane does not work at the end, so a status may be out of date.
     ControlPlane(Halt),
     /// Something that is not simulated.
-    Caveat(Doubt),
+    Caveat(Caveat),
     /// The run was not observed ([`Options::observe`](super::Options::observe)).
     NotObserved,
 }
@@ -108,7 +108,7 @@ impl Verdict {
     }
 
     /// What is not simulated and could change the result.
-    pub fn caveats(&self) -> impl Iterator<Item = &Doubt> {
+    pub fn caveats(&self) -> impl Iterator<Item = &Caveat> {
         self.reasons.iter().filter_map(|own| {
             let Cause::Caveat(caveat) = &own.cause else { return None };
             Some(caveat)

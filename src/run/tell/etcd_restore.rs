@@ -1,7 +1,7 @@
 //! Describes the data lost by an etcd restore in one sentence.
 
 use crate::kernel::SimTime;
-use crate::observe::Told;
+use crate::observe::FactFields;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::narration::Restored;
@@ -14,7 +14,7 @@ use super::severity::Tone;
 const NAMES: usize = 4;
 
 /// The sentence of a restore.
-pub(super) fn sentence(told: &Told, lang: Lang) -> (Tone, String) {
+pub(super) fn sentence(told: &FactFields, lang: Lang) -> (Tone, String) {
     let saved = SimTime::from_nanos(field(told, "saved_ns").parse().unwrap_or(0));
     let part = |key: Restored, count: &str, names: &str| {
         let count = field(told, count);

@@ -8,7 +8,7 @@ use crate::wire::dns::{self, Answer, Lookup, Record};
 use crate::wire::observer_notes::RequestLost;
 use crate::wire::proxy::IpvsScheduler;
 use crate::wire::request_hop::{Choice, Chooser, Hop, Nearness};
-use crate::wire::runtime::Door;
+use crate::wire::runtime::EntryPoint;
 use crate::wire::setting::SettingValue as _;
 
 use super::{number_format, sentence};
@@ -69,7 +69,7 @@ fn lines(way: &Way, seen: &Observation, lang: Lang) -> Vec<(String, String)> {
         let is_led = hop.choice.as_ref().is_some_and(|own| own.by == Chooser::Controller);
         match &hop.lookup {
             Some(lookup) => lines.push((W::Name, name(hop, lookup, lang))),
-            None if hop.door != Door::Inside => lines.push((W::Door, door(hop, lang))),
+            None if hop.door != EntryPoint::Inside => lines.push((W::Door, door(hop, lang))),
             None => {}
         }
         if let Some(led) = end.led.as_ref().filter(|_| is_led) {
@@ -136,7 +136,8 @@ fn door(hop: &Hop, lang: Lang) -> String {
     let service = hop.service.as_deref();
     let mut ports = service.into_iter().flat_map(|own| &own.spec.ports);
     let port = ports.find(|own| hop.port == 0 || own.port == hop.port).map(|own| own.node_port);
-    let address = service.filter(|_| hop.door != Door::NodePort).and_then(|it| it.ingress().next());
+    let address =
+        service.filter(|_| hop.door != EntryPoint::NodePort).and_then(|it| it.ingress().next());
     let words = match (port.unwrap_or(0), address) {
         (0, _) => W::Outside,
         (_, None) => W::NodePort,

@@ -2,8 +2,8 @@
 
 use crate::api::Kind;
 use crate::api::ObjectKey;
+use crate::observe::FactFields;
 use crate::observe::Observation;
-use crate::observe::Told;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::narration::Narration;
@@ -13,7 +13,7 @@ use super::fault;
 use super::severity::Tone;
 
 /// A fact's sentence with its mood.
-pub fn one_sentence(told: &Told, lang: Lang) -> (Tone, String) {
+pub fn one_sentence(told: &FactFields, lang: Lang) -> (Tone, String) {
     if told.what == "fault" {
         return fault::sentence(field(told, "name"), field(told, "target"), lang);
     }
@@ -28,12 +28,12 @@ pub fn one_sentence(told: &Told, lang: Lang) -> (Tone, String) {
 }
 
 /// The value called `name`; empty when there is none.
-pub fn field<'t>(told: &'t Told, name: &str) -> &'t str {
+pub fn field<'t>(told: &'t FactFields, name: &str) -> &'t str {
     told.field(name).unwrap_or_default()
 }
 
 /// Mood and sentence for the word of a fact.
-fn key_of(told: &Told) -> (Tone, Narration) {
+fn key_of(told: &FactFields) -> (Tone, Narration) {
     match told.what {
         "object.created" if told.field("owner").is_some() => (Tone::Faint, Narration::CreatedBy),
         "object.created" => (Tone::Faint, Narration::Created),
@@ -54,13 +54,13 @@ fn key_of(told: &Told) -> (Tone, Narration) {
     }
 }
 
-fn event(told: &Told) -> (Tone, Narration) {
+fn event(told: &FactFields) -> (Tone, Narration) {
     let tone = if field(told, "type") == "Warning" { Tone::Warning } else { Tone::Faint };
     let once = matches!(field(told, "count"), "" | "0" | "1");
     (tone, if once { Narration::EventTold } else { Narration::EventMany })
 }
 
-fn of_pod_or_node(told: &Told) -> Option<(Tone, Narration)> {
+fn of_pod_or_node(told: &FactFields) -> Option<(Tone, Narration)> {
     let is = |name: &str, value: &str| field(told, name) == value;
     Some(match told.what {
         "pod.bound" => (Tone::Faint, Narration::PodBound),
@@ -90,7 +90,7 @@ fn of_pod_or_node(told: &Told) -> Option<(Tone, Narration)> {
     })
 }
 
-fn of_process(told: &Told) -> Option<(Tone, Narration)> {
+fn of_process(told: &FactFields) -> Option<(Tone, Narration)> {
     let has = |name: &str| told.field(name).is_some();
     Some(match told.what {
         "raft.role" if field(told, "role") == "leader" => (Tone::Lead, Narration::Elected),
@@ -142,7 +142,7 @@ fn of_process(told: &Told) -> Option<(Tone, Narration)> {
 }
 
 /// What fills the holes: the fact's own values, with those put into words that have some.
-fn args(told: &Told, lang: Lang) -> Vec<(&str, String)> {
+fn args(told: &FactFields, lang: Lang) -> Vec<(&str, String)> {
     let node = Kind::Node;
     let mut args: Vec<(&str, String)> = Vec::new();
     if let Some((kind, key)) = &told.object {
@@ -189,7 +189,7 @@ pub fn target_words(target: &str, lang: Lang) -> String {
 }
 
 /// Why a request was lost, with the network policy that was in the way.
-pub fn why_lost(told: &Told, lang: Lang) -> String {
+pub fn why_lost(told: &FactFields, lang: Lang) -> String {
     let lost = lost_words(field(told, "reason"), lang).to_owned();
     match barred_words(told, lang) {
         Some(barred) => format!("{lost}; {barred}"),
@@ -198,7 +198,7 @@ pub fn why_lost(told: &Told, lang: Lang) -> String {
 }
 
 /// Which network policy was in the way, in words; none if none was.
-pub fn barred_words(told: &Told, lang: Lang) -> Option<String> {
+pub fn barred_words(told: &FactFields, lang: Lang) -> Option<String> {
     let policy = told.field("policy")?.trim_start_matches("default/").to_owned();
     let args = [("policy", policy), ("direction", field(told, "direction").to_owned())];
     let key = if told.field("asks").is_some() { Narration::BarredName } else { Narration::Barred };
@@ -223,7 +223,7 @@ pub fn lost_words(name: &str, lang: Lang) -> &'static str {
     .text(lang)
 }
 
-fn unknown(told: &Told, lang: Lang) -> String {
+fn unknown(told: &FactFields, lang: Lang) -> String {
     let fields: Vec<String> =
         told.fields.iter().map(|(name, value)| format!("{name}={value}")).collect();
     let args = [("what", told.what.to_owned()), ("fields", fields.join(" "))];
@@ -272,9 +272,9 @@ pub fn workload_of(kind: Kind, key: &ObjectKey, owner: Option<&str>, seen: &Obse
 mod tests {
     use super::*;
 
-    fn told(what: &'static str, fields: &[(&'static str, &str)]) -> Told {
+    fn told(what: &'static str, fields: &[(&'static str, &str)]) -> FactFields {
         let object = Some((Kind::Pod, ObjectKey::new("default", "web-1")));
-        Told {
+        FactFields {
             what,
             object,
             fields: fields.iter().map(|(name, value)| (*name, (*value).to_owned())).collect(),

@@ -4,7 +4,7 @@ mod fold;
 mod object;
 
 use crate::lab::{Assumption, Cause, Failure, Halt, Outcome, Report, Run, Status, Verdict};
-use crate::scenario::caveats::{Doubt, Turn};
+use crate::scenario::caveats::{Caveat, Turn};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::{Results, Verdict as W};
@@ -158,7 +158,7 @@ pub fn assumption(assumption: &Assumption, lang: Lang) -> String {
 
 /// What could change the result, and how.
 #[must_use]
-pub fn caveat(caveat: &Doubt, lang: Lang) -> String {
+pub fn caveat(caveat: &Caveat, lang: Lang) -> String {
     caveat_about(&caveat.object, caveat, lang)
 }
 
@@ -173,7 +173,7 @@ pub fn why_open(number: usize, run: &Run, report: &Report, lang: Lang) -> Option
     Some(Results::Open.fill(lang, &[("why", caveat(found, lang))]))
 }
 
-fn caveat_about(objects: &str, caveat: &Doubt, lang: Lang) -> String {
+fn caveat_about(objects: &str, caveat: &Caveat, lang: Lang) -> String {
     if let Some(text) = caveat.left_out_text(lang) {
         return text;
     }

@@ -21,7 +21,7 @@ use prova::wire::apiserver::ApiServerIn;
 use prova::wire::cri::RuntimeReply;
 use prova::wire::kubelet::KubeletIn;
 use prova::wire::proxy::ProxyIn;
-use prova::wire::runtime::{Door, RuntimeFault, RuntimeIn};
+use prova::wire::runtime::{EntryPoint, RuntimeFault, RuntimeIn};
 use prova::wire::traffic::{RateCurve, TrafficIn};
 use prova::wire::{Cx, Msg, Note};
 
@@ -377,7 +377,7 @@ impl Play {
             address: facts.address.clone(),
             pod_prefix: facts.pod_prefix(),
             cpu_milli: 2000,
-            stock: prova::runtime::Stock::default(),
+            stock: prova::runtime::NodeUsage::default(),
             routes: Arc::new(Routes::to([("n1".into(), MACHINE)])),
         };
         let client = Client {
@@ -388,7 +388,7 @@ impl Play {
             through: Arc::new([]),
             curve: RateCurve { even: true, ..RateCurve::constant(rate * 1000) },
             origin: Origin::Machine(MACHINE),
-            door: Door::Inside,
+            door: EntryPoint::Inside,
             sources: 1,
         };
         let proxy = ProxyConfig { start_spread: Span::millis(1), ..ProxyConfig::default() };

@@ -12,7 +12,7 @@ use prova::controllers::node_lifecycle::health::{Health, not_ready, unknown_cond
 use prova::controllers::node_lifecycle::zone::{
     Count, LABEL_EXCLUDE_DISRUPTION, Zone, ZoneState, Zones,
 };
-use prova::controllers::reconcile::Said;
+use prova::controllers::reconcile::PendingEvent;
 use prova::controllers::taint_eviction::{Decision, Notice, Stay, Timer, shortest, stay};
 use prova::kernel::OrderedMap;
 use prova::kernel::{SimTime, Span};
@@ -342,7 +342,8 @@ fn event(case: &Case) -> Result<(), String> {
     let notice = if cancels { Notice::Cancelled } else { Notice::Marked };
     let pod = text_or(input, "pod", "test/test");
     let (namespace, name) = pod.split_once('/').unwrap_or((pod, pod));
-    let Said { about, kind, reason, message } = notice.about(&ObjectKey::new(namespace, name));
+    let PendingEvent { about, kind, reason, message } =
+        notice.about(&ObjectKey::new(namespace, name));
     let fields = [
         ("reason", reason.to_string()),
         ("type", format!("{kind:?}")),

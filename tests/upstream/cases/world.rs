@@ -6,7 +6,7 @@ use prova::api::{Kind, Object, ObjectKey, PodPhase, Time};
 use prova::client::{Feed, InformerId};
 use prova::controllers::Config;
 use prova::controllers::informers::Caches;
-use prova::controllers::reconcile::{Answer, Controller, Next, Said, View};
+use prova::controllers::reconcile::{Answer, Controller, Next, PendingEvent, View};
 use prova::kernel::SimTime;
 use prova::wire::api::{ApiCall, ApiOk, Patch, Status, StatusReason, WatchChange};
 
@@ -23,7 +23,7 @@ pub(crate) struct World {
     /// Every write: the verb and the object's name.
     pub(crate) writes: Vec<(&'static str, String)>,
     /// Every Event.
-    pub(crate) said: Vec<Said>,
+    pub(crate) said: Vec<PendingEvent>,
 }
 
 impl World {

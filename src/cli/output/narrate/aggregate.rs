@@ -7,8 +7,8 @@
 use crate::api::{Kind, Node, ObjectKey, Resource as _, reasons};
 use crate::kernel::Span;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime};
+use crate::observe::FactFields;
 use crate::observe::Observation;
-use crate::observe::Told;
 use crate::scenario::Plan;
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -104,7 +104,13 @@ impl Folder {
     }
 
     /// Takes one fact.
-    pub(super) fn take(&mut self, page: &mut Page, at: SimTime, told: &Told, seen: &Observation) {
+    pub(super) fn take(
+        &mut self,
+        page: &mut Page,
+        at: SimTime,
+        told: &FactFields,
+        seen: &Observation,
+    ) {
         let named = told.object.as_ref().map(|(_, key)| key.name.to_string()).unwrap_or_default();
         match told.what {
             "fault" | "kubectl" | "bookmark" => self.act(page, at, told),
@@ -145,7 +151,7 @@ impl Folder {
     }
 
     /// A Service has other endpoints, or a node's rules know it.
-    fn service(&mut self, page: &mut Page, at: SimTime, told: &Told) {
+    fn service(&mut self, page: &mut Page, at: SimTime, told: &FactFields) {
         // While the cluster boots, rules for its own Service are written.
         if self.large || self.booted.is_some() {
             return;
@@ -181,7 +187,7 @@ impl Folder {
     }
 
     /// What a person or the plan did, with the note of the plan.
-    fn act(&mut self, page: &mut Page, at: SimTime, told: &Told) {
+    fn act(&mut self, page: &mut Page, at: SimTime, told: &FactFields) {
         // kubectl's own answers say nothing more; who asks etcd wants to read what it says.
         let says = field(told, "command").starts_with("etcdctl") && field(told, "answer").len() > 2;
         if told.what == "kubectl" && told.field("answer").is_some() && !says {
@@ -204,18 +210,18 @@ impl Folder {
         }
     }
 
-    fn tell(&self, page: &mut Page, at: SimTime, told: &Told) {
+    fn tell(&self, page: &mut Page, at: SimTime, told: &FactFields) {
         let (tone, text) = one_sentence(told, self.lang);
         page.put(Line { at, tone, text, note: String::new() });
     }
 
-    fn leader(&mut self, page: &mut Page, at: SimTime, told: &Told) {
+    fn leader(&mut self, page: &mut Page, at: SimTime, told: &FactFields) {
         if at > BOOT {
             self.tell(page, at, told);
         }
     }
 
-    fn node_ready(&mut self, page: &mut Page, at: SimTime, (told, node): (&Told, String)) {
+    fn node_ready(&mut self, page: &mut Page, at: SimTime, (told, node): (&FactFields, String)) {
         if self.ready_nodes.contains(&node) || field(told, "reason") == NEVER_REPORTED {
             self.tell_of_node(page, at, told, format!("Ready={}", field(told, "status")));
         } else if field(told, "status") == "True" {
@@ -228,7 +234,7 @@ impl Folder {
         &mut self,
         page: &mut Page,
         at: SimTime,
-        (told, node): (&Told, String),
+        (told, node): (&FactFields, String),
         seen: &Observation,
     ) {
         if told.what == "node.untainted" && !self.ready_nodes.contains(&node) {
@@ -256,7 +262,7 @@ impl Folder {
     }
 
     /// Tells what happened to a node, unless `what` has just happened to many others.
-    fn tell_of_node(&mut self, page: &mut Page, at: SimTime, told: &Told, what: String) {
+    fn tell_of_node(&mut self, page: &mut Page, at: SimTime, told: &FactFields, what: String) {
         let (tone, text) = one_sentence(told, self.lang);
         let name = told.object.as_ref().map_or("", |(_, key)| key.name.as_str());
         if !self.repeats.folds(page, (at, tone), (what, name)) {
@@ -273,7 +279,7 @@ impl Folder {
         self.add(page, at, Group::Nodes, (node, String::new()));
     }
 
-    fn progress(&mut self, page: &mut Page, at: SimTime, told: &Told) {
+    fn progress(&mut self, page: &mut Page, at: SimTime, told: &FactFields) {
         let Some((kind, key)) = &told.object else { return };
         let (_, text) = one_sentence(told, self.lang);
         self.change(page, at, Group::Rollout(object(*kind, key)), (text.clone(), text));
@@ -285,7 +291,7 @@ impl Folder {
     }
 
     /// What is known of a pod, brought up to date by this fact.
-    fn memo(&mut self, key: &ObjectKey, told: &Told, seen: &Observation) -> PodMemo {
+    fn memo(&mut self, key: &ObjectKey, told: &FactFields, seen: &Observation) -> PodMemo {
         let large = self.large.then(|| Narration::AllWorkloads.text(self.lang).to_owned());
         let memo = self.pods.entry(key.clone()).or_insert_with(|| {
             let owner = || workload_of(Kind::Pod, key, told.field("owner"), seen);
@@ -306,7 +312,7 @@ impl Folder {
         before
     }
 
-    fn pod(&mut self, page: &mut Page, at: SimTime, told: &Told, seen: &Observation) {
+    fn pod(&mut self, page: &mut Page, at: SimTime, told: &FactFields, seen: &Observation) {
         let Some((Kind::Pod, key)) = &told.object else { return };
         let PodMemo { owner, node, leaving, ended, of_machine, .. } = self.memo(key, told, seen);
         if of_machine || leaving || (ended && told.what == "pod.ready") {
@@ -336,7 +342,7 @@ impl Folder {
         self.add(page, at, group, (key.name.to_string(), node));
     }
 
-    fn event(&mut self, page: &mut Page, at: SimTime, told: &Told, seen: &Observation) {
+    fn event(&mut self, page: &mut Page, at: SimTime, told: &FactFields, seen: &Observation) {
         // What these say is told by the object itself.
         const SAID_ELSEWHERE: &[&str] = &["FailedScheduling", "NodeNotReady", "BackOff"];
         // These are no warnings, but turning points.

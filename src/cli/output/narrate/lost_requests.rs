@@ -2,7 +2,7 @@
 
 use crate::kernel::Span;
 use crate::kernel::{OrderedMap, SimTime};
-use crate::observe::Told;
+use crate::observe::FactFields;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::narration::Narration;
@@ -43,7 +43,12 @@ impl Losses {
     }
 
     /// One more request is lost.
-    pub(super) fn lost(&mut self, page: &mut Page, at: SimTime, (told, service): (&Told, String)) {
+    pub(super) fn lost(
+        &mut self,
+        page: &mut Page,
+        at: SimTime,
+        (told, service): (&FactFields, String),
+    ) {
         if let Some(losing) = self.losing.get_mut(&service) {
             if losing.over {
                 // The story was told to its end, but it goes on: one line for all that follows.

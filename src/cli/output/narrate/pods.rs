@@ -7,7 +7,7 @@ use crate::api::{
     Kind, Object, ObjectKey, OwnerReference, Pod, ReplicaSet, Resource as _, Str, Uid,
 };
 use crate::kernel::OrderedMap;
-use crate::observe::{Observation, Told};
+use crate::observe::{FactFields, Observation};
 
 /// What is remembered of a pod: the model may be ahead of the story.
 #[derive(Clone, Debug, Default)]
@@ -27,7 +27,7 @@ pub(super) struct PodMemo {
 }
 
 /// Whether a pod is one of those that each machine of kubeadm has, or a process of the control plane.
-pub(super) fn is_of_machine(key: &ObjectKey, told: &Told, seen: &Observation) -> bool {
+pub(super) fn is_of_machine(key: &ObjectKey, told: &FactFields, seen: &Observation) -> bool {
     let of = |kind: &str, name: &str| {
         kind == Kind::Node.name() || ["kube-proxy", "kindnet"].contains(&name)
     };

@@ -6,7 +6,7 @@ use crate::dashboard::page_model::{Block, Link, Page, Role, Row, Table, Target, 
 use crate::dashboard::view_context::Scene;
 use crate::dashboard::views::common::{column, first_said, headline};
 use crate::hosts::{ByHand, Line};
-use crate::lab::{Aboard, aboard};
+use crate::lab::{HostContainers, aboard};
 use crate::observe::{Fact, FactId, What};
 use crate::tell::number_format;
 use crate::texts::Key as _;
@@ -75,7 +75,7 @@ fn row(scene: &Scene<'_>, machine: &str) -> Row {
     }
 }
 
-fn state(scene: &Scene<'_>, own: &Aboard) -> Text {
+fn state(scene: &Scene<'_>, own: &HostContainers) -> Text {
     if own.is_off {
         return Text::state(Role::Bad, HandWords::Off.text(scene.lang), scene.ascii);
     }
@@ -150,7 +150,7 @@ fn sheet(scene: &Scene<'_>, lines: &[Line]) -> Block {
 }
 
 /// How a machine finds another: by the first address of its table that leads nowhere, else by the first.
-fn diagram(scene: &Scene<'_>, machine: &str, own: &Aboard, lines: &[Line]) -> Diagram {
+fn diagram(scene: &Scene<'_>, machine: &str, own: &HostContainers, lines: &[Line]) -> Diagram {
     let lang = scene.lang;
     let target = Some(Target::Object(Kind::Node, ObjectKey::new("", machine)));
     let line = lines.iter().find(|line| !line.is_there).or(lines.first());
@@ -183,7 +183,11 @@ fn diagram(scene: &Scene<'_>, machine: &str, own: &Aboard, lines: &[Line]) -> Di
 }
 
 /// How a machine, or one container of it, stands, and who could change that.
-fn stands(scene: &Scene<'_>, (machine, container): (&str, Option<&str>), own: &Aboard) -> Text {
+fn stands(
+    scene: &Scene<'_>,
+    (machine, container): (&str, Option<&str>),
+    own: &HostContainers,
+) -> Text {
     let down = own.down.iter().map(|name| name.as_str());
     let down: Vec<&str> = down.filter(|name| container.is_none_or(|it| it == *name)).collect();
     let (role, key) = match down.as_slice() {

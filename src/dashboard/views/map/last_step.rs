@@ -4,7 +4,7 @@ use crate::cluster::Role as Seat;
 use crate::dashboard::notable::matters;
 use crate::dashboard::view_context::Scene;
 use crate::kernel::Slot;
-use crate::observe::{Delivery, Fact, FactId, Told, What, tell};
+use crate::observe::{Delivery, Fact, FactFields, FactId, What, tell};
 use crate::tell::sentence::{object, one_sentence};
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -59,7 +59,7 @@ fn turning_point(scene: &Scene<'_>) -> Option<String> {
 }
 
 /// A fact as a whole sentence, where the log has a heading and a note.
-fn whole(told: &Told, lang: Lang) -> Option<String> {
+fn whole(told: &FactFields, lang: Lang) -> Option<String> {
     let named = told.object.as_ref().map(|(kind, key)| object(*kind, key));
     let field = |name: &str| told.field(name).unwrap_or_default().to_owned();
     let key = match told.what {

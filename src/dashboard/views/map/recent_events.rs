@@ -9,7 +9,7 @@ use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{Cluster, Entry};
 use crate::dashboard::view_context::Scene;
 use crate::kernel::{SimTime, Span};
-use crate::observe::{Fact, FactId, Told, What, tell};
+use crate::observe::{Fact, FactFields, FactId, What, tell};
 use crate::tell::number_format;
 use crate::tell::sentence::{one_sentence, workload_of};
 use crate::texts::Key as _;
@@ -112,7 +112,11 @@ fn struck(scene: &Scene<'_>, fact: &Fact) -> Vec<Target> {
 }
 
 /// What a fact says on the map, and whether it is a lost request; none where it changes no picture.
-fn line(scene: &Scene<'_>, (id, fact): (FactId, &Fact), told: &Told) -> Option<(bool, String)> {
+fn line(
+    scene: &Scene<'_>,
+    (id, fact): (FactId, &Fact),
+    told: &FactFields,
+) -> Option<(bool, String)> {
     let lang = scene.lang;
     let field = |name: &str| told.field(name).unwrap_or_default();
     let object = || told.object.as_ref();
@@ -170,7 +174,7 @@ fn line(scene: &Scene<'_>, (id, fact): (FactId, &Fact), told: &Told) -> Option<(
 
 /// A fault in a sentence. The two sides of a partition make a long one: there the words of its scenario stand,
 /// where those are the reader's language.
-pub(super) fn fault(scene: &Scene<'_>, (id, fact): (FactId, &Fact), told: &Told) -> String {
+pub(super) fn fault(scene: &Scene<'_>, (id, fact): (FactId, &Fact), told: &FactFields) -> String {
     let is_long = told.field("name") == Some("partition") && scene.lang == Lang::Tr;
     if let Some(note) = note(scene, (id, fact), told).filter(|_| is_long) {
         return note.to_owned();
@@ -181,7 +185,7 @@ pub(super) fn fault(scene: &Scene<'_>, (id, fact): (FactId, &Fact), told: &Told)
 
 /// The note of the step that a fault came of. Several steps may strike at one moment: a plan's steps
 /// come first then, in their order.
-fn note<'s>(scene: &Scene<'s>, (id, fact): (FactId, &Fact), told: &Told) -> Option<&'s str> {
+fn note<'s>(scene: &Scene<'s>, (id, fact): (FactId, &Fact), told: &FactFields) -> Option<&'s str> {
     let name = told.field("name")?;
     let before = (0..id.0).rev().map_while(|id| scene.seen.facts.get(FactId(id)));
     let before = before.take_while(|before| before.at == fact.at);

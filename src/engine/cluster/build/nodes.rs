@@ -8,7 +8,7 @@ use crate::controllers::SIGNING_DURATION;
 use crate::kernel::{Shared, Slot};
 use crate::kubelet::{Kubelet, NodeFacts};
 use crate::proxy::Proxy;
-use crate::runtime::{Routes, Runtime, Stock, is_kube_proxy};
+use crate::runtime::{NodeUsage, Routes, Runtime, is_kube_proxy};
 
 use super::super::actor_directory::Role;
 use super::super::dispatch::NodeActors;
@@ -120,9 +120,9 @@ impl Actors<'_> {
 }
 
 /// What a machine has, and from where on its kubelet wants to know that it runs short.
-fn stock(config: &crate::kubelet::Config, node: &NodeSpec) -> Stock {
+fn stock(config: &crate::kubelet::Config, node: &NodeSpec) -> NodeUsage {
     let amount = |said: i64| u64::try_from(said).ok().filter(|bytes| *bytes > 0);
-    let usual = Stock::default();
+    let usual = NodeUsage::default();
     let (memory, memory_watched) =
         amount(node.memory).map_or((usual.memory, usual.memory_watched), |bytes| {
             let memory = config.memory_for_pods(bytes);
@@ -132,5 +132,5 @@ fn stock(config: &crate::kubelet::Config, node: &NodeSpec) -> Stock {
         .map_or((usual.disk, usual.disk_watched), |bytes| {
             (bytes, bytes.saturating_sub(config.disk_kept_free(bytes)))
         });
-    Stock { memory, memory_watched, disk, disk_watched }
+    NodeUsage { memory, memory_watched, disk, disk_watched }
 }

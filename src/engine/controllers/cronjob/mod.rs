@@ -28,7 +28,7 @@ use super::informers::Change;
 use super::pod_control::owner_of;
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
-pub use sync::{Look, by_start};
+pub use sync::{SyncState, by_start};
 
 /// The CronJob controller.
 #[derive(Clone, Debug)]
@@ -56,7 +56,7 @@ impl Wall {
 
 impl Controller for CronJobController {
     type Key = ObjectKey;
-    type Progress = Box<Look>;
+    type Progress = Box<SyncState>;
 
     const NAME: &'static str = "cronjob-controller";
     const KINDS: &'static [Kind] = &[Kind::CronJob, Kind::Job];
@@ -90,9 +90,9 @@ impl Controller for CronJobController {
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Box<Look>> {
+    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Box<SyncState>> {
         match view.caches.get::<CronJob>(key) {
-            Some(cron) => Look::begin(view, cron),
+            Some(cron) => SyncState::begin(view, cron),
             None => Plan::done(),
         }
     }
@@ -101,9 +101,9 @@ impl Controller for CronJobController {
         &mut self,
         view: &View<'_>,
         _key: &ObjectKey,
-        look: Box<Look>,
+        look: Box<SyncState>,
         answers: Vec<Answer>,
-    ) -> Plan<Box<Look>> {
+    ) -> Plan<Box<SyncState>> {
         look.answered(view, &answers)
     }
 }

@@ -28,7 +28,7 @@ const SCHEDULED: Str = arcstr::literal!("batch.kubernetes.io/cronjob-scheduled-t
 
 /// One look at a CronJob.
 #[derive(Clone, Debug)]
-pub struct Look {
+pub struct SyncState {
     /// As it was read.
     known: Arc<CronJob>,
     /// With the new status.
@@ -41,11 +41,11 @@ pub struct Look {
     after: Option<Span>,
     failed: bool,
     voice: Voice,
-    doing: Doing,
+    doing: Phase,
 }
 
 #[derive(Clone, Debug)]
-enum Doing {
+enum Phase {
     /// Old Jobs are deleted, and what is doubtful is read afresh.
     TidyUp,
     /// Jobs that still run give way to the one of this time.
@@ -56,13 +56,13 @@ enum Doing {
     Report,
 }
 
-type Step = Plan<Box<Look>>;
+type Step = Plan<Box<SyncState>>;
 
-impl Look {
+impl SyncState {
     pub(super) fn begin(view: &View<'_>, cron: &Arc<CronJob>) -> Step {
         let jobs: Vec<Arc<Job>> =
             view.caches.controlled_by::<Job>(cron.metadata.uid).cloned().collect();
-        let mut look = Box::new(Look {
+        let mut look = Box::new(SyncState {
             known: cron.clone(),
             cron: CronJob::clone(cron),
             delete: Vec::new(),
@@ -71,7 +71,7 @@ impl Look {
             after: None,
             failed: false,
             voice: Voice::about(Kind::CronJob, &cron.metadata),
-            doing: Doing::TidyUp,
+            doing: Phase::TidyUp,
         });
         let spec = &cron.spec;
         for (kind, limit) in [
@@ -98,10 +98,10 @@ impl Look {
         if look.jobs.iter().any(forgotten) {
             calls.push(get(Kind::CronJob, cron.key()));
         }
-        if calls.is_empty() { look.judge(view) } else { look.ask(calls, Doing::TidyUp) }
+        if calls.is_empty() { look.judge(view) } else { look.ask(calls, Phase::TidyUp) }
     }
 
-    fn ask(mut self: Box<Self>, calls: Vec<ApiCall>, doing: Doing) -> Step {
+    fn ask(mut self: Box<Self>, calls: Vec<ApiCall>, doing: Phase) -> Step {
         self.doing = doing;
         let said = self.voice.take();
         Plan::then(calls, self).saying(said)
@@ -113,15 +113,15 @@ impl Look {
     }
 
     pub(super) fn answered(mut self: Box<Self>, view: &View<'_>, answers: &[Answer]) -> Step {
-        match std::mem::replace(&mut self.doing, Doing::Report) {
-            Doing::TidyUp => self.tidied_up(view, answers),
-            Doing::Replace(at) => {
+        match std::mem::replace(&mut self.doing, Phase::Report) {
+            Phase::TidyUp => self.tidied_up(view, answers),
+            Phase::Replace(at) => {
                 self.deleted(answers);
                 if self.failed { self.report(view) } else { self.create(view, at) }
             }
-            Doing::Create(at) => self.created(view, at, answers),
-            Doing::Compare(at) => self.compared(view, at, answers),
-            Doing::Report => {
+            Phase::Create(at) => self.created(view, at, answers),
+            Phase::Compare(at) => self.compared(view, at, answers),
+            Phase::Report => {
                 let failed = self.failed || answers.iter().any(Result::is_err);
                 self.end(failed)
             }
@@ -262,12 +262,12 @@ impl Look {
         }
         self.delete = active.iter().map(|job| (job.name.clone(), job.uid)).collect();
         let calls = self.delete.iter().map(|(name, _)| self.delete_job(name)).collect();
-        self.ask(calls, Doing::Replace(at))
+        self.ask(calls, Phase::Replace(at))
     }
 
     fn create(self: Box<Self>, _view: &View<'_>, at: Unix) -> Step {
         let call = ApiCall::Create { object: job_for(&self.cron, at).into() };
-        self.ask(vec![call], Doing::Create(at))
+        self.ask(vec![call], Phase::Create(at))
     }
 
     fn created(mut self: Box<Self>, view: &View<'_>, at: Unix, answers: &[Answer]) -> Step {
@@ -281,7 +281,7 @@ impl Look {
             Some(Err(status)) if status.reason == StatusReason::AlreadyExists => {
                 let name = job_name(&self.cron, at);
                 let key = ObjectKey::new(self.cron.metadata.namespace.clone(), name);
-                self.ask(vec![ApiCall::Get { kind: Kind::Job, key }], Doing::Compare(at))
+                self.ask(vec![ApiCall::Get { kind: Kind::Job, key }], Phase::Compare(at))
             }
             Some(Err(status)) => {
                 if !is_namespace_terminating(status) {
@@ -321,7 +321,7 @@ impl Look {
             return self.end(failed);
         }
         let call = ApiCall::Update { object: self.cron.clone().into(), part: Part::Status };
-        self.ask(vec![call], Doing::Report)
+        self.ask(vec![call], Phase::Report)
     }
 
     fn end(self: Box<Self>, failed: bool) -> Step {

@@ -37,8 +37,11 @@ use super::pod_control::{concerned, matters, owner_of};
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 use eligibility::Eligibility;
-pub use sync::Look;
 use sync::Memory;
+pub use sync::SyncState;
+
+#[doc(hidden)]
+pub use crate::aliases::controllers_daemonset::*;
 
 /// How long a failed pod stays at first, and at most.
 /// Source: kubernetes/kubernetes:cmd/kube-controller-manager/app/apps.go
@@ -53,7 +56,7 @@ pub struct DaemonSetController {
 
 impl Controller for DaemonSetController {
     type Key = ObjectKey;
-    type Progress = Box<Look>;
+    type Progress = Box<SyncState>;
 
     const NAME: &'static str = "daemonset-controller";
     const ACCOUNT: &'static str = "daemon-set-controller";
@@ -91,9 +94,9 @@ impl Controller for DaemonSetController {
         pods + view.caches.all::<Node>().len()
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Box<Look>> {
+    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Box<SyncState>> {
         match view.caches.get::<DaemonSet>(key) {
-            Some(set) => Look::begin(view, &mut self.memory, set),
+            Some(set) => SyncState::begin(view, &mut self.memory, set),
             None => {
                 self.memory.expectations.forget(key);
                 Plan::done()
@@ -105,9 +108,9 @@ impl Controller for DaemonSetController {
         &mut self,
         view: &View<'_>,
         _key: &ObjectKey,
-        look: Box<Look>,
+        look: Box<SyncState>,
         answers: Vec<Answer>,
-    ) -> Plan<Box<Look>> {
+    ) -> Plan<Box<SyncState>> {
         look.answered(view, &mut self.memory, &answers)
     }
 }

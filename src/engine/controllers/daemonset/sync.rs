@@ -40,7 +40,7 @@ pub(super) struct Memory {
 
 /// One look at a DaemonSet.
 #[derive(Clone, Debug)]
-pub struct Look {
+pub struct SyncState {
     set: Arc<DaemonSet>,
     history: History,
     mould: Option<Arc<Mould>>,
@@ -55,11 +55,11 @@ pub struct Look {
     acted: bool,
     after: Option<Span>,
     voice: Voice,
-    doing: Doing,
+    doing: Phase,
 }
 
 #[derive(Clone, Debug)]
-enum Doing {
+enum Phase {
     Pods(Claiming<Pod>),
     Revisions(Search),
     Create,
@@ -69,11 +69,11 @@ enum Doing {
     Reread,
 }
 
-type Step = Plan<Box<Look>>;
+type Step = Plan<Box<SyncState>>;
 
-impl Look {
+impl SyncState {
     pub(super) fn begin(view: &View<'_>, memory: &mut Memory, set: &Arc<DaemonSet>) -> Step {
-        let mut look = Box::new(Look {
+        let mut look = Box::new(SyncState {
             set: set.clone(),
             history: History::default(),
             mould: None,
@@ -85,7 +85,7 @@ impl Look {
             acted: true,
             after: None,
             voice: Voice::about(Kind::DaemonSet, &set.metadata),
-            doing: Doing::Reread,
+            doing: Phase::Reread,
         });
         let meta = &set.metadata;
         if set.spec.selector.is_empty() {
@@ -104,7 +104,7 @@ impl Look {
         look.pods_claimed(view, memory, claimed)
     }
 
-    fn ask(mut self: Box<Self>, calls: Vec<ApiCall>, doing: Doing) -> Step {
+    fn ask(mut self: Box<Self>, calls: Vec<ApiCall>, doing: Phase) -> Step {
         self.doing = doing;
         let said = self.voice.take();
         Plan::then(calls, self).saying(said)
@@ -118,21 +118,21 @@ impl Look {
     ) -> Step {
         let set = self.set.clone();
         let owner = (Kind::DaemonSet, &set.metadata);
-        match std::mem::replace(&mut self.doing, Doing::Reread) {
-            Doing::Pods(claiming) => {
+        match std::mem::replace(&mut self.doing, Phase::Reread) {
+            Phase::Pods(claiming) => {
                 self.pods_claimed(view, memory, claiming.answered(owner, answers))
             }
-            Doing::Revisions(search) => {
+            Phase::Revisions(search) => {
                 self.searched(view, memory, search.answered(&subject(&set), answers))
             }
-            Doing::Create => self.created(view, memory, answers),
-            Doing::Delete => self.deleted(view, memory, answers),
-            Doing::CleanUp => {
+            Phase::Create => self.created(view, memory, answers),
+            Phase::Delete => self.deleted(view, memory, answers),
+            Phase::CleanUp => {
                 self.failed |= answers.iter().any(is_failure);
                 self.report(view, memory, false)
             }
-            Doing::Report(again) => self.reported(view, again, answers),
-            Doing::Reread => self.reread(view, memory, answers),
+            Phase::Report(again) => self.reported(view, again, answers),
+            Phase::Reread => self.reread(view, memory, answers),
         }
     }
 
@@ -144,7 +144,7 @@ impl Look {
     ) -> Step {
         match of {
             Claimed::Failed => return Plan::retry(),
-            Claimed::Asks(calls, claiming) => return self.ask(calls, Doing::Pods(claiming)),
+            Claimed::Asks(calls, claiming) => return self.ask(calls, Phase::Pods(claiming)),
             // They are read afresh for each step.
             Claimed::Owned(_) => {}
         }
@@ -155,7 +155,7 @@ impl Look {
     fn searched(mut self: Box<Self>, view: &View<'_>, memory: &mut Memory, of: Searched) -> Step {
         match of {
             Searched::Failed => return Plan::retry(),
-            Searched::Asks(calls, search) => return self.ask(calls, Doing::Revisions(search)),
+            Searched::Asks(calls, search) => return self.ask(calls, Phase::Revisions(search)),
             Searched::There(history) => self.history = history,
         }
         if !memory.expectations.satisfied(&self.set.key(), view.now) {
@@ -230,7 +230,7 @@ impl Look {
             return if calls.is_empty() {
                 self.worked(view, memory)
             } else {
-                self.ask(calls, Doing::Delete)
+                self.ask(calls, Phase::Delete)
             };
         }
         let hash = controller_revisions::hash_of(&self.history.present);
@@ -240,7 +240,7 @@ impl Look {
         let create = |node: Str| ApiCall::Create { object: mould.pod_for(&node).into() };
         let calls = self.create.drain(..count).map(create).collect();
         self.batch = count * 2;
-        self.ask(calls, Doing::Create)
+        self.ask(calls, Phase::Create)
     }
 
     fn created(
@@ -287,7 +287,7 @@ impl Look {
         }
         let calls = self.superfluous(view);
         if !calls.is_empty() {
-            return self.ask(calls, Doing::CleanUp);
+            return self.ask(calls, Phase::CleanUp);
         }
         self.report(view, memory, false)
     }
@@ -320,7 +320,7 @@ impl Look {
         let mut set = DaemonSet::clone(&self.set);
         set.status = status;
         let call = ApiCall::Update { object: set.into(), part: Part::Status };
-        self.ask(vec![call], Doing::Report(again))
+        self.ask(vec![call], Phase::Report(again))
     }
 
     fn reported(self: Box<Self>, view: &View<'_>, again: bool, answers: &[Answer]) -> Step {
@@ -331,7 +331,7 @@ impl Look {
             return Plan::retry().saying(self.voice.said);
         }
         let call = ApiCall::Get { kind: Kind::DaemonSet, key: self.set.key() };
-        self.ask(vec![call], Doing::Reread)
+        self.ask(vec![call], Phase::Reread)
     }
 
     fn reread(

@@ -44,7 +44,7 @@ use super::config::Config;
 use super::informers::Change;
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
-pub use sync::Look;
+pub use sync::SyncState;
 
 /// The Deployment controller.
 #[derive(Clone, Debug)]
@@ -52,7 +52,7 @@ pub struct DeploymentController;
 
 impl Controller for DeploymentController {
     type Key = ObjectKey;
-    type Progress = Look;
+    type Progress = SyncState;
 
     const NAME: &'static str = "deployment-controller";
     const KINDS: &'static [Kind] = &[Kind::Deployment, Kind::ReplicaSet, Kind::Pod];
@@ -78,9 +78,9 @@ impl Controller for DeploymentController {
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Look> {
+    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<SyncState> {
         match view.caches.get::<Deployment>(key) {
-            Some(deployment) => Look::begin(view, deployment),
+            Some(deployment) => SyncState::begin(view, deployment),
             None => Plan::done(),
         }
     }
@@ -89,9 +89,9 @@ impl Controller for DeploymentController {
         &mut self,
         view: &View<'_>,
         _key: &ObjectKey,
-        progress: Look,
+        progress: SyncState,
         answers: Vec<Answer>,
-    ) -> Plan<Look> {
+    ) -> Plan<SyncState> {
         progress.answered(view, answers)
     }
 }

@@ -11,15 +11,15 @@ use crate::api::{
 use crate::wire::api::{ApiCall, Part, Status, StatusReason};
 
 use super::super::controller_ref::owner_reference;
-use super::super::reconcile::{Answer, Plan, Said, View, answered_object};
+use super::super::reconcile::{Answer, PendingEvent, Plan, View, answered_object};
 use super::super::replicaset::is_namespace_terminating;
 use super::history::{max_revision, set_new_annotations};
 use super::status::{has_progress_deadline, reason};
-use super::sync::{Look, Step};
+use super::sync::{Step, SyncState};
 use super::template_hash::{compute_hash, equal_ignore_hash};
 use super::util::new_rs_new_replicas;
 
-impl Look {
+impl SyncState {
     /// Brings the ReplicaSet and the Deployment's revision up to date, one write at a time.
     pub(super) fn revision(&mut self, view: &View<'_>, create: bool) -> Vec<ApiCall> {
         let (new_rs, old) = self.split();
@@ -84,7 +84,7 @@ impl Look {
     }
 
     /// The answer to the making.
-    pub(super) fn created(mut self, view: &View<'_>, answers: Vec<Answer>) -> Plan<Look> {
+    pub(super) fn created(mut self, view: &View<'_>, answers: Vec<Answer>) -> Plan<SyncState> {
         let Some(answer) = answers.into_iter().next() else { return Plan::retry() };
         match answer {
             Ok(_) => {
@@ -108,7 +108,7 @@ impl Look {
     }
 
     /// Somebody has the name: either our own cache is old, or two templates have one hash.
-    fn collided(mut self, view: &View<'_>) -> Plan<Look> {
+    fn collided(mut self, view: &View<'_>) -> Plan<SyncState> {
         let name = self.new_replica_set().metadata.name;
         let key = ObjectKey::new(self.deployment.metadata.namespace.clone(), name);
         let Some(rs) = view.caches.get::<ReplicaSet>(&key).cloned() else { return Plan::retry() };
@@ -123,11 +123,11 @@ impl Look {
         self.fail(view)
     }
 
-    fn not_created(mut self, view: &View<'_>, status: &Status) -> Plan<Look> {
+    fn not_created(mut self, view: &View<'_>, status: &Status) -> Plan<SyncState> {
         let name = self.new_replica_set().metadata.name;
         let message: Str =
             format!("Failed to create new replica set \"{name}\": {}", status.message).into();
-        self.said.push(Said::warning(self.about(), reason::FAILED_CREATE, message.clone()));
+        self.said.push(PendingEvent::warning(self.about(), reason::FAILED_CREATE, message.clone()));
         if !has_progress_deadline(&self.deployment) {
             return Plan::retry().saying(self.said);
         }
@@ -137,7 +137,7 @@ impl Look {
     }
 
     /// Writes the status, and then ends as a failure.
-    fn fail(mut self, view: &View<'_>) -> Plan<Look> {
+    fn fail(mut self, view: &View<'_>) -> Plan<SyncState> {
         self.todo.clear();
         self.todo.push_front(Step::Fail);
         self.go_on(view)

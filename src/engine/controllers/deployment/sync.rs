@@ -1,7 +1,7 @@
 //! The state machine of one Deployment sync.
 //!
 //! Upstream's `syncDeployment` writes and waits, writes and waits; here each wait is a [`Plan`]
-//! with one call, and the [`Look`] keeps the objects as the API server last returned them, so
+//! with one call, and the [`SyncState`] keeps the objects as the API server last returned them, so
 //! that the next write starts from them.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/deployment/{deployment_controller,sync}.go.
@@ -17,7 +17,7 @@ use crate::api::{
 use crate::wire::api::{ApiCall, DeleteOptions, Part};
 
 use super::super::controller_ref::{Claims, claim};
-use super::super::reconcile::{Answer, Plan, Said, View, answered_object, is_failure};
+use super::super::reconcile::{Answer, PendingEvent, Plan, View, answered_object, is_failure};
 use super::scale::{self, Resize};
 use super::status::{self, reason};
 use super::util::{max_replicas, replicas_annotations_need_update, set_replicas_annotations};
@@ -30,7 +30,7 @@ const SELECTING_ALL: Str = arcstr::literal!("SelectingAll");
 
 /// One look at a Deployment.
 #[derive(Clone, Debug)]
-pub struct Look {
+pub struct SyncState {
     /// As it was last written.
     pub(super) deployment: Arc<Deployment>,
     /// Its ReplicaSets, as they were last written.
@@ -40,7 +40,7 @@ pub struct Look {
     /// What the call under way is for.
     pub(super) doing: Step,
     /// Events that belong to the calls answered so far.
-    pub(super) said: Vec<Said>,
+    pub(super) said: Vec<PendingEvent>,
     /// Whether a rollout was reported, so that it must be looked at when it may be stuck.
     rolls: bool,
 }
@@ -80,11 +80,11 @@ pub(super) enum Step {
     Report { rollout: bool },
 }
 
-impl Look {
+impl SyncState {
     /// Begins a look.
-    pub(super) fn begin(view: &View<'_>, deployment: &Arc<Deployment>) -> Plan<Look> {
+    pub(super) fn begin(view: &View<'_>, deployment: &Arc<Deployment>) -> Plan<SyncState> {
         let meta = &deployment.metadata;
-        let mut look = Look {
+        let mut look = SyncState {
             deployment: deployment.clone(),
             sets: Vec::new(),
             todo: VecDeque::from([Step::Pause, Step::Revision { create: false }, Step::Choose]),
@@ -95,7 +95,7 @@ impl Look {
         if deployment.spec.selector.is_empty() {
             let message =
                 "This deployment is selecting all pods. A non-empty selector is required.";
-            look.said.push(Said::warning(look.about(), SELECTING_ALL, message));
+            look.said.push(PendingEvent::warning(look.about(), SELECTING_ALL, message));
             look.todo = VecDeque::from([Step::SelectingAll]);
             return look.run(view);
         }
@@ -116,7 +116,7 @@ impl Look {
     }
 
     /// Takes steps until one makes a call, or none is left.
-    fn run(mut self, view: &View<'_>) -> Plan<Look> {
+    fn run(mut self, view: &View<'_>) -> Plan<SyncState> {
         while let Some(step) = self.todo.pop_front() {
             let calls = self.take(view, &step);
             if !calls.is_empty() {
@@ -153,7 +153,7 @@ impl Look {
     }
 
     /// Goes on after the answers to the last step's calls.
-    pub(super) fn answered(mut self, view: &View<'_>, answers: Vec<Answer>) -> Plan<Look> {
+    pub(super) fn answered(mut self, view: &View<'_>, answers: Vec<Answer>) -> Plan<SyncState> {
         match std::mem::replace(&mut self.doing, Step::Choose) {
             Step::Recheck(claims) => {
                 let fresh = answers.first();
@@ -203,7 +203,7 @@ impl Look {
         self.run(view)
     }
 
-    pub(super) fn go_on(self, view: &View<'_>) -> Plan<Look> {
+    pub(super) fn go_on(self, view: &View<'_>) -> Plan<SyncState> {
         self.run(view)
     }
 
@@ -362,7 +362,7 @@ impl Look {
         let Some(name) = name.map(|rs| &rs.metadata.name).filter(|_| from != to) else { return };
         let way = if from < to { "up" } else { "down" };
         let message = format!("Scaled {way} replica set {name} from {from} to {to}");
-        self.said.push(Said::normal(self.about(), SCALING_REPLICA_SET, message));
+        self.said.push(PendingEvent::normal(self.about(), SCALING_REPLICA_SET, message));
     }
 
     fn clean_up(&self) -> Vec<ApiCall> {
@@ -393,7 +393,7 @@ impl Look {
         if rs.spec.replicas > 0 {
             let (name, size) = (&rs.metadata.name, rs.spec.replicas);
             let message = format!("Scaled up replica set {name} from 0 to {size}");
-            self.said.push(Said::normal(self.about(), SCALING_REPLICA_SET, message));
+            self.said.push(PendingEvent::normal(self.about(), SCALING_REPLICA_SET, message));
         }
     }
 }

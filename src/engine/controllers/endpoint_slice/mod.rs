@@ -42,7 +42,9 @@ use crate::wire::api::{ApiCall, DeleteOptions, Part};
 
 use super::config::Config;
 use super::informers::{Change, Sides};
-use super::reconcile::{Answer, Controller, Plan, Queue, Said, View, answered_object, is_failure};
+use super::reconcile::{
+    Answer, Controller, PendingEvent, Plan, Queue, View, answered_object, is_failure,
+};
 use super::replicaset::is_namespace_terminating;
 use change_cache::{Extent, Known, Sources};
 use endpoints::{Selectors, Wanted};
@@ -203,7 +205,7 @@ impl Controller for EndpointSliceController {
         };
         let why = &status.message;
         let message = format!("Error updating Endpoint Slices for Service {key}: {why}");
-        let event = Said::warning(progress.service, FAILED_TO_UPDATE, message);
+        let event = PendingEvent::warning(progress.service, FAILED_TO_UPDATE, message);
         Plan::retry().saying(vec![event])
     }
 }

@@ -13,7 +13,7 @@ use crate::api::service_traffic::Hints;
 use crate::api::{EndpointSlice, Kind, Node, ObjectReference, Service, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
 
-use super::super::reconcile::{Said, View};
+use super::super::reconcile::{PendingEvent, View};
 use super::reconciler::Changes;
 
 /// Nodes with one of these labels do not count: they are there for the cluster itself.
@@ -34,14 +34,17 @@ pub(super) fn hint(
     service: &Service,
     (existing, changes): (&[Arc<EndpointSlice>], &mut Changes),
     is_shared_out: &mut bool,
-) -> Vec<Said> {
+) -> Vec<PendingEvent> {
     let about = || ObjectReference::to(Kind::Service, &service.metadata);
     let of = |message: &str| format!("{message}, addressType: IPv4");
     let before = *is_shared_out;
     if !service.shares_out_by_zone() {
         *is_shared_out = false;
         let message = of("Topology Aware Hints has been disabled");
-        return before.then(|| Said::warning(about(), DISABLED, message)).into_iter().collect();
+        return before
+            .then(|| PendingEvent::warning(about(), DISABLED, message))
+            .into_iter()
+            .collect();
     }
     let cpu = cpu_by_zone(view.caches.all::<Node>().iter());
     let outcome = share_out(changes, existing, cpu.as_ref());
@@ -49,9 +52,13 @@ pub(super) fn hint(
     match outcome {
         Ok(()) if before => Vec::new(),
         Ok(()) => {
-            vec![Said::normal(about(), ENABLED, of("Topology Aware Hints has been enabled"))]
+            vec![PendingEvent::normal(
+                about(),
+                ENABLED,
+                of("Topology Aware Hints has been enabled"),
+            )]
         }
-        Err(why) => vec![Said::warning(about(), DISABLED, of(&why))],
+        Err(why) => vec![PendingEvent::warning(about(), DISABLED, of(&why))],
     }
 }
 

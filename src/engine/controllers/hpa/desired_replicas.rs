@@ -10,7 +10,7 @@ use crate::api::conditions::{Condition, ConditionStatus};
 use crate::api::{HorizontalPodAutoscaler, Kind, ObjectKey, ObjectReference, Str, Time};
 use crate::wire::metrics::Usage;
 
-use super::super::reconcile::Said;
+use super::super::reconcile::PendingEvent;
 use super::behavior::{Directions, Limited, Range, ScaleEvents, limit, limit_plainly};
 use super::custom_metrics;
 use super::replica_calculator::Scene;
@@ -41,7 +41,7 @@ pub struct Draft {
     /// The autoscaler with its new status.
     pub scaler: HorizontalPodAutoscaler,
     /// What is told.
-    pub events: Vec<Said>,
+    pub events: Vec<PendingEvent>,
     /// How many replicas the target is to have at present.
     pub current: i32,
     /// How many it should have.
@@ -106,13 +106,13 @@ impl Draft {
     /// Tells something good about the autoscaler.
     pub fn tell(&mut self, reason: Str, message: impl Into<Str>) {
         let about = ObjectReference::to(Kind::HorizontalPodAutoscaler, &self.scaler.metadata);
-        self.events.push(Said::normal(about, reason, message));
+        self.events.push(PendingEvent::normal(about, reason, message));
     }
 
     /// Tells something worrying about the autoscaler.
     pub fn warn(&mut self, reason: Str, message: impl Into<Str>) {
         let about = ObjectReference::to(Kind::HorizontalPodAutoscaler, &self.scaler.metadata);
-        self.events.push(Said::warning(about, reason, message));
+        self.events.push(PendingEvent::warning(about, reason, message));
     }
 }
 

@@ -97,7 +97,7 @@ enum Asking {
 
 /// What the call under way is for.
 #[derive(Clone, Debug)]
-pub enum Doing {
+pub enum Phase {
     /// The target gets another number.
     Scale(Box<Draft>),
     /// The status is written.
@@ -106,7 +106,7 @@ pub enum Doing {
 
 impl Controller for HorizontalPodAutoscalerController {
     type Key = ObjectKey;
-    type Progress = Doing;
+    type Progress = Phase;
 
     const NAME: &'static str = "horizontal-pod-autoscaler-controller";
     const ACCOUNT: &'static str = "horizontal-pod-autoscaler";
@@ -142,7 +142,7 @@ impl Controller for HorizontalPodAutoscalerController {
         scale.map_or(0, count)
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Doing> {
+    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Phase> {
         let Some(scaler) = view.caches.get::<HorizontalPodAutoscaler>(key) else {
             return Plan::done();
         };
@@ -208,10 +208,10 @@ impl Controller for HorizontalPodAutoscalerController {
         &mut self,
         view: &View<'_>,
         key: &ObjectKey,
-        progress: Doing,
+        progress: Phase,
         answers: Vec<Answer>,
-    ) -> Plan<Doing> {
-        let Doing::Scale(mut draft) = progress else {
+    ) -> Plan<Phase> {
+        let Phase::Scale(mut draft) = progress else {
             return Plan::done_until(view.config.hpa.sync_period);
         };
         let reason = draft.rescale.clone().unwrap_or_default();
@@ -266,7 +266,7 @@ impl Controller for HorizontalPodAutoscalerController {
 impl HorizontalPodAutoscalerController {
     /// Asks what the target's pods use. The answer brings the key back; if none comes, the end of
     /// the period does.
-    fn ask(&mut self, view: &View<'_>, key: &ObjectKey, pods: &[Arc<Pod>]) -> Plan<Doing> {
+    fn ask(&mut self, view: &View<'_>, key: &ObjectKey, pods: &[Arc<Pod>]) -> Plan<Phase> {
         self.asked += 1;
         let place = |pod: &Arc<Pod>| PodPlace { pod: pod.key(), node: pod.spec.node_name.clone() };
         let placed = pods.iter().filter(|pod| !pod.spec.node_name.is_empty());
@@ -297,7 +297,7 @@ impl HorizontalPodAutoscalerController {
 }
 
 /// The target cannot be found, or not be scaled.
-fn no_scale(view: &View<'_>, scaler: &Arc<HorizontalPodAutoscaler>, why: &str) -> Plan<Doing> {
+fn no_scale(view: &View<'_>, scaler: &Arc<HorizontalPodAutoscaler>, why: &str) -> Plan<Phase> {
     let mut draft = Draft::new(scaler, scaler.status.current_replicas);
     draft.desired = scaler.status.desired_replicas;
     let reason = arcstr::literal!("FailedGetScale");
@@ -313,7 +313,7 @@ fn act(
     key: &ObjectKey,
     scaler: &Arc<HorizontalPodAutoscaler>,
     mut draft: Draft,
-) -> Plan<Doing> {
+) -> Plan<Phase> {
     if draft.rescale.is_none() || draft.desired == draft.current {
         return report(view, scaler, draft);
     }
@@ -322,11 +322,11 @@ fn act(
     let patch = Box::new(Patch::Scale(draft.desired));
     let call = ApiCall::Patch { kind: target.kind, key: target_key, patch };
     let events = std::mem::take(&mut draft.events);
-    Plan::then(vec![call], Doing::Scale(Box::new(draft))).saying(events)
+    Plan::then(vec![call], Phase::Scale(Box::new(draft))).saying(events)
 }
 
 /// Writes the status, if it changed; the next look is a period later.
-fn report(view: &View<'_>, scaler: &Arc<HorizontalPodAutoscaler>, mut draft: Draft) -> Plan<Doing> {
+fn report(view: &View<'_>, scaler: &Arc<HorizontalPodAutoscaler>, mut draft: Draft) -> Plan<Phase> {
     let events = std::mem::take(&mut draft.events);
     draft.scaler.status.current_replicas = draft.current;
     draft.scaler.status.desired_replicas = draft.desired;
@@ -337,7 +337,7 @@ fn report(view: &View<'_>, scaler: &Arc<HorizontalPodAutoscaler>, mut draft: Dra
     // The version is that of the newest known state, so that an outdated look does not win.
     let object = Arc::new(draft.scaler).into_object();
     let call = ApiCall::Update { object, part: Part::Status };
-    Plan::then(vec![call], Doing::Report).saying(events)
+    Plan::then(vec![call], Phase::Report).saying(events)
 }
 
 #[cfg(test)]

@@ -43,7 +43,7 @@ use super::pod_control::{matters, owner_of};
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 use plan::is_tracked;
-pub use sync::Look;
+pub use sync::SyncState;
 use sync::{Memory, free};
 
 /// Changes of pods are gathered for so long before their Job is looked at.
@@ -72,7 +72,7 @@ pub struct JobController {
 
 impl Controller for JobController {
     type Key = Key;
-    type Progress = Box<Look>;
+    type Progress = Box<SyncState>;
 
     const NAME: &'static str = "job-controller";
     const KINDS: &'static [Kind] = &[Kind::Job, Kind::Pod];
@@ -104,7 +104,7 @@ impl Controller for JobController {
         job.map_or(0, |job| view.caches.count_controlled_by::<Pod>(job.metadata.uid))
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &Key) -> Plan<Box<Look>> {
+    fn reconcile(&mut self, view: &View<'_>, key: &Key) -> Plan<Box<SyncState>> {
         let key = match key {
             Key::Job(key) => key,
             Key::Orphan(key) => return orphan(view, key),
@@ -120,16 +120,16 @@ impl Controller for JobController {
             self.memory.failures.remove(key);
             return Plan::done();
         }
-        Look::begin(view, &mut self.memory, job)
+        SyncState::begin(view, &mut self.memory, job)
     }
 
     fn resume(
         &mut self,
         view: &View<'_>,
         _key: &Key,
-        look: Box<Look>,
+        look: Box<SyncState>,
         answers: Vec<Answer>,
-    ) -> Plan<Box<Look>> {
+    ) -> Plan<Box<SyncState>> {
         look.answered(view, &mut self.memory, &answers)
     }
 }
@@ -193,7 +193,7 @@ fn job_changed(
 }
 
 /// Takes the finalizer off a pod that no Job waits for.
-fn orphan(view: &View<'_>, key: &ObjectKey) -> Plan<Box<Look>> {
+fn orphan(view: &View<'_>, key: &ObjectKey) -> Plan<Box<SyncState>> {
     let Some(pod) = view.caches.get::<Pod>(key).filter(|pod| is_tracked(pod)) else {
         return Plan::done();
     };

@@ -1,6 +1,6 @@
 //! Plans a Job sync as a pure function of the cached state, in four steps: the work to do
-//! ([`Course::begin`]), its results ([`Course::worked`]), the pods to count ([`Course::count`]),
-//! and whether the Job is finished ([`Course::counted`]).
+//! ([`SyncPlan::begin`]), its results ([`SyncPlan::worked`]), the pods to count ([`SyncPlan::count`]),
+//! and whether the Job is finished ([`SyncPlan::counted`]).
 //!
 //! Every pod carries a finalizer until its end stands in the Job's status, so that no end is lost or
 //! counted twice, whoever deletes the pod.
@@ -21,6 +21,9 @@ use super::backoff::{self, Failures};
 use super::backoff_per_index;
 use super::indexes::{self, Indexes, valid_index};
 use super::policy::{self, is_failed, judge};
+
+#[doc(hidden)]
+pub use crate::aliases::controllers_job_plan::*;
 
 /// Most pods that one look makes or deletes.
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `MaxPodCreateDeletePerSync`.
@@ -71,7 +74,7 @@ pub struct Outcome {
 
 /// A Job on its way through one look.
 #[derive(Clone, Debug)]
-pub struct Course {
+pub struct SyncPlan {
     /// The Job; its status changes from step to step.
     pub job: Job,
     /// Failures since the last success, with those of this look.
@@ -136,11 +139,11 @@ fn active_pods(pods: &[Arc<Pod>]) -> Vec<Arc<Pod>> {
     pods.iter().filter(|pod| is_active(pod)).cloned().collect()
 }
 
-impl Course {
+impl SyncPlan {
     /// Looks at the Job and its pods: what is to be done?
     #[must_use]
-    pub fn begin(known: Known<'_>) -> (Course, Work) {
-        let mut course = Course::survey(known);
+    pub fn begin(known: Known<'_>) -> (SyncPlan, Work) {
+        let mut course = SyncPlan::survey(known);
         course.judge_failure();
         course.judge_indexes();
         let active = active_pods(&course.pods);
@@ -156,7 +159,7 @@ impl Course {
     }
 
     /// Counts what there is.
-    fn survey(known: Known<'_>) -> Course {
+    fn survey(known: Known<'_>) -> SyncPlan {
         let Known { job, pods, handled, seen, failures, now } = known;
         let mut job = job.clone();
         let uncounted = job.status.uncounted_terminated_pods.get_or_insert_default().clone();
@@ -180,7 +183,7 @@ impl Course {
         let number = |count: usize| i32::try_from(count).unwrap_or(i32::MAX);
         let going = |pod: &&Arc<Pod>| pod.metadata.is_terminating() && !pod.is_terminal();
         let active = || pods.iter().filter(|pod| is_active(pod));
-        Course {
+        SyncPlan {
             failures: failures.after(&well, &badly),
             after: None,
             replaced: OrderedMap::new(),

@@ -11,14 +11,14 @@ use crate::api::{Pod, PodPhase, Uid};
 use crate::kernel::OrderedSet;
 
 use super::indexes::{index_of, valid_index};
-use super::plan::{Course, Word, condition, ensure, is_tracked};
+use super::plan::{SyncPlan, Word, condition, ensure, is_tracked};
 use super::policy::{is_failed, judge};
 
 /// Most pods whose end one look counts.
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `MaxUncountedPods`.
 const UNCOUNTED_MAX: usize = 500;
 
-impl Course {
+impl SyncPlan {
     /// Writes the pods that have ended into the status; those whose finalizer goes next.
     pub fn count(&mut self) -> Vec<Arc<Pod>> {
         let status = &mut self.job.status;

@@ -1,4 +1,4 @@
-//! The state machine of one Job sync: the API calls around [`Course`].
+//! The state machine of one Job sync: the API calls around [`SyncPlan`].
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -12,7 +12,7 @@ use super::super::expectations::Expectations;
 use super::super::pod_control::{Claimed, Claiming, creations, deletions};
 use super::super::reconcile::{Answer, Next, Plan, View, Voice, answered_object, is_failure};
 use super::backoff::Failures;
-use super::plan::{Course, FINALIZER, Known, Outcome, Word, Work, is_tracked};
+use super::plan::{FINALIZER, Known, Outcome, SyncPlan, Word, Work, is_tracked};
 use super::pods;
 
 /// What the controller remembers between two looks.
@@ -43,9 +43,9 @@ impl Memory {
 
 /// One look at a Job.
 #[derive(Clone, Debug)]
-pub struct Look {
+pub struct SyncState {
     job: Arc<Job>,
-    course: Option<Course>,
+    course: Option<SyncPlan>,
     work: Work,
     outcome: Outcome,
     /// Pods to make later.
@@ -57,11 +57,11 @@ pub struct Look {
     stuck: bool,
     failed: bool,
     voice: Voice,
-    doing: Doing,
+    doing: Phase,
 }
 
 #[derive(Clone, Debug)]
-enum Doing {
+enum Phase {
     Claim(Claiming<Pod>),
     Create,
     /// Pods that are too many lose their finalizer first.
@@ -74,11 +74,11 @@ enum Doing {
     Finish(Vec<Word>),
 }
 
-type Step = Plan<Box<Look>>;
+type Step = Plan<Box<SyncState>>;
 
-impl Look {
+impl SyncState {
     pub(super) fn begin(view: &View<'_>, memory: &mut Memory, job: &Arc<Job>) -> Step {
-        let look = Box::new(Look {
+        let look = Box::new(SyncState {
             job: job.clone(),
             course: None,
             work: Work::Nothing,
@@ -90,7 +90,7 @@ impl Look {
             stuck: false,
             failed: false,
             voice: Voice::about(Kind::Job, &job.metadata),
-            doing: Doing::Flush,
+            doing: Phase::Flush,
         });
         let meta = &job.metadata;
         let selector = job.spec.selector.clone().unwrap_or_default();
@@ -102,7 +102,7 @@ impl Look {
         look.claimed(view, memory, claimed)
     }
 
-    fn ask(mut self: Box<Self>, calls: Vec<ApiCall>, doing: Doing) -> Step {
+    fn ask(mut self: Box<Self>, calls: Vec<ApiCall>, doing: Phase) -> Step {
         self.doing = doing;
         let said = self.voice.take();
         Plan::then(calls, self).saying(said)
@@ -114,18 +114,18 @@ impl Look {
         memory: &mut Memory,
         answers: &[Answer],
     ) -> Step {
-        match std::mem::replace(&mut self.doing, Doing::Flush) {
-            Doing::Claim(claiming) => {
+        match std::mem::replace(&mut self.doing, Phase::Flush) {
+            Phase::Claim(claiming) => {
                 let job = self.job.clone();
                 let claimed = claiming.answered((Kind::Job, &job.metadata), answers);
                 self.claimed(view, memory, claimed)
             }
-            Doing::Create => self.created(memory, answers),
-            Doing::Free => self.freed(memory, answers),
-            Doing::Delete => self.deleted(memory, answers),
-            Doing::Flush => self.flushed(memory, answers),
-            Doing::Release => self.releases_done(memory, answers),
-            Doing::Finish(words) => self.finished(words, answers),
+            Phase::Create => self.created(memory, answers),
+            Phase::Free => self.freed(memory, answers),
+            Phase::Delete => self.deleted(memory, answers),
+            Phase::Flush => self.flushed(memory, answers),
+            Phase::Release => self.releases_done(memory, answers),
+            Phase::Finish(words) => self.finished(words, answers),
         }
     }
 
@@ -137,12 +137,12 @@ impl Look {
     ) -> Step {
         let pods = match of {
             Claimed::Failed => return Plan::retry(),
-            Claimed::Asks(calls, claiming) => return self.ask(calls, Doing::Claim(claiming)),
+            Claimed::Asks(calls, claiming) => return self.ask(calls, Phase::Claim(claiming)),
             Claimed::Owned(pods) => pods,
         };
         let key = self.job.key();
         let handled = memory.handled.get(&key).cloned().unwrap_or_default();
-        let (course, work) = Course::begin(Known {
+        let (course, work) = SyncPlan::begin(Known {
             job: &self.job,
             pods: &pods,
             handled: &handled,
@@ -166,7 +166,7 @@ impl Look {
                 return if calls.is_empty() {
                     self.delete(memory)
                 } else {
-                    self.ask(calls, Doing::Free)
+                    self.ask(calls, Phase::Free)
                 };
             }
             Work::Grow(indexes) => {
@@ -192,7 +192,7 @@ impl Look {
         self.batch = count * 2;
         let calls = self.create.drain(..count).map(|pod| ApiCall::Create { object: pod.into() });
         let calls = calls.collect();
-        self.ask(calls, Doing::Create)
+        self.ask(calls, Phase::Create)
     }
 
     fn created(mut self: Box<Self>, memory: &mut Memory, answers: &[Answer]) -> Step {
@@ -232,7 +232,7 @@ impl Look {
             ApiCall::Delete { kind, key, options: DeleteOptions::default() }
         };
         let calls: Vec<ApiCall> = pods.iter().map(delete).collect();
-        if calls.is_empty() { self.worked(memory) } else { self.ask(calls, Doing::Delete) }
+        if calls.is_empty() { self.worked(memory) } else { self.ask(calls, Phase::Delete) }
     }
 
     fn deleted(mut self: Box<Self>, memory: &mut Memory, answers: &[Answer]) -> Step {
@@ -254,7 +254,7 @@ impl Look {
         self.release = course.count();
         word.into_iter().for_each(|word| self.tell(word));
         match self.write() {
-            Some(call) => self.ask(vec![call], Doing::Flush),
+            Some(call) => self.ask(vec![call], Phase::Flush),
             None => self.release(memory),
         }
     }
@@ -293,7 +293,7 @@ impl Look {
         let uids = self.release.iter().map(|pod| pod.metadata.uid);
         memory.handled.entry(key).or_default().extend(uids);
         let calls = self.release.iter().map(free).collect();
-        self.ask(calls, Doing::Release)
+        self.ask(calls, Phase::Release)
     }
 
     fn releases_done(mut self: Box<Self>, memory: &mut Memory, answers: &[Answer]) -> Step {
@@ -317,7 +317,7 @@ impl Look {
         let Some(course) = &mut self.course else { return Plan::retry() };
         let words = if self.stuck { Vec::new() } else { course.counted(&released) };
         match self.write() {
-            Some(call) => self.ask(vec![call], Doing::Finish(words)),
+            Some(call) => self.ask(vec![call], Phase::Finish(words)),
             None => self.end(),
         }
     }

@@ -45,6 +45,9 @@ use taints::NoExecute;
 use updates::{mark, pod_not_ready};
 use zone::{Count, Turn, Zone, Zones};
 
+#[doc(hidden)]
+pub use crate::aliases::controllers_node_lifecycle::*;
+
 /// How many keys are worked on at once.
 /// Source: kubernetes/kubernetes:pkg/controller/nodelifecycle/node_lifecycle_controller.go
 /// `scheduler.UpdateWorkerSize`.
@@ -95,7 +98,7 @@ pub enum Key {
 
 /// What the calls under way are for.
 #[derive(Clone, Debug)]
-pub enum Doing {
+pub enum Phase {
     /// The node's conditions are written; before, its Ready condition was this.
     Write(ConditionStatus),
     /// These pods are marked as not ready.
@@ -111,7 +114,7 @@ pub enum Doing {
 
 impl Controller for NodeLifecycleController {
     type Key = Key;
-    type Progress = Doing;
+    type Progress = Phase;
 
     const NAME: &'static str = "node-lifecycle-controller";
     const ACCOUNT: &'static str = "node-controller";
@@ -166,7 +169,7 @@ impl Controller for NodeLifecycleController {
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &Key) -> Plan<Doing> {
+    fn reconcile(&mut self, view: &View<'_>, key: &Key) -> Plan<Phase> {
         match key {
             Key::Health(name) => self.check(view, name),
             Key::NoSchedule(name) => match node(view, name) {
@@ -187,17 +190,17 @@ impl Controller for NodeLifecycleController {
         &mut self,
         view: &View<'_>,
         key: &Key,
-        progress: Doing,
+        progress: Phase,
         answers: Vec<Answer>,
-    ) -> Plan<Doing> {
+    ) -> Plan<Phase> {
         match (progress, key) {
-            (Doing::Write(before), Key::Health(name)) => {
+            (Phase::Write(before), Key::Health(name)) => {
                 if answers.iter().any(is_failure) {
                     return Plan::retry();
                 }
                 self.follow_up(view, name, (before, ConditionStatus::Unknown), Vec::new())
             }
-            (Doing::Mark { pods, first }, key) => {
+            (Phase::Mark { pods, first }, key) => {
                 let answers = &answers[first.min(answers.len())..];
                 if let Key::Health(name) = key
                     && let Some(known) = self.nodes.get_mut(name)
@@ -207,7 +210,7 @@ impl Controller for NodeLifecycleController {
                 let marked = pods.iter().zip(answers).filter(|(_, answer)| answer.is_ok());
                 Plan::done().saying(marked.map(|(pod, _)| pod_not_ready(pod)).collect())
             }
-            (Doing::Taint(name), Key::Turn(zone)) => {
+            (Phase::Taint(name), Key::Turn(zone)) => {
                 let Some(waiting) = self.zones.queue(zone) else { return Plan::done() };
                 if answers.iter().any(is_failure) {
                     waiting.again(name);
@@ -217,7 +220,7 @@ impl Controller for NodeLifecycleController {
                     None => Plan::done(),
                 }
             }
-            (Doing::Write(_) | Doing::Taint(_), _) => Plan::done(),
+            (Phase::Write(_) | Phase::Taint(_), _) => Plan::done(),
         }
     }
 }

@@ -6,22 +6,22 @@ use std::sync::Arc;
 use crate::api::conditions::ConditionStatus;
 use crate::api::reasons::READY;
 use crate::api::{Kind, Node, ObjectReference, Pod, Resource, Str, Time, Uid};
-use crate::controllers::reconcile::{Plan, Said, View};
+use crate::controllers::reconcile::{PendingEvent, Plan, View};
 use crate::wire::api::{ApiCall, Part, Patch};
 
 use super::taints::{self, NoExecute};
 use super::zone::{Token, Zone};
 use super::{
-    Doing, NODE_NOT_READY, NodeLifecycleController, REGISTERED_NODE, REMOVING_NODE, health, node,
+    NODE_NOT_READY, NodeLifecycleController, Phase, REGISTERED_NODE, REMOVING_NODE, health, node,
 };
 
 impl NodeLifecycleController {
     /// Does what the last look at a node asked for.
-    pub(super) fn check(&mut self, view: &View<'_>, name: &Str) -> Plan<Doing> {
+    pub(super) fn check(&mut self, view: &View<'_>, name: &Str) -> Plan<Phase> {
         let mut events = Vec::new();
         if let Some(uid) = self.gone.remove(name) {
             let message = format!("Node {name} event: Removing Node {name} from Controller");
-            events.push(Said::normal(reference(name, uid), REMOVING_NODE, message));
+            events.push(PendingEvent::normal(reference(name, uid), REMOVING_NODE, message));
         }
         let (Some(node), Some(known)) = (node(view, name), self.nodes.get_mut(name)) else {
             return Plan::done().saying(events);
@@ -33,7 +33,7 @@ impl NodeLifecycleController {
                 known.clear = !taints::cleared(node).is_empty();
                 let message = format!("Node {name} event: Registered Node {name} in Controller");
                 let about = reference(name, node.metadata.uid);
-                events.push(Said::normal(about, REGISTERED_NODE, message));
+                events.push(PendingEvent::normal(about, REGISTERED_NODE, message));
             }
         }
         let before = node.status.conditions.status(&READY).unwrap_or(ConditionStatus::Unknown);
@@ -44,7 +44,7 @@ impl NodeLifecycleController {
             silent.status.conditions = conditions;
             let write =
                 ApiCall::Update { object: Arc::new(silent).into_object(), part: Part::Status };
-            return Plan::then(vec![write], Doing::Write(before)).saying(events);
+            return Plan::then(vec![write], Phase::Write(before)).saying(events);
         }
         self.follow_up(view, name, (before, before), events)
     }
@@ -56,8 +56,8 @@ impl NodeLifecycleController {
         view: &View<'_>,
         name: &Str,
         (before, ready): (ConditionStatus, ConditionStatus),
-        mut events: Vec<Said>,
-    ) -> Plan<Doing> {
+        mut events: Vec<PendingEvent>,
+    ) -> Plan<Phase> {
         let (Some(node), Some(known)) = (node(view, name), self.nodes.get_mut(name)) else {
             return Plan::done().saying(events);
         };
@@ -74,7 +74,11 @@ impl NodeLifecycleController {
         let lost = before == ConditionStatus::True && ready != ConditionStatus::True;
         if lost {
             let message = format!("Node {name} status is now: {NODE_NOT_READY}");
-            events.push(Said::normal(reference(name, node.metadata.uid), NODE_NOT_READY, message));
+            events.push(PendingEvent::normal(
+                reference(name, node.metadata.uid),
+                NODE_NOT_READY,
+                message,
+            ));
         }
         if !lost && !known.marks_missing {
             return Plan::last(calls).saying(events);
@@ -89,7 +93,7 @@ impl NodeLifecycleController {
     }
 
     /// Lets the next node of a zone have its NoExecute taint, if there is a token.
-    pub(super) fn take_turn(&mut self, view: &View<'_>, zone: &Zone) -> Plan<Doing> {
+    pub(super) fn take_turn(&mut self, view: &View<'_>, zone: &Zone) -> Plan<Phase> {
         let Some(waiting) = self.zones.queue(zone) else { return Plan::done() };
         while let Some(name) = waiting.head().cloned() {
             match waiting.take(view.now.0) {
@@ -101,7 +105,7 @@ impl NodeLifecycleController {
             if let Some(node) = node
                 && let Some(change) = taints::turn(node, view.now)
             {
-                return Plan::then(taints::call(node, change), Doing::Taint(name));
+                return Plan::then(taints::call(node, change), Phase::Taint(name));
             }
         }
         Plan::done()
@@ -113,7 +117,7 @@ pub(super) fn reference(name: &Str, uid: Uid) -> ObjectReference {
 }
 
 /// Marks pods as not ready, besides other calls.
-pub(super) fn mark(view: &View<'_>, mut calls: Vec<ApiCall>, pods: Vec<Arc<Pod>>) -> Plan<Doing> {
+pub(super) fn mark(view: &View<'_>, mut calls: Vec<ApiCall>, pods: Vec<Arc<Pod>>) -> Plan<Phase> {
     let first = calls.len();
     let mut marked = Vec::new();
     for pod in pods {
@@ -123,10 +127,10 @@ pub(super) fn mark(view: &View<'_>, mut calls: Vec<ApiCall>, pods: Vec<Arc<Pod>>
             marked.push(pod);
         }
     }
-    Plan::then(calls, Doing::Mark { pods: marked, first })
+    Plan::then(calls, Phase::Mark { pods: marked, first })
 }
 
-pub(super) fn pod_not_ready(pod: &Arc<Pod>) -> Said {
+pub(super) fn pod_not_ready(pod: &Arc<Pod>) -> PendingEvent {
     let about = ObjectReference::to(Kind::Pod, &pod.metadata);
-    Said::warning(about, NODE_NOT_READY, arcstr::literal!("Node is not ready"))
+    PendingEvent::warning(about, NODE_NOT_READY, arcstr::literal!("Node is not ready"))
 }

@@ -15,7 +15,7 @@ use super::super::controller_ref::owner_reference;
 use super::super::pod_control::{creations, deletions};
 use super::super::reconcile::{Answer, Plan, View, Voice};
 use super::deletion_order::{Ranking, pods_to_delete};
-use super::{Doing, Look, ReplicaSetController, Replicated};
+use super::{Phase, ReplicaSetController, Replicated, SyncState};
 
 /// Most pods that one look makes or deletes.
 /// Source: kubernetes/kubernetes:pkg/controller/replicaset/replica_set.go `BurstReplicas`.
@@ -35,7 +35,7 @@ pub(super) struct Batch {
 
 impl<O: Replicated> ReplicaSetController<O> {
     /// Makes or deletes what differs; then the status.
-    pub(super) fn manage(&mut self, view: &View<'_>, look: Look) -> Plan<Look> {
+    pub(super) fn manage(&mut self, view: &View<'_>, look: SyncState) -> Plan<SyncState> {
         let have = look.pods.counts(&look.rs, view.now).replicas;
         let have = usize::try_from(have).unwrap_or(0);
         let want = usize::try_from(look.rs.spec.replicas).unwrap_or(0);
@@ -53,9 +53,9 @@ impl<O: Replicated> ReplicaSetController<O> {
         }
     }
 
-    fn create(mut look: Look, batch: Batch) -> Plan<Look> {
+    fn create(mut look: SyncState, batch: Batch) -> Plan<SyncState> {
         let call = ApiCall::Create { object: pod_from_template(O::KIND, &look.rs).into() };
-        look.doing = Doing::Create(batch);
+        look.doing = Phase::Create(batch);
         Plan::then(vec![call; batch.size], look)
     }
 
@@ -63,9 +63,9 @@ impl<O: Replicated> ReplicaSetController<O> {
         &mut self,
         view: &View<'_>,
         key: &ObjectKey,
-        (mut look, batch): (Look, Batch),
+        (mut look, batch): (SyncState, Batch),
         answers: Vec<Answer>,
-    ) -> Plan<Look> {
+    ) -> Plan<SyncState> {
         let mut voice = Voice::about(O::KIND, &look.rs.metadata);
         let refused = creations(&mut voice, &answers);
         look.failed(&refused);
@@ -81,7 +81,7 @@ impl<O: Replicated> ReplicaSetController<O> {
         Self::create(look, Batch { size, left: batch.left - size }).saying(voice.said)
     }
 
-    fn delete(&mut self, view: &View<'_>, mut look: Look, count: usize) -> Plan<Look> {
+    fn delete(&mut self, view: &View<'_>, mut look: SyncState, count: usize) -> Plan<SyncState> {
         let ranking = Ranking::at(view.now);
         let related = related_sets(view, &look.rs);
         let related =
@@ -95,7 +95,7 @@ impl<O: Replicated> ReplicaSetController<O> {
             options: DeleteOptions::default(),
         };
         let calls = pods.iter().map(delete).collect();
-        look.doing = Doing::Delete(pods);
+        look.doing = Phase::Delete(pods);
         Plan::then(calls, look)
     }
 
@@ -103,9 +103,9 @@ impl<O: Replicated> ReplicaSetController<O> {
         &mut self,
         view: &View<'_>,
         key: &ObjectKey,
-        (mut look, pods): (Look, Vec<Arc<Pod>>),
+        (mut look, pods): (SyncState, Vec<Arc<Pod>>),
         answers: Vec<Answer>,
-    ) -> Plan<Look> {
+    ) -> Plan<SyncState> {
         let mut voice = Voice::about(O::KIND, &look.rs.metadata);
         let expectations = (&mut self.expectations, key);
         look.failed(&deletions(&mut voice, expectations, &pods, &answers));
@@ -113,7 +113,7 @@ impl<O: Replicated> ReplicaSetController<O> {
     }
 }
 
-impl Look {
+impl SyncState {
     /// Keeps the first refusal: the status tells it.
     fn failed(&mut self, refused: &[&Status]) {
         if let Some(first) = refused.first() {

@@ -56,7 +56,7 @@ pub struct ReplicaSetController<O = ReplicaSet> {
 
 /// One look at a ReplicaSet.
 #[derive(Clone, Debug)]
-pub struct Look {
+pub struct SyncState {
     rs: Arc<ReplicaSet>,
     /// Its active pods.
     pods: Pods,
@@ -64,7 +64,7 @@ pub struct Look {
     may_manage: bool,
     /// What went wrong with making or deleting pods.
     failure: Option<Str>,
-    doing: Doing,
+    doing: Phase,
 }
 
 /// The active pods of a ReplicaSet, as far as a look needs them.
@@ -94,7 +94,7 @@ impl Pods {
 
 /// What the calls under way are for.
 #[derive(Clone, Debug)]
-enum Doing {
+enum Phase {
     /// The owner is read afresh.
     Recheck(Claims<Pod>),
     /// Pods are adopted and released.
@@ -111,7 +111,7 @@ enum Doing {
 
 impl<O: Replicated> Controller for ReplicaSetController<O> {
     type Key = ObjectKey;
-    type Progress = Look;
+    type Progress = SyncState;
 
     const NAME: &'static str = O::CONTROLLER;
     const ACCOUNT: &'static str = O::EVENT_SOURCE;
@@ -143,7 +143,7 @@ impl<O: Replicated> Controller for ReplicaSetController<O> {
         rs.map_or(0, |rs| view.caches.count_controlled_by::<Pod>(rs.meta().uid))
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Look> {
+    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<SyncState> {
         let Some(rs) = view.caches.get::<O>(key).map(O::as_set) else {
             self.expectations.forget(key);
             return Plan::done();
@@ -151,7 +151,8 @@ impl<O: Replicated> Controller for ReplicaSetController<O> {
         let may_manage =
             self.expectations.satisfied(key, view.now) && !rs.metadata.is_terminating();
         let pods = Pods::Listed(Vec::new());
-        let mut look = Look { rs, pods, may_manage, failure: None, doing: Doing::Report(false) };
+        let mut look =
+            SyncState { rs, pods, may_manage, failure: None, doing: Phase::Report(false) };
         if let Some(counts) = counts_suffice(view, &look) {
             look.pods = Pods::Counted(counts);
             return self.manage(view, look);
@@ -167,24 +168,24 @@ impl<O: Replicated> Controller for ReplicaSetController<O> {
         &mut self,
         view: &View<'_>,
         key: &ObjectKey,
-        mut look: Look,
+        mut look: SyncState,
         answers: Vec<Answer>,
-    ) -> Plan<Look> {
-        match std::mem::replace(&mut look.doing, Doing::Reread) {
-            Doing::Recheck(claims) => {
+    ) -> Plan<SyncState> {
+        match std::mem::replace(&mut look.doing, Phase::Reread) {
+            Phase::Recheck(claims) => {
                 let fresh = answers.first();
                 if !fresh.is_some_and(|fresh| Claims::<Pod>::may_adopt(&look.rs.metadata, fresh)) {
                     return Plan::retry();
                 }
                 let calls = claims.patches(O::KIND, &look.rs.metadata);
-                look.doing = Doing::Claim(claims);
+                look.doing = Phase::Claim(claims);
                 Plan::then(calls, look)
             }
-            Doing::Claim(claims) => self.claimed(view, look, claims, &answers),
-            Doing::Create(batch) => self.created(view, key, (look, batch), answers),
-            Doing::Delete(pods) => self.deleted(view, key, (look, pods), answers),
-            Doing::Report(again) => Self::reported(view, look, again, &answers),
-            Doing::Reread => Self::reread(view, look, &answers),
+            Phase::Claim(claims) => self.claimed(view, look, claims, &answers),
+            Phase::Create(batch) => self.created(view, key, (look, batch), answers),
+            Phase::Delete(pods) => self.deleted(view, key, (look, pods), answers),
+            Phase::Report(again) => Self::reported(view, look, again, &answers),
+            Phase::Reread => Self::reread(view, look, &answers),
         }
     }
 }
@@ -241,7 +242,12 @@ impl<O: Replicated> ReplicaSetController<O> {
     }
 
     /// Adopts and releases, or goes on at once when there is nothing of that.
-    fn claim(&mut self, view: &View<'_>, mut look: Look, claims: Claims<Pod>) -> Plan<Look> {
+    fn claim(
+        &mut self,
+        view: &View<'_>,
+        mut look: SyncState,
+        claims: Claims<Pod>,
+    ) -> Plan<SyncState> {
         if claims.is_settled() {
             look.pods = Pods::Listed(claims.owned);
             return self.manage(view, look);
@@ -249,12 +255,12 @@ impl<O: Replicated> ReplicaSetController<O> {
         let owner = &look.rs.metadata;
         match claims.recheck(O::KIND, owner) {
             Some(call) => {
-                look.doing = Doing::Recheck(claims);
+                look.doing = Phase::Recheck(claims);
                 Plan::then(vec![call], look)
             }
             None => {
                 let calls = claims.patches(O::KIND, owner);
-                look.doing = Doing::Claim(claims);
+                look.doing = Phase::Claim(claims);
                 Plan::then(calls, look)
             }
         }
@@ -263,10 +269,10 @@ impl<O: Replicated> ReplicaSetController<O> {
     fn claimed(
         &mut self,
         view: &View<'_>,
-        mut look: Look,
+        mut look: SyncState,
         claims: Claims<Pod>,
         answers: &[Answer],
-    ) -> Plan<Look> {
+    ) -> Plan<SyncState> {
         if answers.iter().any(is_failure) {
             return Plan::retry();
         }
@@ -278,7 +284,7 @@ impl<O: Replicated> ReplicaSetController<O> {
     }
 
     /// Writes the status if it says something new.
-    fn report(view: &View<'_>, mut look: Look, again: bool) -> Plan<Look> {
+    fn report(view: &View<'_>, mut look: SyncState, again: bool) -> Plan<SyncState> {
         let counts = look.pods.counts(&look.rs, view.now);
         let status = status::calculate(&look.rs, counts, look.failure.clone(), view.now);
         if status == look.rs.status {
@@ -286,12 +292,17 @@ impl<O: Replicated> ReplicaSetController<O> {
         }
         let mut rs = ReplicaSet::clone(&look.rs);
         rs.status = status;
-        look.doing = Doing::Report(again);
+        look.doing = Phase::Report(again);
         let call = ApiCall::Update { object: O::of_set(rs), part: Part::Status };
         Plan::then(vec![call], look)
     }
 
-    fn reported(view: &View<'_>, mut look: Look, again: bool, answers: &[Answer]) -> Plan<Look> {
+    fn reported(
+        view: &View<'_>,
+        mut look: SyncState,
+        again: bool,
+        answers: &[Answer],
+    ) -> Plan<SyncState> {
         if answers.iter().all(Result::is_ok) {
             return Self::finish(view, &look);
         }
@@ -299,11 +310,11 @@ impl<O: Replicated> ReplicaSetController<O> {
             return Plan::retry();
         }
         let call = ApiCall::Get { kind: O::KIND, key: look.rs.key() };
-        look.doing = Doing::Reread;
+        look.doing = Phase::Reread;
         Plan::then(vec![call], look)
     }
 
-    fn reread(view: &View<'_>, mut look: Look, answers: &[Answer]) -> Plan<Look> {
+    fn reread(view: &View<'_>, mut look: SyncState, answers: &[Answer]) -> Plan<SyncState> {
         let fresh =
             answers.first().and_then(answered_object).and_then(Object::as_kind::<O>).map(O::as_set);
         let Some(fresh) = fresh.filter(|rs| rs.metadata.uid == look.rs.metadata.uid) else {
@@ -317,7 +328,7 @@ impl<O: Replicated> ReplicaSetController<O> {
     }
 
     /// Fails if pods could not be made; else comes back when a ready pod becomes available.
-    fn finish(view: &View<'_>, look: &Look) -> Plan<Look> {
+    fn finish(view: &View<'_>, look: &SyncState) -> Plan<SyncState> {
         if look.failure.is_some() {
             return Plan::retry();
         }
@@ -332,7 +343,7 @@ impl<O: Replicated> ReplicaSetController<O> {
 
 /// The counts that the caches keep, if a look needs no more: every pod is selected, no orphan is to
 /// be adopted, and none is too many.
-fn counts_suffice(view: &View<'_>, look: &Look) -> Option<Counts> {
+fn counts_suffice(view: &View<'_>, look: &SyncState) -> Option<Counts> {
     let (meta, spec) = (&look.rs.metadata, &look.rs.spec);
     let counts = Counts::kept(&look.rs, view.caches.pod_counts(meta.uid))?;
     let adopts = |pod: &Arc<Pod>| is_active(pod) && spec.selector.matches(&pod.metadata.labels);

@@ -34,7 +34,7 @@ use super::informers::Change;
 use super::pod_control::{concerned, matters};
 use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
-pub use sync::{Look, superfluous};
+pub use sync::{SyncState, superfluous};
 
 /// The StatefulSet controller.
 #[derive(Clone, Debug)]
@@ -42,7 +42,7 @@ pub struct StatefulSetController;
 
 impl Controller for StatefulSetController {
     type Key = ObjectKey;
-    type Progress = Box<Look>;
+    type Progress = Box<SyncState>;
 
     const NAME: &'static str = "statefulset-controller";
     const KINDS: &'static [Kind] = &[Kind::StatefulSet, Kind::Pod, Kind::PersistentVolumeClaim];
@@ -87,9 +87,9 @@ impl Controller for StatefulSetController {
         set.map_or(0, |set| view.caches.count_controlled_by::<Pod>(set.metadata.uid))
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Box<Look>> {
+    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Box<SyncState>> {
         match view.caches.get::<StatefulSet>(key) {
-            Some(set) => Look::begin(view, set),
+            Some(set) => SyncState::begin(view, set),
             None => Plan::done(),
         }
     }
@@ -98,9 +98,9 @@ impl Controller for StatefulSetController {
         &mut self,
         view: &View<'_>,
         _key: &ObjectKey,
-        look: Box<Look>,
+        look: Box<SyncState>,
         answers: Vec<Answer>,
-    ) -> Plan<Box<Look>> {
+    ) -> Plan<Box<SyncState>> {
         look.answered(view, answers)
     }
 }

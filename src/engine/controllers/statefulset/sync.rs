@@ -25,7 +25,7 @@ use super::status;
 
 /// One look at a StatefulSet.
 #[derive(Clone, Debug)]
-pub struct Look {
+pub struct SyncState {
     set: Arc<StatefulSet>,
     pods: Vec<Arc<Pod>>,
     /// The history, the oldest first.
@@ -41,12 +41,12 @@ pub struct Look {
     replaced: i32,
     failed: bool,
     voice: Voice,
-    doing: Doing,
+    doing: Phase,
 }
 
 /// What the calls under way are for.
 #[derive(Clone, Debug)]
-enum Doing {
+enum Phase {
     Pods(Claiming<Pod>),
     Revisions(Search),
     /// Claims for these deeds are made.
@@ -60,9 +60,9 @@ enum Doing {
     Nothing,
 }
 
-impl Look {
-    pub(super) fn begin(view: &View<'_>, set: &Arc<StatefulSet>) -> Plan<Box<Look>> {
-        let look = Box::new(Look {
+impl SyncState {
+    pub(super) fn begin(view: &View<'_>, set: &Arc<StatefulSet>) -> Plan<Box<SyncState>> {
+        let look = Box::new(SyncState {
             set: set.clone(),
             pods: Vec::new(),
             revisions: Vec::new(),
@@ -73,7 +73,7 @@ impl Look {
             replaced: 0,
             failed: false,
             voice: Voice::about(Kind::StatefulSet, &set.metadata),
-            doing: Doing::Nothing,
+            doing: Phase::Nothing,
         });
         let meta = &set.metadata;
         let orphans = view.caches.orphans::<Pod>(&meta.namespace);
@@ -84,7 +84,7 @@ impl Look {
         look.pods_claimed(view, claimed)
     }
 
-    fn ask(mut self: Box<Self>, calls: Vec<ApiCall>, doing: Doing) -> Plan<Box<Look>> {
+    fn ask(mut self: Box<Self>, calls: Vec<ApiCall>, doing: Phase) -> Plan<Box<SyncState>> {
         self.doing = doing;
         let said = self.voice.take();
         Plan::then(calls, self).saying(said)
@@ -94,19 +94,19 @@ impl Look {
         mut self: Box<Self>,
         view: &View<'_>,
         answers: Vec<Answer>,
-    ) -> Plan<Box<Look>> {
+    ) -> Plan<Box<SyncState>> {
         let set = self.set.clone();
         let owner = (Kind::StatefulSet, &set.metadata);
-        match std::mem::replace(&mut self.doing, Doing::Nothing) {
-            Doing::Pods(claiming) => self.pods_claimed(view, claiming.answered(owner, &answers)),
-            Doing::Revisions(search) => {
+        match std::mem::replace(&mut self.doing, Phase::Nothing) {
+            Phase::Pods(claiming) => self.pods_claimed(view, claiming.answered(owner, &answers)),
+            Phase::Revisions(search) => {
                 self.searched(view, search.answered(&subject(&set), &answers))
             }
-            Doing::Claims(deeds) => self.claims_made(view, deeds, &answers),
-            Doing::Deeds(deeds) => self.deeds_done(view, &deeds, answers),
-            Doing::Report(again) => self.reported(view, again, &answers),
-            Doing::Reread => self.reread(view, &answers),
-            Doing::CleanUp | Doing::Nothing => {
+            Phase::Claims(deeds) => self.claims_made(view, deeds, &answers),
+            Phase::Deeds(deeds) => self.deeds_done(view, &deeds, answers),
+            Phase::Report(again) => self.reported(view, again, &answers),
+            Phase::Reread => self.reread(view, &answers),
+            Phase::CleanUp | Phase::Nothing => {
                 self.failed |= answers.iter().any(is_failure);
                 self.finish(view)
             }
@@ -117,10 +117,10 @@ impl Look {
         mut self: Box<Self>,
         view: &View<'_>,
         claimed: Claimed<Pod>,
-    ) -> Plan<Box<Look>> {
+    ) -> Plan<Box<SyncState>> {
         match claimed {
             Claimed::Failed => return Plan::retry(),
-            Claimed::Asks(calls, claiming) => return self.ask(calls, Doing::Pods(claiming)),
+            Claimed::Asks(calls, claiming) => return self.ask(calls, Phase::Pods(claiming)),
             Claimed::Owned(pods) => self.pods = pods,
         }
         let searched = Search::begin(view, &subject(&self.set));
@@ -128,10 +128,10 @@ impl Look {
     }
 
     /// When the revision of the template is there: decides what to do.
-    fn searched(mut self: Box<Self>, view: &View<'_>, of: Searched) -> Plan<Box<Look>> {
+    fn searched(mut self: Box<Self>, view: &View<'_>, of: Searched) -> Plan<Box<SyncState>> {
         let (update, collisions) = match of {
             Searched::Failed => return Plan::retry(),
-            Searched::Asks(calls, search) => return self.ask(calls, Doing::Revisions(search)),
+            Searched::Asks(calls, search) => return self.ask(calls, Phase::Revisions(search)),
             Searched::There(History { revisions, present, collisions }) => {
                 self.revisions = revisions;
                 (present, collisions)
@@ -167,7 +167,7 @@ impl Look {
     }
 
     /// Takes the next batch, or reports.
-    fn work(mut self: Box<Self>, view: &View<'_>) -> Plan<Box<Look>> {
+    fn work(mut self: Box<Self>, view: &View<'_>) -> Plan<Box<SyncState>> {
         while self.phases.front().is_some_and(VecDeque::is_empty) {
             self.phases.pop_front();
             self.batch = 1;
@@ -184,7 +184,7 @@ impl Look {
         if claims.is_empty() {
             self.act(view, deeds)
         } else {
-            self.ask(claims, Doing::Claims(deeds))
+            self.ask(claims, Phase::Claims(deeds))
         }
     }
 
@@ -193,7 +193,7 @@ impl Look {
         view: &View<'_>,
         deeds: Vec<Deed>,
         answers: &[Answer],
-    ) -> Plan<Box<Look>> {
+    ) -> Plan<Box<SyncState>> {
         let mut answers = answers.iter();
         let mut ready = Vec::with_capacity(deeds.len());
         for deed in deeds {
@@ -232,9 +232,9 @@ impl Look {
     }
 
     /// Does the deeds whose claims are there.
-    fn act(self: Box<Self>, view: &View<'_>, deeds: Vec<Deed>) -> Plan<Box<Look>> {
+    fn act(self: Box<Self>, view: &View<'_>, deeds: Vec<Deed>) -> Plan<Box<SyncState>> {
         let calls: Vec<ApiCall> = deeds.iter().flat_map(calls_of).collect();
-        if calls.is_empty() { self.work(view) } else { self.ask(calls, Doing::Deeds(deeds)) }
+        if calls.is_empty() { self.work(view) } else { self.ask(calls, Phase::Deeds(deeds)) }
     }
 
     fn deeds_done(
@@ -242,7 +242,7 @@ impl Look {
         view: &View<'_>,
         deeds: &[Deed],
         answers: Vec<Answer>,
-    ) -> Plan<Box<Look>> {
+    ) -> Plan<Box<SyncState>> {
         let mut answers = answers.into_iter();
         for deed in deeds {
             let own = answers.by_ref().take(calls_of(deed).len());
@@ -284,14 +284,14 @@ impl Look {
     }
 
     /// Writes the status if it says something new.
-    fn report(self: Box<Self>, view: &View<'_>, again: bool) -> Plan<Box<Look>> {
+    fn report(self: Box<Self>, view: &View<'_>, again: bool) -> Plan<Box<SyncState>> {
         if self.status == self.set.status {
             return self.clean_up(view);
         }
         let mut set = StatefulSet::clone(&self.set);
         set.status = self.status.clone();
         let call = ApiCall::Update { object: set.into(), part: Part::Status };
-        self.ask(vec![call], Doing::Report(again))
+        self.ask(vec![call], Phase::Report(again))
     }
 
     fn reported(
@@ -299,7 +299,7 @@ impl Look {
         view: &View<'_>,
         again: bool,
         answers: &[Answer],
-    ) -> Plan<Box<Look>> {
+    ) -> Plan<Box<SyncState>> {
         if answers.iter().all(Result::is_ok) {
             return self.clean_up(view);
         }
@@ -308,10 +308,10 @@ impl Look {
             return self.finish(view);
         }
         let call = ApiCall::Get { kind: Kind::StatefulSet, key: self.set.key() };
-        self.ask(vec![call], Doing::Reread)
+        self.ask(vec![call], Phase::Reread)
     }
 
-    fn reread(mut self: Box<Self>, view: &View<'_>, answers: &[Answer]) -> Plan<Box<Look>> {
+    fn reread(mut self: Box<Self>, view: &View<'_>, answers: &[Answer]) -> Plan<Box<SyncState>> {
         let Some(fresh) = same_object(answers, self.set.as_ref()) else {
             return Plan::retry().saying(self.voice.said);
         };
@@ -320,14 +320,14 @@ impl Look {
     }
 
     /// Deletes the revisions that nobody uses, beyond the limit.
-    fn clean_up(self: Box<Self>, view: &View<'_>) -> Plan<Box<Look>> {
+    fn clean_up(self: Box<Self>, view: &View<'_>) -> Plan<Box<SyncState>> {
         let live = [self.live[0].as_str(), self.live[1].as_str()];
         let calls = superfluous(&self.set, &self.revisions, &self.pods, live);
-        if calls.is_empty() { self.finish(view) } else { self.ask(calls, Doing::CleanUp) }
+        if calls.is_empty() { self.finish(view) } else { self.ask(calls, Phase::CleanUp) }
     }
 
     /// Fails if something failed; else comes back when a ready pod becomes available.
-    fn finish(self: Box<Self>, view: &View<'_>) -> Plan<Box<Look>> {
+    fn finish(self: Box<Self>, view: &View<'_>) -> Plan<Box<SyncState>> {
         if self.failed {
             return Plan::retry().saying(self.voice.said);
         }

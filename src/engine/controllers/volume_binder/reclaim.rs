@@ -10,7 +10,7 @@ use crate::api::{Kind, PersistentVolume, Resource as _, Str};
 use crate::wire::api::{ApiCall, DeleteOptions};
 
 use super::super::reconcile::{Plan, Voice};
-use super::{Doing, patch_of};
+use super::{Phase, patch_of};
 
 /// The phase of a volume that could not be reclaimed.
 pub(super) const FAILED: Str = arcstr::literal!("Failed");
@@ -18,7 +18,7 @@ pub(super) const FAILED: Str = arcstr::literal!("Failed");
 const FAILED_DELETE: &str = "VolumeFailedDelete";
 
 /// Carries out the reclaim policy of a volume whose claim is gone.
-pub(super) fn reclaim(volume: &PersistentVolume) -> Plan<Doing> {
+pub(super) fn reclaim(volume: &PersistentVolume) -> Plan<Phase> {
     let spec = &volume.spec;
     let policy = spec.persistent_volume_reclaim_policy.as_str();
     let is_provisioned = volume.metadata.annotations.get(&PROVISIONED_BY).is_some();
@@ -34,7 +34,7 @@ pub(super) fn reclaim(volume: &PersistentVolume) -> Plan<Doing> {
 }
 
 /// The controller manager can delete nothing but a `hostPath` below `/tmp`.
-fn delete(volume: &PersistentVolume) -> Plan<Doing> {
+fn delete(volume: &PersistentVolume) -> Plan<Phase> {
     let (meta, spec) = (&volume.metadata, &volume.spec);
     if let Some(source) = &spec.host_path {
         let path = &source.path;
@@ -61,7 +61,7 @@ fn delete(volume: &PersistentVolume) -> Plan<Doing> {
 }
 
 /// Marks the volume as Failed, with one Event.
-fn fail(volume: &PersistentVolume, reason: &str, message: String) -> Plan<Doing> {
+fn fail(volume: &PersistentVolume, reason: &str, message: String) -> Plan<Phase> {
     if volume.status.phase == FAILED {
         return Plan::done();
     }

@@ -16,7 +16,7 @@ use super::filesystem::Inside;
 use super::image_contents::ENTRY;
 use super::image_defaults::is_server;
 use super::known_commands::{Argument, is_in};
-use super::{Course, End, Files, Load, Term};
+use super::{Behavior, End, Files, Load, Term};
 
 /// Images that say something and end, with their exit codes.
 const ENDING: &[(&str, i32)] = &[
@@ -177,7 +177,7 @@ const OWN: [&str; 2] = ["postgres", "prometheus"];
 const LOOKS: Span = Span::secs(1);
 
 /// What becomes of a server that is told something that it does not take, or not all that it needs.
-pub(super) fn misled(inside: Inside<'_>, given: &Environment) -> Option<Course> {
+pub(super) fn misled(inside: Inside<'_>, given: &Environment) -> Option<Behavior> {
     let container = inside.container;
     let variables = given.variables.iter();
     let variables = variables.filter_map(|(name, value)| Some((name.as_str(), value.as_deref()?)));
@@ -211,7 +211,7 @@ pub(super) fn ends(
     container: &Container,
     given: &Environment,
     inside: Option<Inside<'_>>,
-) -> Option<Course> {
+) -> Option<Behavior> {
     let name = repository(&container.image);
     // `server /data`, `start-dev`: what it is told it does.
     let is_silent = container.args.is_empty();
@@ -276,8 +276,8 @@ fn misses_data(container: &Container) -> bool {
         && mounts.any(|own| own.mount_path.trim_end_matches('/') == "/var/lib/postgresql/data")
 }
 
-pub(super) fn course(end: End, is_sure: bool) -> Course {
-    Course {
+pub(super) fn course(end: End, is_sure: bool) -> Behavior {
+    Behavior {
         starts: true,
         ports: None,
         end,

@@ -6,7 +6,7 @@ use crate::wire::image_name::repository;
 
 use super::filesystem::Inside;
 use super::known_commands::is_in;
-use super::{Course, End, default_exits};
+use super::{Behavior, End, default_exits};
 
 /// A server that does not start by itself.
 struct Helped {
@@ -50,7 +50,7 @@ const TOLD: [&str; 5] = ["--initialize", "--datadir", "--help", "--version", "-D
 const LOOKS: Span = Span::millis(500);
 
 /// What becomes of a server whose image would have helped it; none when it gets along.
-pub(super) fn fails(inside: Inside<'_>) -> Option<Course> {
+pub(super) fn fails(inside: Inside<'_>) -> Option<Behavior> {
     let container = inside.container;
     let (image, command) = (repository(&container.image), &container.command);
     let own = HELPED.iter().find(|own| is_in(own.images, image))?;

@@ -16,7 +16,7 @@ use super::known_commands::is_in;
 use super::load_generators::Load;
 use super::output::Output;
 use super::parser::{Command, Node};
-use super::{Files, NOT_STARTED, Need, Sight};
+use super::{Files, NOT_STARTED, Need, ServiceLookup};
 
 /// How a script ends.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -89,7 +89,7 @@ pub(super) struct Job {
 #[derive(Clone)]
 pub(super) struct Play<'s> {
     /// Whether a Service can be found, or answers.
-    pub(super) sight: Sight<'s>,
+    pub(super) sight: ServiceLookup<'s>,
     /// The container; none when nothing is known of it.
     pub(super) inside: Option<Inside<'s>>,
     /// It runs beside the container's own program, as probes and hooks do.
@@ -164,7 +164,7 @@ const NO_VALUE: i32 = 2;
 pub(super) const STEPS_MAX: u32 = 1500;
 
 impl<'s> Play<'s> {
-    pub(super) fn new(sight: Sight<'s>, stdin: bool) -> Self {
+    pub(super) fn new(sight: ServiceLookup<'s>, stdin: bool) -> Self {
         Play {
             sight,
             inside: None,

@@ -81,8 +81,11 @@ pub use probe_responses::refuses;
 pub use runtime_failures::falters;
 pub use service_links::Links;
 
+#[doc(hidden)]
+pub use crate::aliases::runtime_shell::*;
+
 /// Whether a Service can be found, or answers; none when nobody can tell.
-pub type Sight<'s> = &'s dyn Fn(&Need) -> Option<bool>;
+pub type ServiceLookup<'s> = &'s dyn Fn(&Need) -> Option<bool>;
 
 /// Exit code of a container whose program is not there.
 /// Source: containerd/containerd:internal/cri/server/container_start.go `errorStartExitCode`.
@@ -131,7 +134,7 @@ pub enum Term {
 
 /// What the command of a container does.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Course {
+pub struct Behavior {
     /// Whether its program is there at all.
     pub starts: bool,
     /// How it ends.
@@ -219,8 +222,8 @@ impl Files {
 pub fn course(
     place: (&PodSpec, ContainerIndex),
     meta: &ObjectMeta,
-    sight: Sight<'_>,
-) -> Option<Course> {
+    sight: ServiceLookup<'_>,
+) -> Option<Behavior> {
     course_among(place, meta, (sight, None))
 }
 
@@ -230,8 +233,8 @@ pub fn course(
 pub fn course_among(
     (spec, index): (&PodSpec, ContainerIndex),
     meta: &ObjectMeta,
-    (sight, links): (Sight<'_>, Option<Links<'_>>),
-) -> Option<Course> {
+    (sight, links): (ServiceLookup<'_>, Option<Links<'_>>),
+) -> Option<Behavior> {
     let container = index.of(spec)?;
     let environment = Environment::of(container, (meta, spec), links);
     let inside = Inside::of(spec, index);
@@ -291,7 +294,7 @@ pub fn beside(
     place: (&PodSpec, ContainerIndex),
     command: &[Str],
     files: Files,
-    sight: Sight<'_>,
+    sight: ServiceLookup<'_>,
 ) -> (Option<Span>, Option<i32>) {
     let mut play = Play::new(sight, false);
     play.inside = Inside::of(place.0, place.1);
@@ -309,7 +312,7 @@ pub fn beside(
 }
 
 /// Chooses among the ends that a command can come to.
-fn finish(play: Play<'_>, way: Way, (stays, first): (bool, bool)) -> Course {
+fn finish(play: Play<'_>, way: Way, (stays, first): (bool, bool)) -> Behavior {
     let is_good = |way: &Way| match way {
         Way::Exits(code) => !stays && *code == 0,
         Way::Never => stays,
@@ -352,7 +355,7 @@ fn finish(play: Play<'_>, way: Way, (stays, first): (bool, bool)) -> Course {
     let log = output.filter(|_| way == last.way && !matches!(way, Way::Exits(0)));
     let last_words = last_words.or_else(|| Some(termination_log::end_of(&log?.text)));
     let last_words = last_words.and_then(|own| termination_log::shown(&own));
-    Course {
+    Behavior {
         starts,
         ports,
         end,

@@ -8,7 +8,7 @@ use crate::wire::image_user::official;
 use super::filesystem::Inside;
 use super::image_defaults::is_told_file;
 use super::known_commands::{Argument, is_in};
-use super::{Course, End, default_exits};
+use super::{Behavior, End, default_exits};
 
 /// A program of well-known images, and the file that it reads.
 struct Reads {
@@ -190,7 +190,7 @@ pub(super) fn missed<'w>(
 
 /// What becomes of an image's own program that is only told options, one of them a file that is not
 /// there.
-pub(super) fn unread(inside: Inside<'_>, words: &[Argument]) -> Option<Course> {
+pub(super) fn unread(inside: Inside<'_>, words: &[Argument]) -> Option<Behavior> {
     let Container { image, command, args, .. } = inside.container;
     let first = args.first().filter(|_| command.is_empty())?;
     let is_unknown = official(image).is_none() && is_told_file(inside.container);

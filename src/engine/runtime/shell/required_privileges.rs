@@ -12,7 +12,7 @@ use crate::wire::image_user::official;
 
 use super::filesystem::Inside;
 use super::known_commands::{Argument, is_in};
-use super::{Course, End, Files, default_exits, image_defaults};
+use super::{Behavior, End, Files, default_exits, image_defaults};
 
 /// What the programs of an image write when they start, beside its volumes.
 ///
@@ -92,7 +92,7 @@ fn lacks(capabilities: Option<&Value>, need: &str) -> bool {
 
 /// What becomes of a container whose program is denied what it needs; none when nothing is known to
 /// be in its way.
-pub(super) fn refused(spec: &PodSpec, index: ContainerIndex) -> Option<Course> {
+pub(super) fn refused(spec: &PodSpec, index: ContainerIndex) -> Option<Behavior> {
     let container = index.of(spec)?;
     let said = |field: &str| index.secured(spec, field);
     let user = said("runAsUser").and_then(Value::as_i64).unwrap_or(0);

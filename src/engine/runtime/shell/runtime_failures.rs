@@ -10,7 +10,7 @@ use crate::wire::image_facts::{Server, facts_of};
 use crate::wire::image_name::repository;
 
 use super::service_dependencies::{Asked, of_url};
-use super::{Course, End, Need, Sight, default_exits};
+use super::{Behavior, End, Need, ServiceLookup, default_exits};
 
 /// How long a program tries to reach its database before it ends.
 const TRIES: Span = Span::secs(20);
@@ -19,7 +19,7 @@ const TRIES: Span = Span::secs(20);
 const WELL: Span = Span::secs(10);
 
 /// Whether the database that the program of a container is told to use surely does not answer.
-fn is_alone(container: &Container, server: &Server, sight: Sight<'_>) -> bool {
+fn is_alone(container: &Container, server: &Server, sight: ServiceLookup<'_>) -> bool {
     let value = |name: &str| {
         let mut env = container.env.iter().rev();
         env.find(|own| own.name == name && !(own.value.is_empty() && own.value_from.is_none()))
@@ -60,7 +60,7 @@ fn is_alone(container: &Container, server: &Server, sight: Sight<'_>) -> bool {
 }
 
 /// What becomes of a program that ends when it does not find its database.
-pub(super) fn gives_up(container: &Container, sight: Sight<'_>) -> Option<Course> {
+pub(super) fn gives_up(container: &Container, sight: ServiceLookup<'_>) -> Option<Behavior> {
     let server = facts_of(&container.image)?.needs.as_ref()?;
     let code = server.ends?;
     is_alone(container, server, sight).then(|| default_exits::course(End::Exits(TRIES, code), true))
@@ -72,7 +72,7 @@ pub(super) fn gives_up(container: &Container, sight: Sight<'_>) -> Option<Course
 pub fn falters(
     (container, age): (&Container, Span),
     probe: &Probe,
-    sight: Sight<'_>,
+    sight: ServiceLookup<'_>,
 ) -> Option<ProbeOutcome> {
     let get = probe.http_get.as_ref().filter(|own| own.host.is_empty())?;
     let name = repository(&container.image);

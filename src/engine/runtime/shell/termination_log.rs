@@ -7,7 +7,7 @@
 
 use crate::api::Str;
 
-use super::Course;
+use super::Behavior;
 use super::filesystem::Inside;
 use super::interpreter::Play;
 use super::known_commands::Argument;
@@ -57,10 +57,10 @@ pub(super) fn shown(words: &str) -> Option<Str> {
     words.chars().any(|own| own != UNKNOWN && !own.is_whitespace()).then(|| words.into())
 }
 
-impl Course {
+impl Behavior {
     /// The same course of an image that ends with an error, with the line of its log that says why.
-    pub(super) fn saying(self, line: &str, inside: Option<Inside<'_>>) -> Course {
+    pub(super) fn saying(self, line: &str, inside: Option<Inside<'_>>) -> Behavior {
         let is_read = self.is_sure && !line.is_empty() && falls_back(inside);
-        Course { last_words: is_read.then(|| format!("{line}\n{UNKNOWN}").into()), ..self }
+        Behavior { last_words: is_read.then(|| format!("{line}\n{UNKNOWN}").into()), ..self }
     }
 }

@@ -14,13 +14,13 @@ fn meta() -> ObjectMeta {
 }
 
 /// The course of a container in a pod whose restart policy is `policy`.
-fn played(container: serde_json::Value, policy: &str, sight: Sight<'_>) -> Course {
+fn played(container: serde_json::Value, policy: &str, sight: ServiceLookup<'_>) -> Behavior {
     let json = serde_json::json!({"containers": [container], "restartPolicy": policy});
     let spec: PodSpec = serde_json::from_value(json).expect("a pod's spec");
     course((&spec, ContainerIndex(0)), &meta(), sight).expect("a command that is read")
 }
 
-fn sh(script: &str, policy: &str) -> Course {
+fn sh(script: &str, policy: &str) -> Behavior {
     let container = serde_json::json!({"image": "shop/tools", "command": ["sh", "-c", script]});
     played(container, policy, &|_| Some(true))
 }
@@ -284,7 +284,7 @@ fn a_command_says_whom_it_asks() {
     assert_eq!(sh("nc -lk -p 8080 -e cat", "Always").end, End::Never);
 }
 
-fn sh_without_services(script: &str) -> Course {
+fn sh_without_services(script: &str) -> Behavior {
     let container = serde_json::json!({"image": "shop/tools", "command": ["sh", "-c", script]});
     played(container, "Never", &|_| Some(false))
 }

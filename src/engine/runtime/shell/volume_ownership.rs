@@ -11,7 +11,7 @@ use crate::wire::image_name::{repository, tag, version};
 use super::filesystem::Inside;
 use super::health_ports::said as told;
 use super::known_commands::is_in;
-use super::{Course, End, default_exits};
+use super::{Behavior, End, default_exits};
 
 /// A program that must write into its folder when it starts.
 struct Keeper {
@@ -88,7 +88,7 @@ const ENTRY: &str = "docker-entrypoint.sh";
 const LOOKS: Span = Span::secs(1);
 
 /// How a program ends that may not write into a new volume, or does not find it empty.
-pub(super) fn fails(inside: Inside<'_>) -> Option<Course> {
+pub(super) fn fails(inside: Inside<'_>) -> Option<Behavior> {
     let container = inside.container;
     let name = repository(&container.image);
     let keeper = KEEPERS.iter().find(|own| is_in(own.images, name));

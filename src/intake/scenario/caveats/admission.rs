@@ -4,7 +4,7 @@
 use serde_json::Value;
 
 use super::object_index::Objects;
-use super::{Doubt, Turn};
+use super::{Caveat, Turn};
 use crate::api::cel::Expression;
 use crate::api::{Kind, LabelSelector, Labels, Object};
 use crate::scenario::manifest::judges;
@@ -12,7 +12,7 @@ use crate::scenario::manifest::judges;
 /// Objects of the manifests that a webhook or a policy of the manifests could refuse.
 ///
 /// Source: kubernetes/apiserver:pkg/admission/plugin/webhook/predicates/rules/rules.go.
-pub(super) fn vetoes(objects: &Objects<'_>) -> Vec<Doubt> {
+pub(super) fn vetoes(objects: &Objects<'_>) -> Vec<Caveat> {
     let mut doubts = Vec::new();
     for (number, judge) in objects.iter().enumerate() {
         let json = || judge.to_json();
@@ -24,7 +24,7 @@ pub(super) fn vetoes(objects: &Objects<'_>) -> Vec<Doubt> {
                     && is_chosen(from, it, objects)
             };
             let asked = objects.iter().enumerate().filter(is_asked);
-            doubts.extend(asked.map(|(_, it)| Doubt::new(it, field, turn)));
+            doubts.extend(asked.map(|(_, it)| Caveat::new(it, field, turn)));
         };
         let field = format!("{}/{}", judge.kind().name(), judge.meta().name);
         if matches!(

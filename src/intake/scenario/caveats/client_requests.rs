@@ -1,7 +1,7 @@
 //! Caveats for requests that would fail only on a real cluster: pods that cannot resolve Services,
 //! non-TCP ports, and entry points with restricted sources.
 
-use super::{Doubt, Turn};
+use super::{Caveat, Turn};
 use crate::api::{Kind, Object, PodSpec, Service};
 use crate::scenario::check::split_service;
 use crate::scenario::file::Traffic;
@@ -14,7 +14,7 @@ const NGINX: &str = "nginx.ingress.kubernetes.io/";
 const GUARDS: [&str; 5] = ["allowlist-", "auth-", "denylist-", "limit-", "whitelist-"];
 
 /// Everything of that sort on the way of each client.
-pub(in crate::scenario) fn hindered(objects: &[&Object], traffic: &[Traffic]) -> Vec<Doubt> {
+pub(in crate::scenario) fn hindered(objects: &[&Object], traffic: &[Traffic]) -> Vec<Caveat> {
     let find = |written: &str| {
         let (namespace, name) = split_service(written);
         let is_it =
@@ -27,7 +27,7 @@ pub(in crate::scenario) fn hindered(objects: &[&Object], traffic: &[Traffic]) ->
     for client in traffic {
         let mut doubt = |object: &Object, field: &str| {
             let client = Some(client.name.value.clone());
-            doubts.push(Doubt { client, ..Doubt::new(object, field, Turn::Blocks) });
+            doubts.push(Caveat { client, ..Caveat::new(object, field, Turn::Blocks) });
         };
         let way: Vec<_> = std::iter::once(&client.service).chain(&client.through).collect();
         for (place, called) in way.iter().enumerate() {

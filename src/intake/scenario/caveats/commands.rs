@@ -6,13 +6,13 @@ use super::missing_files::missing;
 use super::mounts::Scene;
 use super::network_policies::asked;
 use super::object_index::Objects;
-use super::{Doubt, Turn};
+use super::{Caveat, Turn};
 use crate::api::job::CompletionMode;
 use crate::api::pod::RestartPolicy;
 use crate::api::pod_env_and_volumes::EnvVar;
 use crate::api::{Container, Kind, Object, ObjectMeta, PodSpec, Service, Str};
 use crate::kernel::{OrderedSet, Span};
-use crate::runtime::shell::{self, Course, End, Need};
+use crate::runtime::shell::{self, Behavior, End, Need};
 use crate::wire::cri::ContainerIndex;
 
 /// Where the pods of an Indexed Job find their number.
@@ -27,7 +27,7 @@ const INDEXES_MAX: i32 = 4;
 const NODE: [i32; 4] = [10_248, 10_249, 10_250, 10_256];
 
 /// Everything of an object's pods that could end otherwise than it is played.
-pub(super) fn ends(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Vec<Doubt> {
+pub(super) fn ends(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Vec<Caveat> {
     let pods = pods(object, spec);
     let mut doubts = Vec::new();
     for (meta, spec) in &pods {
@@ -45,7 +45,7 @@ pub(super) fn ends(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Ve
                 let is_init = usize::from(place) < spec.init_containers.len();
                 let turn = if is_init || makes_jobs(object) { Turn::Fails } else { Turn::Ends };
                 let field = format!("spec.containers[{}].args ({file})", own.name);
-                doubts.push(Doubt::new(object, &field, turn));
+                doubts.push(Caveat::new(object, &field, turn));
             }
             if let Some((file, read)) = script {
                 let played = spec.with_container(usize::from(place), read);
@@ -62,21 +62,21 @@ pub(super) fn ends(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Ve
             let ports = course.as_ref().and_then(|course| course.ports.clone()).unwrap_or_default();
             if let Some(port) = ports.iter().find(|own| spec.host_network && NODE.contains(own)) {
                 let field = format!("spec.hostNetwork ({port})");
-                doubts.push(Doubt::new(object, &field, Turn::Ends));
+                doubts.push(Caveat::new(object, &field, Turn::Ends));
             }
             if course.is_none() && makes_jobs(object) && shell::is_server(own) {
                 let field = format!("spec.containers[{}].image (∞)", own.name);
-                doubts.push(Doubt::new(object, &field, Turn::Fails));
+                doubts.push(Caveat::new(object, &field, Turn::Fails));
             }
             doubts.extend(course.and_then(|course| doubt(object, own, &course)));
             if !asked.is_empty() && !knows_services(spec) {
-                doubts.push(Doubt::new(object, "spec.dnsPolicy", Turn::Unready));
+                doubts.push(Caveat::new(object, "spec.dnsPolicy", Turn::Unready));
             }
             if makes_jobs(object) {
                 // Elsewhere the run shows that it waits in vain.
                 let names = asked.iter().filter(|name| !is_served(name, objects));
                 let field = |name| format!("spec.containers[{}].command ({name})", own.name);
-                doubts.extend(names.map(|name| Doubt::new(object, &field(name), Turn::Fails)));
+                doubts.extend(names.map(|name| Caveat::new(object, &field(name), Turn::Fails)));
             }
         }
     }
@@ -160,8 +160,8 @@ fn ended(
     object: &Object,
     (container, file): (&Container, &Str),
     spec: &PodSpec,
-    course: &Course,
-) -> Option<Doubt> {
+    course: &Behavior,
+) -> Option<Caveat> {
     let is_init = spec.init_containers.iter().any(|own| own.name == container.name);
     let stays = container.restart_policy.is_some()
         || !is_init && spec.restart_policy == RestartPolicy::Always;
@@ -171,7 +171,7 @@ fn ended(
     let stays = stays && (code != 0 || after < Span::mins(10));
     let turn = if stays { Turn::Ends } else { Turn::Fails };
     let field = format!("spec.containers[{}].command ({file})", container.name);
-    (stays || code != 0 || course.hangs_on.is_some()).then(|| Doubt::new(object, &field, turn))
+    (stays || code != 0 || course.hangs_on.is_some()).then(|| Caveat::new(object, &field, turn))
 }
 
 /// Whether the programs of a pod can look up Services.
@@ -219,17 +219,17 @@ fn with_ordinals(object: &Object, first: &ObjectMeta) -> Vec<ObjectMeta> {
     some_of(set.spec.replicas).into_iter().map(named).collect()
 }
 
-fn doubt(object: &Object, container: &Container, course: &Course) -> Option<Doubt> {
+fn doubt(object: &Object, container: &Container, course: &Behavior) -> Option<Caveat> {
     let field = format!("spec.containers[{}].command", container.name);
     if makes_jobs(object) && course.end == End::Never && container.restart_policy.is_none() {
         // A Job completes when its programs end.
-        return Some(Doubt::new(object, &format!("{field} (∞)"), Turn::Fails));
+        return Some(Caveat::new(object, &format!("{field} (∞)"), Turn::Fails));
     }
     match &course.hangs_on {
-        Some(value) => Some(Doubt::new(object, &format!("{field} ({value})"), Turn::Fails)),
+        Some(value) => Some(Caveat::new(object, &format!("{field} ({value})"), Turn::Fails)),
         // The pods of a Job are there to end.
         None if course.is_sure || makes_jobs(object) => None,
-        None => Some(Doubt::new(object, &field, Turn::Ends)),
+        None => Some(Caveat::new(object, &field, Turn::Ends)),
     }
 }
 

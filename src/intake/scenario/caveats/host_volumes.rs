@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use super::mounts::{Scene, impossible};
 use super::object_index::Objects;
-use super::{Doubt, Turn};
+use super::{Caveat, Turn};
 use crate::api::persistent_volume::match_volumes;
 use crate::api::pod_env_and_volumes::Volume;
 use crate::api::{
@@ -99,12 +99,12 @@ pub(super) fn volumes(
     object: &Object,
     spec: &PodSpec,
     (objects, bound): (&Objects<'_>, &Bound<'_>),
-) -> Vec<Doubt> {
+) -> Vec<Caveat> {
     let mut doubts = Vec::new();
     let mut doubt = |of: &Object, field: String| {
         let elsewhere = ELSEWHERE.iter().chain(&BY_DRIVER).any(|own| field.ends_with(own));
         let turn = if elsewhere { Turn::Asks } else { Turn::Waits };
-        doubts.push(Doubt::about(object, of, &field, turn));
+        doubts.push(Caveat::about(object, of, &field, turn));
     };
     for (place, volume) in spec.volumes.iter().enumerate() {
         let source = spec.rest.at(&format!("/volumes/{place}")).unwrap_or(&Value::Null);

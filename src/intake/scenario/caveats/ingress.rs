@@ -6,7 +6,7 @@
 
 use serde_json::Value;
 
-use super::{Doubt, Turn};
+use super::{Caveat, Turn};
 use crate::api::{Object, Service};
 use crate::scenario::check::split_service;
 use crate::scenario::file::Traffic;
@@ -14,7 +14,7 @@ use crate::scenario::plan::Entry;
 use crate::scenario::target::Target;
 
 /// Objects that may lead clients from outside to Services without a door of their own.
-pub(in crate::scenario) fn beside(objects: &[&Object], traffic: &[Traffic]) -> Vec<Doubt> {
+pub(in crate::scenario) fn beside(objects: &[&Object], traffic: &[Traffic]) -> Vec<Caveat> {
     let outside = traffic.iter().filter(|client| {
         client.from.as_ref().is_some_and(|from| from.value == Target::Outside)
             && client.via.is_none()
@@ -39,7 +39,7 @@ pub(in crate::scenario) fn beside(objects: &[&Object], traffic: &[Traffic]) -> V
         });
         for route in routes {
             let client = Some(client.name.value.clone());
-            doubts.push(Doubt { client, ..Doubt::new(route, "spec", Turn::Opens) });
+            doubts.push(Caveat { client, ..Caveat::new(route, "spec", Turn::Opens) });
         }
     }
     doubts

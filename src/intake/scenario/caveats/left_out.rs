@@ -2,7 +2,7 @@
 //!
 //! A missing node, pod or policy can change the answer to any question, so every expectation is open.
 
-use super::{Doubt, Turn};
+use super::{Caveat, Turn};
 use crate::api::Kind;
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::Diagnostics;
@@ -12,8 +12,8 @@ use crate::texts::{Key as _, Lang};
 
 /// One caveat for each kind of which the dump's reader has left objects out. No controller acts on Events and
 /// custom resources, so they are no reason for one.
-pub(in crate::scenario) fn of(found: &Diagnostics) -> Vec<Doubt> {
-    let mut by_kind: OrderedMap<Kind, Doubt> = OrderedMap::new();
+pub(in crate::scenario) fn of(found: &Diagnostics) -> Vec<Caveat> {
+    let mut by_kind: OrderedMap<Kind, Caveat> = OrderedMap::new();
     for one in found.iter().filter(|one| one.code.code == OBJECT_LEFT_OUT.code) {
         let words: OrderedMap<&str, String> = one.words(Lang::En).into_iter().collect();
         let (Some(kind), Some(key)) = (words.get("kind"), words.get("name")) else { continue };
@@ -21,7 +21,7 @@ pub(in crate::scenario) fn of(found: &Diagnostics) -> Vec<Doubt> {
             continue;
         };
         let (namespace, name) = key.split_once('/').unwrap_or(("", key));
-        let first = || Doubt {
+        let first = || Caveat {
             object: format!("{kind}/{key}"),
             field: kind.to_string(),
             turn: Turn::Waits,
@@ -34,7 +34,7 @@ pub(in crate::scenario) fn of(found: &Diagnostics) -> Vec<Doubt> {
     by_kind.into_values().collect()
 }
 
-impl Doubt {
+impl Caveat {
     /// Whether it is about objects of a dump that could not be read.
     #[doc(hidden)]
     #[must_use]

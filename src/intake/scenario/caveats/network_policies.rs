@@ -1,6 +1,6 @@
 //! Caveats for NetworkPolicies when the caller is unspecified.
 
-use super::{Doubt, Turn};
+use super::{Caveat, Turn};
 use crate::api::network_policy::{Direction, PolicyRules};
 use crate::api::{Object, ObjectMeta, PodSpec, Service};
 use crate::runtime::shell::{self, Need};
@@ -11,7 +11,7 @@ use crate::wire::cri::ContainerIndex;
 
 /// Policies that let in some pods and not others, before a Service that clients call of which nobody
 /// says where they are: they begin in a pod without labels, and the real ones may have some.
-pub(in crate::scenario) fn strangers(objects: &[&Object], traffic: &[Traffic]) -> Vec<Doubt> {
+pub(in crate::scenario) fn strangers(objects: &[&Object], traffic: &[Traffic]) -> Vec<Caveat> {
     let mut doubts = Vec::new();
     for client in traffic.iter().filter(|client| client.from.is_none() && client.via.is_none()) {
         let (namespace, name) = split_service(&client.service.value);
@@ -31,7 +31,7 @@ pub(in crate::scenario) fn strangers(objects: &[&Object], traffic: &[Traffic]) -
             });
             if isolates && rules.asks_who(Direction::Ingress) {
                 let client = Some(client.name.value.clone());
-                doubts.push(Doubt { client, ..Doubt::new(policy, "spec.ingress", Turn::Blocks) });
+                doubts.push(Caveat { client, ..Caveat::new(policy, "spec.ingress", Turn::Blocks) });
             }
         }
     }

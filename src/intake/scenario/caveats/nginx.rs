@@ -5,19 +5,19 @@
 use super::nginx_contexts::{self, Place};
 use super::object_index::Objects;
 use super::ports::is_shut_inside;
-use super::{Doubt, Turn};
+use super::{Caveat, Turn};
 use crate::api::pod_env_and_volumes::Volume;
 use crate::api::{Container, Kind, Object, PodSpec, Str};
 
 /// Everything in the configuration of an object's web servers that could keep them from serving.
-pub(super) fn mistakes(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Vec<Doubt> {
+pub(super) fn mistakes(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Vec<Caveat> {
     let mut doubts = Vec::new();
     for own in spec.containers.iter().filter(|own| is_nginx(own)) {
         let files = files(object, (spec, own), objects);
         for (source, file, text, place) in &files {
             let field = |why: &str| format!("data[{file}] ({why})");
             let mut doubt = |why: &str, turn| {
-                doubts.push(Doubt::about(object, source, &field(why), turn));
+                doubts.push(Caveat::about(object, source, &field(why), turn));
             };
             if let Some(why) = unreadable(text).or_else(|| nginx_contexts::misplaced(text, *place))
             {
@@ -61,7 +61,7 @@ pub(super) fn mistakes(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -
         let mut closed = asked.filter(|port| !listens.is_empty() && !listens.contains(port));
         if let (Some(port), Some((source, file, ..))) = (closed.next(), files.first()) {
             let field = format!("data[{file}] (listen {}, and not {port})", listens[0]);
-            doubts.push(Doubt::about(object, source, &field, Turn::Unready));
+            doubts.push(Caveat::about(object, source, &field, Turn::Unready));
         }
     }
     doubts

@@ -4,7 +4,7 @@
 use std::cell::LazyCell;
 
 use super::object_index::Objects;
-use super::{Doubt, Turn, generated_secrets};
+use super::{Caveat, Turn, generated_secrets};
 use crate::api::rbac::Policy;
 use crate::api::{DaemonSet, Kind, Object, prometheus_operator};
 use crate::controllers::longhorn_manager::own_labels;
@@ -36,15 +36,15 @@ fn labelled(object: &Object) -> Option<Object> {
 }
 
 /// Missing rights, flags and fields by which the real programs would make something else, or nothing.
-pub(super) fn hindrances(all: &Objects<'_>) -> Vec<Doubt> {
+pub(super) fn hindrances(all: &Objects<'_>) -> Vec<Caveat> {
     let policy = LazyCell::new(|| Policy::of(all.iter().copied()));
     let lacks = |object: &Object, (verb, kind): (&str, Kind), namespace: &str| {
         let field = format!("{verb} {}", kind.facts().plural);
         let is_allowed = generated_secrets::may_do(object, &policy, (verb, kind), namespace);
-        (!is_allowed).then(|| Doubt::new(object, &field, Turn::Forbidden))
+        (!is_allowed).then(|| Caveat::new(object, &field, Turn::Forbidden))
     };
     let managers = all.of_kind(Kind::DaemonSet).filter(|own| own_labels(own).is_some());
-    let mut doubts: Vec<Doubt> = managers
+    let mut doubts: Vec<Caveat> = managers
         .filter_map(|own| lacks(own, ("update", Kind::Pod), &own.meta().namespace))
         .collect();
     let owners = || prometheus_operator::KINDS.into_iter().flat_map(|kind| all.of_kind(kind));
@@ -54,7 +54,7 @@ pub(super) fn hindrances(all: &Objects<'_>) -> Vec<Doubt> {
     };
     let flags = operator.args.iter().map(|own| own.split('=').next().unwrap_or_default());
     let narrowing = flags.filter(|flag| NARROWING.iter().any(|part| flag.contains(part)));
-    doubts.extend(narrowing.map(|flag| Doubt::new(object, flag, Turn::Waits)));
+    doubts.extend(narrowing.map(|flag| Caveat::new(object, flag, Turn::Waits)));
     for owner in owners() {
         doubts.extend(lacks(object, ("list", owner.kind()), ""));
         doubts.extend(
@@ -64,7 +64,7 @@ pub(super) fn hindrances(all: &Objects<'_>) -> Vec<Doubt> {
         );
         let mut fields = unknown_fields(owner);
         fields.extend(stateful_set(owner, operator).is_none().then(|| "spec".to_owned()));
-        doubts.extend(fields.iter().map(|field| Doubt::new(owner, field, Turn::Waits)));
+        doubts.extend(fields.iter().map(|field| Caveat::new(owner, field, Turn::Waits)));
     }
     doubts
 }

@@ -5,7 +5,7 @@
 //! coredns/coredns:plugin/kubernetes/kubernetes.go `findServices` (the Service may have an address).
 
 use super::object_index::Objects;
-use super::{Doubt, Turn};
+use super::{Caveat, Turn};
 use crate::api::{Kind, Object, PodSpec, Str};
 
 /// How the names of files end that look like those of pods: `db-0.log`.
@@ -15,7 +15,7 @@ const FILES: [&str; 21] = [
 ];
 
 /// A name of a pod of the StatefulSet that nobody can look up.
-pub(super) fn unknown(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Option<Doubt> {
+pub(super) fn unknown(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Option<Caveat> {
     let Object::StatefulSet(set) = object else { return None };
     let namespace = &object.meta().namespace;
     let is_there = |service: &str| objects.named(Kind::Service, (namespace, service)).is_some();
@@ -38,7 +38,7 @@ pub(super) fn unknown(object: &Object, spec: &PodSpec, objects: &Objects<'_>) ->
         (!is_known(service) && !is_file(service)).then_some(own)
     });
     let field = format!("spec.serviceName ({})", called.next()?);
-    Some(Doubt::new(object, &field, Turn::Unready))
+    Some(Caveat::new(object, &field, Turn::Unready))
 }
 
 /// The host in a part of an address: `db-0.hl` of `//db-0.hl/x`, and none of the path `/data/db-0.hl`.

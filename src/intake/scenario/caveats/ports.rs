@@ -4,7 +4,7 @@
 //! that is known of a program of which nobody else knows anything.
 
 use super::object_index::Objects;
-use super::{Doubt, Turn};
+use super::{Caveat, Turn};
 use crate::api::{Container, IntOrString, Kind, Object, PodSpec, Str};
 use crate::runtime::shell;
 use crate::wire::image_facts::facts_of;
@@ -152,7 +152,7 @@ pub(super) fn is_shut_inside(spec: &PodSpec, web: &Container, port: i32) -> bool
 }
 
 /// Services of an object's pods that seem to ask where nobody listens.
-pub(super) fn closed(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Vec<Doubt> {
+pub(super) fn closed(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Vec<Caveat> {
     let mut doubts = Vec::new();
     for service in objects.services_of(object) {
         let Object::Service(own) = service else { continue };
@@ -178,7 +178,7 @@ pub(super) fn closed(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> 
             };
             if number.map_or_else(is_nobodys, is_shut) {
                 let field = format!("spec.ports[].targetPort ({target})");
-                doubts.push(Doubt::about(object, service, &field, Turn::Closed));
+                doubts.push(Caveat::about(object, service, &field, Turn::Closed));
             }
         }
     }

@@ -2,7 +2,7 @@
 //! drivers, signed certificates, and the user of an image.
 
 use super::object_index::Objects;
-use super::{Doubt, Turn};
+use super::{Caveat, Turn};
 use crate::api::validation::APP_ARMOR;
 use crate::api::{Kind, Object, PodSpec};
 use crate::scenario::manifest::Manifest;
@@ -24,7 +24,7 @@ const HELD_BACK: [&str; 2] = ["localhostProfile", "podCertificate"];
 const FLEX_DRIVERS: &str = "kubelet-plugins/volume/exec";
 
 /// Pods whose containers start only once something outside the manifests is there.
-pub(super) fn held_back(manifests: &[&Manifest]) -> Vec<Doubt> {
+pub(super) fn held_back(manifests: &[&Manifest]) -> Vec<Caveat> {
     fn asks(node: &Node, field: &str) -> bool {
         let mut entries = node.entries().iter();
         entries.any(|entry| entry.key == field || asks(&entry.value, field))
@@ -34,7 +34,7 @@ pub(super) fn held_back(manifests: &[&Manifest]) -> Vec<Doubt> {
     let mut doubts = Vec::new();
     for item in items.filter(|item| item.object.pod_spec().is_some()) {
         let object = &item.object;
-        let mut doubt = |field: &str| doubts.push(Doubt::new(object, field, Turn::Waits));
+        let mut doubt = |field: &str| doubts.push(Caveat::new(object, field, Turn::Waits));
         HELD_BACK.iter().filter(|field| asks(&item.node, field)).for_each(|field| doubt(field));
         let own = &object.meta().annotations;
         let annotations = object.template().map_or(own, |it| &it.metadata.annotations);

@@ -10,14 +10,14 @@ use super::missing_files::missing;
 use super::mounts::Scene;
 use super::nginx::opens;
 use super::object_index::Objects;
-use super::{Doubt, Turn};
+use super::{Caveat, Turn};
 use crate::api::pod_probes::Probe;
 use crate::api::{Container, Object, PodSpec};
 use crate::runtime::{listens, shell};
 use crate::wire::image_name::repository;
 
 /// Probes of an object's pods that could fail for good.
-pub(super) fn failing(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Vec<Doubt> {
+pub(super) fn failing(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Vec<Caveat> {
     let scene = Scene { object, spec, objects, bound: &Bound::new() };
     let mut doubts = Vec::new();
     for own in spec.init_containers.iter().chain(&*spec.containers) {
@@ -30,13 +30,13 @@ pub(super) fn failing(object: &Object, spec: &PodSpec, objects: &Objects<'_>) ->
             let unheard = probe.as_ref().and_then(|probe| unheard(own, probe, spec));
             if let Some(port) = unheard.filter(|port| !opens((object, spec), objects, *port)) {
                 let field = format!("spec.containers[{}].{name} ({port})", own.name);
-                doubts.push(Doubt::new(object, &field, Turn::Unready));
+                doubts.push(Caveat::new(object, &field, Turn::Unready));
             }
             let Some(asks) = probe.as_ref().and_then(|probe| beside(own, probe)) else { continue };
             let sealed = || is_sealed(own, &asks, objects).then(|| "vault operator unseal".into());
             if let Some(why) = missing(scene, &asks).or_else(sealed) {
                 let field = format!("spec.containers[{}].{name} ({why})", own.name);
-                doubts.push(Doubt::new(object, &field, Turn::Unready));
+                doubts.push(Caveat::new(object, &field, Turn::Unready));
             }
         }
     }

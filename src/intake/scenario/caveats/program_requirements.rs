@@ -1,7 +1,7 @@
 //! Caveats for requirements of a pod's programs that the manifests do not guarantee: images,
 //! memory, disk space and node settings.
 
-use super::{Doubt, Turn};
+use super::{Caveat, Turn};
 use crate::api::pod_env_and_volumes::EmptyDirVolumeSource;
 use crate::api::{Container, Object, PodSpec, Quantity};
 use crate::runtime::shell::is_namesake;
@@ -9,9 +9,9 @@ use crate::wire::image_facts::heap;
 use crate::wire::image_name::{is_doubtful, repository, tag};
 
 /// Everything of an object's programs that could keep them from their work.
-pub(super) fn lacks(object: &Object, spec: &PodSpec) -> Vec<Doubt> {
+pub(super) fn lacks(object: &Object, spec: &PodSpec) -> Vec<Caveat> {
     let mut doubts = Vec::new();
-    let mut doubt = |field: String, turn| doubts.push(Doubt::new(object, &field, turn));
+    let mut doubt = |field: String, turn| doubts.push(Caveat::new(object, &field, turn));
     for own in spec.init_containers.iter().chain(&*spec.containers) {
         let name = &own.name;
         if is_doubtful(&own.image) || is_namesake(own) {

@@ -2,7 +2,7 @@
 
 use super::commands::with_script;
 use super::object_index::Objects;
-use super::{Doubt, Turn};
+use super::{Caveat, Turn};
 use crate::api::rbac::{Caller, Policy, Target};
 use crate::api::{Kind, Object, PodSpec, Str};
 use crate::scenario::manifest::SYSTEM_NAMESPACES;
@@ -40,7 +40,7 @@ fn account_of(spec: &PodSpec) -> &str {
 }
 
 /// Pods whose containers run kubectl where no role of the manifests gives their account any right to.
-pub(super) fn missing(objects: &Objects<'_>) -> Vec<Doubt> {
+pub(super) fn missing(objects: &Objects<'_>) -> Vec<Caveat> {
     let asks = |object: &&&Object| object.pod_spec().is_some();
     let mut policy = None;
     let mut doubts = Vec::new();
@@ -86,7 +86,7 @@ pub(super) fn missing(objects: &Objects<'_>) -> Vec<Doubt> {
                 };
                 if !verbs.iter().any(may) {
                     let field = format!("spec.serviceAccountName ({account}: {})", kind.plural());
-                    doubts.push(Doubt::new(object, &field, Turn::Forbidden));
+                    doubts.push(Caveat::new(object, &field, Turn::Forbidden));
                 }
             }
         }
@@ -98,7 +98,7 @@ pub(super) fn missing(objects: &Objects<'_>) -> Vec<Doubt> {
 /// namespace that nobody makes: the manifests were written for that namespace, and applied elsewhere.
 ///
 /// Strimzi's own page has the names inside its bindings changed before they are applied.
-pub(super) fn astray(objects: &Objects<'_>) -> Vec<Doubt> {
+pub(super) fn astray(objects: &Objects<'_>) -> Vec<Caveat> {
     let is_binding =
         |it: &&&Object| [Kind::RoleBinding, Kind::ClusterRoleBinding].contains(&it.kind());
     let is_there = |namespace: &str, name: &str| {
@@ -141,7 +141,7 @@ pub(super) fn astray(objects: &Objects<'_>) -> Vec<Doubt> {
             other.filter(|_| is_there(own, account) && !has_rights())
         {
             let field = format!("spec.serviceAccountName ({name}; {by}: {namespace}/{name})");
-            doubts.push(Doubt::new(object, &field, Turn::Forbidden));
+            doubts.push(Caveat::new(object, &field, Turn::Forbidden));
         }
     }
     doubts

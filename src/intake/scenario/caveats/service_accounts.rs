@@ -4,7 +4,7 @@
 //! working here when their accounts are gone. Those of controllers are made again in a real cluster, too.
 
 use super::object_index::Objects;
-use super::{Doubt, Turn};
+use super::{Caveat, Turn};
 use crate::api::{Kind, Object};
 use crate::scenario::steps::Action;
 use crate::wire::ingress::controller_of;
@@ -14,12 +14,12 @@ use crate::wire::ingress::controller_of;
 pub(in crate::scenario) const OF_ADD_ONS: [&str; 2] = ["coredns", "kube-proxy"];
 
 /// One doubt for each such deletion.
-pub(in crate::scenario) fn deleted(steps: &[&Action]) -> Vec<Doubt> {
+pub(in crate::scenario) fn deleted(steps: &[&Action]) -> Vec<Caveat> {
     let doubt = |step: &&Action| {
         let Action::Delete(delete) = step else { return None };
         let of = &delete.of.value;
         let is_meant = |own: &&str| of.matches(Kind::ServiceAccount, "kube-system", own);
-        OF_ADD_ONS.iter().any(is_meant).then(|| Doubt {
+        OF_ADD_ONS.iter().any(is_meant).then(|| Caveat {
             object: format!("{}/{}", of.kind.name(), of.name),
             field: "delete".to_owned(),
             turn: Turn::Forbidden,
@@ -34,7 +34,7 @@ pub(in crate::scenario) fn deleted(steps: &[&Action]) -> Vec<Doubt> {
 /// Ingress controllers whose account gives its pods no token.
 ///
 /// Simplified: here only a pod itself can decline it.
-pub(super) fn without_token(all: &Objects<'_>) -> Vec<Doubt> {
+pub(super) fn without_token(all: &Objects<'_>) -> Vec<Caveat> {
     const FIELD: &str = "automountServiceAccountToken";
     let declines = |object: &&&Object| {
         let Some(spec) = object.pod_spec().filter(|own| own.rest.get(FIELD).is_none()) else {
@@ -47,6 +47,6 @@ pub(super) fn without_token(all: &Objects<'_>) -> Vec<Doubt> {
             && account().is_some_and(|own| own.to_json()[FIELD] == false)
     };
     let doubts =
-        |own: &&Object| [Turn::Forbidden, Turn::Blocks].map(|turn| Doubt::new(own, FIELD, turn));
+        |own: &&Object| [Turn::Forbidden, Turn::Blocks].map(|turn| Caveat::new(own, FIELD, turn));
     all.iter().filter(declines).flat_map(doubts).collect()
 }

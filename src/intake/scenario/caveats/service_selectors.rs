@@ -2,7 +2,7 @@
 //! one.
 
 use super::object_index::Objects;
-use super::{Doubt, Turn, generated_secrets, may};
+use super::{Caveat, Turn, generated_secrets, may};
 use crate::api::rbac::Policy;
 use crate::api::{Kind, Service};
 use crate::scenario::manifest::Manifest;
@@ -13,7 +13,7 @@ const MAKE_PODS: [Kind; 5] =
 
 /// Services that mean no pod of the manifests, where a program of them may label pods or make some, as
 /// operators do.
-pub(super) fn services(manifests: &[&Manifest], objects: &Objects<'_>) -> Vec<Doubt> {
+pub(super) fn services(manifests: &[&Manifest], objects: &Objects<'_>) -> Vec<Caveat> {
     let items = || manifests.iter().flat_map(|manifest| &manifest.objects);
     let allowed = |verb: &str, kind: Kind| items().any(|it| may(&it.node, verb, kind));
     let is_made = || {
@@ -33,5 +33,5 @@ pub(super) fn services(manifests: &[&Manifest], objects: &Objects<'_>) -> Vec<Do
     let alone = services.filter(|(_, service)| {
         !service.spec.selector.is_empty() && objects.behind(service).is_empty()
     });
-    alone.map(|(object, _)| Doubt::new(object, "spec.selector", Turn::Brings)).collect()
+    alone.map(|(object, _)| Caveat::new(object, "spec.selector", Turn::Brings)).collect()
 }

@@ -11,7 +11,7 @@ use crate::scenario::steps::{Action, Telling};
 use crate::scenario::values::Duration;
 use crate::wire::runtime::RuntimeFault;
 
-use super::Hands;
+use super::StepContext;
 
 /// Something that ends, or goes on, later.
 #[derive(Clone, Debug)]
@@ -58,7 +58,7 @@ pub struct Off {
 const LOOK: Span = Span::millis(500);
 
 impl Ending {
-    pub(super) fn carry_out(self, told: &'static Telling, hands: &mut Hands<'_>) {
+    pub(super) fn carry_out(self, told: &'static Telling, hands: &mut StepContext<'_>) {
         match self {
             Ending::Start(slots) => {
                 hands.tell(told, hands.name_of(&slots), &slots);

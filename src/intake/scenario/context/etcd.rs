@@ -9,9 +9,9 @@ use crate::scenario::steps::Telling;
 use crate::wire::Note;
 use crate::wire::etcd::Revision;
 
-use super::Hands;
+use super::StepContext;
 
-impl Hands<'_> {
+impl StepContext<'_> {
     /// Saves what the first member that answers has applied, under a name; false when none does.
     ///
     /// A member without a leader answers, too.

@@ -43,6 +43,9 @@ use crate::wire::traffic::{RateCurve, TrafficIn};
 use deferred::Off;
 pub use deferred::{Ending, Later};
 
+#[doc(hidden)]
+pub use crate::aliases::scenario_context::*;
+
 /// How often something that grows is a bit more.
 const GROWTH: Span = Span::secs(5);
 
@@ -65,7 +68,7 @@ pub struct ActiveFaults {
 
 /// What a step can do while it is carried out.
 #[derive(Debug)]
-pub struct Hands<'r> {
+pub struct StepContext<'r> {
     sim: &'r mut Sim<Cluster>,
     active: &'r mut ActiveFaults,
     /// The objects of an `apply`.
@@ -73,14 +76,14 @@ pub struct Hands<'r> {
     later: Vec<(Span, Later)>,
 }
 
-impl<'r> Hands<'r> {
+impl<'r> StepContext<'r> {
     /// Hands on a run; `objects` are those of an `apply`.
     pub fn new(
         sim: &'r mut Sim<Cluster>,
         active: &'r mut ActiveFaults,
         objects: &'r [Object],
-    ) -> Hands<'r> {
-        Hands { sim, active, objects, later: Vec::new() }
+    ) -> StepContext<'r> {
+        StepContext { sim, active, objects, later: Vec::new() }
     }
 
     /// Carries a step out; what is to come later comes back.

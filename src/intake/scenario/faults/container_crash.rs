@@ -5,7 +5,7 @@ use serde::Deserialize;
 use crate::api::{Pod, Str};
 use crate::kernel::{Span, Stream};
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::faults::{Fault, Targets, arg, call, quoted};
 use crate::scenario::steps::{Act, Action, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -53,7 +53,7 @@ impl Act for ContainerCrash {
     }
 
     /// Crashes containers that run; those that do not run yet are looked at again.
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let pods = hands.pods(&self.of.value, self.pods);
         if pods.is_empty() || !pods.iter().all(|pod| self.runs_in(pod)) {
             return hands.later(AGAIN_AFTER, Action::ContainerCrash(self.clone()));

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::kernel::{ActorState, EventId, Stream};
 use crate::scenario::check::Check;
-use crate::scenario::context::{Ending, Hands};
+use crate::scenario::context::{Ending, StepContext};
 use crate::scenario::faults::{Fault, Targets, arg, call, heal, lasting, quoted, recover, shorter};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -44,7 +44,7 @@ impl Act for Crash {
         Effect::Begins { what: "crash", whom: self.target.value.to_string(), lasting: self.lasting }
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let slots = hands.strike(&Self::TOLD[0], &self.target.value);
         if !matches!(self.target.value, Target::Runtime(_)) {
             slots.iter().for_each(|slot| hands.crash(*slot));

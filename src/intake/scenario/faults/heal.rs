@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::Duration;
@@ -34,7 +34,7 @@ impl Act for Heal {
         Effect::Ends { what: NETWORK, whom: called(self.name.as_ref()) }
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let name = self.name.as_ref().map(|name| name.value.as_str());
         hands.tell(&HEALED, name.unwrap_or("*").to_owned(), &[]);
         hands.heal(name);

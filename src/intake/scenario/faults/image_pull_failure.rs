@@ -5,7 +5,7 @@ use serde::Deserialize;
 use crate::api::Str;
 use crate::kernel::{EventId, Stream};
 use crate::scenario::check::Check;
-use crate::scenario::context::{Ending, Hands};
+use crate::scenario::context::{Ending, StepContext};
 use crate::scenario::faults::{Fault, Targets, call, heal, lasting, quoted, shorter};
 use crate::scenario::steps::{Act, Effect, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -53,7 +53,7 @@ impl Act for ImagePullFailure {
         Effect::Begins { what: "image_pull_failure", whom, lasting: self.lasting }
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let image = (self.image.value != "*").then(|| Str::from(self.image.value.as_str()));
         let slots: Vec<_> = match &self.node {
             Some(node) => hands.runtime_of(&node.value).into_iter().collect(),

@@ -5,7 +5,7 @@ use serde::Deserialize;
 use crate::cluster::Role;
 use crate::kernel::Stream;
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::faults::{Fault, Targets, call};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -51,7 +51,7 @@ impl Act for LoseDisk {
         Effect::Begins { what: "crash", whom: whom.unwrap_or_default(), lasting: None }
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let slots = if let Some(target) = &self.target {
             hands.strike(&Self::TOLD[0], &target.value)
         } else {

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::kernel::Stream;
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted, shorter};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -47,7 +47,7 @@ impl Act for NotReady {
         Effect::Begins { what: "not_ready", whom, lasting: self.lasting }
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let change = (Behaviour::NotReady(true), Behaviour::NotReady(false));
         hands.behave(&Self::TOLD[0], (&self.of.value, self.pods), self.lasting, change);
     }

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::kernel::Stream;
 use crate::scenario::check::{Check, Names};
-use crate::scenario::context::{Ending, Hands};
+use crate::scenario::context::{Ending, StepContext};
 use crate::scenario::faults::{Fault, Targets, arg, call, heal, lasting, quoted, shorter};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -74,8 +74,8 @@ impl Act for Partition {
         names.faults.extend(self.name.iter().map(|name| name.value.clone()));
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
-        let side = |hands: &Hands<'_>, targets: &[Spanned<Target>]| {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
+        let side = |hands: &StepContext<'_>, targets: &[Spanned<Target>]| {
             targets.iter().flat_map(|target| hands.sites(&target.value)).collect::<Vec<_>>()
         };
         let (a, b) = (side(hands, &self.a), side(hands, &self.b));

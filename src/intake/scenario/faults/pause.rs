@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::kernel::{ActorState, Stream};
 use crate::scenario::check::Check;
-use crate::scenario::context::{Ending, Hands};
+use crate::scenario::context::{Ending, StepContext};
 use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted, resume, shorter};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -43,7 +43,7 @@ impl Act for Pause {
         Effect::Begins { what: "pause", whom: self.target.value.to_string(), lasting: self.lasting }
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let slots = hands.strike(&Self::TOLD[0], &self.target.value);
         slots.iter().for_each(|slot| hands.pause(*slot));
         hands.ends(self.lasting, &resume::RESUMED, Ending::Resume(slots));

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::kernel::{Span, Stream};
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted};
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -47,7 +47,7 @@ impl Act for ProcessLeak {
         check.pod_owner(&self.of);
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let over = self.over.map_or(Span::ZERO, |over| over.0);
         hands.grows(
             &Self::TOLD[0],

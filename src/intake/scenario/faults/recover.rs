@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::kernel::{ActorState, EventId};
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
@@ -34,7 +34,7 @@ impl Act for Recover {
         Effect::Ends { what: "crash", whom: self.target.value.to_string() }
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let slots = hands.processes(&self.target.value);
         if !slots.is_empty() && slots.iter().all(|slot| hands.is_shut_out(*slot)) {
             // It is told why nothing starts.

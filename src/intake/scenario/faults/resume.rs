@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::kernel::ActorState;
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
@@ -33,7 +33,7 @@ impl Act for Resume {
         Effect::Ends { what: "pause", whom: self.target.value.to_string() }
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         for slot in hands.strike(&RESUMED, &self.target.value) {
             hands.resume(slot);
         }

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::kernel::{ActorState, Stream};
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::faults::{Fault, Targets, call, lasting, quoted, shorter};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -49,7 +49,7 @@ impl Act for ShutDown {
         Effect::Begins { what: "crash", whom, lasting: self.lasting }
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let target = Target::Node(self.node.clone());
         let slots = hands.processes(&target);
         let event = hands.tell(&Self::TOLD[0], target.to_string(), &slots);

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::kernel::{Span, Stream};
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted, shorter};
 use crate::scenario::steps::{Act, Effect, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -49,7 +49,7 @@ impl Act for SlowApp {
         Effect::Begins { what: "slow_app", whom, lasting: self.lasting }
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let change = (Behaviour::Slow(self.by.0), Behaviour::Slow(Span::ZERO));
         hands.behave(&Self::TOLD[0], (&self.of.value, self.pods), self.lasting, change);
     }

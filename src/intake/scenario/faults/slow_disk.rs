@@ -5,7 +5,7 @@ use serde::Deserialize;
 use crate::cluster::Role;
 use crate::kernel::{Dist, Span, Stream};
 use crate::scenario::check::Check;
-use crate::scenario::context::{Ending, Hands};
+use crate::scenario::context::{Ending, StepContext};
 use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted, shorter};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -57,7 +57,7 @@ impl Act for SlowDisk {
         Effect::Begins { what: "slow_disk", whom, lasting: self.lasting }
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         for slot in hands.strike(&Self::TOLD[0], &self.target.value) {
             let Some(Role::Etcd(member)) = hands.world().directory().role(slot) else { continue };
             let before = hands.set_fsync(member, Dist::Constant(self.fsync.0));

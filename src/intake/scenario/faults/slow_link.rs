@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::kernel::{LinkSpec, Span, Stream};
 use crate::scenario::check::{Check, Names};
-use crate::scenario::context::{Ending, Hands};
+use crate::scenario::context::{Ending, StepContext};
 use crate::scenario::faults::{Fault, Targets, arg, call, heal, lasting, quoted, shorter};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -76,7 +76,7 @@ impl Act for SlowLink {
         names.faults.extend(self.name.iter().map(|name| name.value.clone()));
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let (a, b) = (hands.sites(&self.a.value), hands.sites(&self.b.value));
         let extra = LinkSpec {
             latency: self.latency.0,

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::file::Apply;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -22,7 +22,7 @@ impl Act for ApplyManifest {
 
     fn check(&self, _: &mut Check<'_>) {}
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         hands.types(Command::Apply(hands.brought()));
     }
 }

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::values::Duration;
 use crate::texts::Pair;
@@ -41,7 +41,7 @@ impl Act for AuthorizationWebhook {
 
     fn check(&self, _check: &mut Check<'_>) {}
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         match self.latency {
             Some(latency) => hands.tell(&Self::TOLD[0], latency.to_string(), &[]),
             None => hands.tell(&Self::TOLD[1], "connection refused".to_owned(), &[]),

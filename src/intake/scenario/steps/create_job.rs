@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::ObjectRef;
@@ -26,7 +26,7 @@ impl Act for CreateJob {
         check.object(&self.from);
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         hands.type_for_each(&self.from.value, |_, key| Command::CreateJob { from: key });
     }
 

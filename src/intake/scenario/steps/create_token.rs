@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::api::{ObjectKey, Str};
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::{Duration, ObjectRef};
@@ -41,7 +41,7 @@ impl Act for CreateToken {
         check.service_account(&self.of);
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let ObjectRef { namespace, name, .. } = &self.of.value;
         let request = TokenRequest {
             audiences: self.audience.iter().map(|one| one.as_str().into()).collect(),

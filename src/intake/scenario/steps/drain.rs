@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::Duration;
@@ -53,7 +53,7 @@ impl Act for Drain {
         Effect::Begins { what: "cordon", whom: self.node.value.clone(), lasting: None }
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let grace = self.grace.map(|grace| i64::try_from(grace.0.as_secs()).unwrap_or(i64::MAX));
         let flags = DrainFlags {
             ignore_daemonsets: self.ignore_daemonsets,

@@ -5,7 +5,7 @@ use serde::Deserialize;
 use crate::api::Str;
 use crate::cluster::{Encryption, EncryptionRule};
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
@@ -84,7 +84,7 @@ impl Act for EncryptionConfig {
         self.resources.iter().for_each(|resource| check.resource(resource));
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let resources = self.resources.iter().map(|resource| resource.value.clone()).collect();
         let providers: Vec<Str> = self.providers.iter().map(Provider::prefix).collect();
         let said = self.resources.iter().map(|resource| resource.value.as_str());

@@ -5,7 +5,7 @@ use serde::Deserialize;
 use crate::cluster::{Group, Role};
 use crate::kernel::Slot;
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
@@ -44,7 +44,7 @@ impl Act for Etcdctl {
         self.command.value.clone()
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let Ok(etcdctl::Etcdctl { text, endpoints, request }) = self.command.value.parse() else {
             return;
         };

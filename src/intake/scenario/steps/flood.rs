@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::api::Kind;
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::{Duration, ObjectRef};
@@ -42,7 +42,7 @@ impl Act for Flood {
         }
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let ObjectRef { namespace, name, .. } = &self.by.value;
         hands.types(Command::Flood(kubectl::Flood {
             user: format!("system:serviceaccount:{namespace}:{name}").into(),

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::file::Rate;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -41,7 +41,7 @@ impl Act for LoadChange {
         check.rate(&self.rate);
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let event = hands.tell(&Self::TOLD[0], self.traffic.value.clone(), &[]);
         hands.set_rate(event, &self.traffic.value, self.rate.value.curve(false));
     }

@@ -39,7 +39,7 @@ use serde::Deserialize;
 
 use crate::kernel::Stream;
 use crate::scenario::check::{Check, Names};
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::faults::{self, Fault, Targets};
 use crate::texts::Lang;
 use crate::texts::Pair;
@@ -135,7 +135,7 @@ macro_rules! actions {
             }
 
             /// Does it to a running cluster.
-            pub(crate) fn carry_out(&self, hands: &mut Hands<'_>) {
+            pub(crate) fn carry_out(&self, hands: &mut StepContext<'_>) {
                 match self {
                     $(Action::$fault(act) => act.carry_out(hands),)+
                     $(Action::$step(act) => act.carry_out(hands),)+

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::api::{Pod, Resource as _};
 use crate::scenario::check::{Check, Names};
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::file::Apply;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -45,7 +45,7 @@ impl Act for PutManifest {
         names.folders.insert(self.node.value.clone());
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let (node, objects) = (&self.node.value, hands.brought());
         hands.change_manifests(&Self::TOLD[0], node, |cluster| {
             let pods = objects.iter().filter_map(Pod::of);

@@ -5,7 +5,7 @@ use serde::Deserialize;
 
 use crate::api::ObjectKey;
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::ObjectRef;
@@ -42,7 +42,7 @@ impl Act for RemoveManifest {
         check.object(&self.pod);
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let ObjectRef { namespace, name, .. } = &self.pod.value;
         let pod = ObjectKey::new(namespace.as_str(), name.as_str());
         let node = &self.node.value;

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Telling};
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
@@ -27,7 +27,7 @@ impl Act for RenewCertificates {
 
     fn check(&self, _check: &mut Check<'_>) {}
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         hands.tell(&Self::TOLD[0], "all".to_owned(), &[]);
         hands.tell_api_servers(Outside::CertificatesRenewed);
     }

@@ -5,7 +5,7 @@ use serde::Deserialize;
 use crate::api::{Quantity, ResourceList, Str};
 use crate::kernel::OrderedMap;
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::ObjectRef;
@@ -51,7 +51,7 @@ impl Act for Resize {
         }
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let (requests, limits) = (list(&self.requests), list(&self.limits));
         let named = self.container.as_ref().map(|name| Str::from(name.value.as_str()));
         let named = if self.whole_pod { Some(Str::new()) } else { named };

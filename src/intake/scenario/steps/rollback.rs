@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::ObjectRef;
@@ -32,7 +32,7 @@ impl Act for Rollback {
         check.deployment(&self.of);
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let revision = i64::from(self.revision.unwrap_or(0));
         hands.type_for_each(&self.of.value, |_, deployment| Command::RolloutUndo {
             deployment,

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::ObjectRef;
@@ -31,7 +31,7 @@ impl Act for Scale {
         check.scalable(&self.of);
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let replicas = i32::try_from(self.replicas).unwrap_or(i32::MAX);
         hands.type_for_each(&self.of.value, |kind, key| Command::Scale { kind, key, replicas });
     }

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::api::Str;
 use crate::scenario::check::{Check, Names};
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::ObjectRef;
@@ -38,7 +38,7 @@ impl Act for SetImage {
         }
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let container = self.container.as_ref().map(|name| Str::from(name.value.as_str()));
         hands.type_for_each(&self.of.value, |kind, key| Command::SetImage {
             of: (kind, key),

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
@@ -34,7 +34,7 @@ impl Act for SetMetric {
 
     fn check(&self, _check: &mut Check<'_>) {}
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let SetMetric { name, value } = self;
         let event = hands.tell(&Self::TOLD[0], format!("{} = {value}", name.value), &[]);
         hands.set_metric(event, &name.value, i64::from(*value) * 1000);

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
@@ -78,7 +78,7 @@ impl Act for SnapshotRestore {
         self.name.value.clone()
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let name = &self.name.value;
         let bump = Revision::from(self.bump_revision);
         match hands.lacks_keys_of(name) {

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::scenario::check::{Check, Names};
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
@@ -48,7 +48,7 @@ impl Act for SnapshotSave {
         names.snapshots.insert(self.name.value.clone());
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let saved = hands.save_snapshot(&self.name.value);
         let told = &Self::TOLD[usize::from(!saved)];
         hands.tell(told, self.name.value.clone(), &[]);

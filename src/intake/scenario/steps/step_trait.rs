@@ -1,7 +1,7 @@
 //! The `Act` trait that every step implements: its names, checks, execution and narration.
 
 use crate::scenario::check::{Check, Names};
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::values::Duration;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
@@ -44,7 +44,7 @@ pub trait Act {
     fn names(&self, _names: &mut Names) {}
 
     /// Does it to a running cluster.
-    fn carry_out(&self, hands: &mut Hands<'_>);
+    fn carry_out(&self, hands: &mut StepContext<'_>);
 
     /// What a person can do with it to what is chosen on the screen.
     fn offers(_on: &Chosen) -> Vec<Offer> {

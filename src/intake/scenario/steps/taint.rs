@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::api::{Taint, TaintEffect};
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
@@ -37,7 +37,7 @@ impl Act for TaintNode {
         check.label_key(&self.key);
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let taint = Taint {
             key: self.key.value.as_str().into(),
             value: self.value.as_str().into(),

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
@@ -28,7 +28,7 @@ impl Act for Uncordon {
         Effect::Ends { what: "cordon", whom: self.node.value.clone() }
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let node = self.node.value.as_str().into();
         hands.types(Command::Cordon { node, unschedulable: false });
     }

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::api::{Kind, Object, ObjectKey};
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
@@ -32,7 +32,7 @@ impl Act for Untaint {
     }
 
     /// Takes off every taint of that key, whatever its effect.
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let found = hands.world().find(Kind::Node, &ObjectKey::new("", self.node.value.as_str()));
         let Some(Object::Node(object)) = found else { return };
         for taint in object.spec.taints.iter().filter(|taint| taint.key == self.key.value) {

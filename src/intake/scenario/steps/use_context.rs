@@ -7,7 +7,7 @@ use serde::Deserialize;
 use crate::api::Str;
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Effect};
 use crate::scenario::values::Duration;
 use crate::texts::Pair;
@@ -135,7 +135,7 @@ impl Act for UseContext {
         Effect::Once
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let user = self.user.as_str().into();
         if self.with.is_none() && self.acts_as.is_none() {
             return hands.types(Command::UseContext { user, groups: self.groups() });

@@ -5,7 +5,7 @@ use serde::Deserialize;
 use crate::api::{Pod, Str};
 use crate::kernel::Span;
 use crate::scenario::check::Check;
-use crate::scenario::context::Hands;
+use crate::scenario::context::StepContext;
 use crate::scenario::file::Scalar;
 use crate::scenario::steps::{Act, Action, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -56,7 +56,7 @@ impl Act for Write {
         check.pod_owner(&self.of);
     }
 
-    fn carry_out(&self, hands: &mut Hands<'_>) {
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
         let pods = hands.pods(&self.of.value, None);
         if pods.is_empty() || !pods.iter().all(|pod| self.runs_in(pod)) {
             return hands.later(AGAIN_AFTER, Action::Write(self.clone()));

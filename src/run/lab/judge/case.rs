@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::api::ObjectKey;
 use crate::kernel::{SimTime, Span};
-use crate::lab::operating_cost::Kept;
+use crate::lab::operating_cost::OperatingCost;
 use crate::lab::predicate::event_fits;
 use crate::observe::Observation;
 use crate::scenario::expect::count::{Count, Events};
@@ -188,7 +188,7 @@ impl Case {
                     .map_or(Outcome::Held(None), |text| broken(at, text))
             }
             Expectation::Upkeep(it) => {
-                let kept = Kept::of(seen, at);
+                let kept = OperatingCost::of(seen, at);
                 if kept.fits(it) { Outcome::Held(None) } else { broken(at, kept.to_string()) }
             }
         }

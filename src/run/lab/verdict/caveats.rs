@@ -4,7 +4,7 @@ use crate::api::{Kind, ObjectKey};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::lab::run::Run;
 use crate::observe::{Observation, What};
-use crate::scenario::caveats::{Doubt, Turn};
+use crate::scenario::caveats::{Caveat, Turn};
 use crate::scenario::expect::Expectation;
 use crate::scenario::plan::Plan;
 
@@ -64,15 +64,15 @@ impl<'p> Caveats<'p> {
     }
 
     /// The caveats to report, each once. `status` is that of everything else.
-    pub(super) fn finish(self, run: &Run, status: Status) -> Vec<&'p Doubt> {
+    pub(super) fn finish(self, run: &Run, status: Status) -> Vec<&'p Caveat> {
         // Only a run that has failed anyway drops caveats, so dropping one never makes a run pass.
         let created = run.seen().filter(|_| status == Status::Failed).map(Created::new);
-        let is_moot = |caveat: &Doubt| {
+        let is_moot = |caveat: &Caveat| {
             created.as_ref().is_some_and(|created| {
                 self.has_failed(caveat) || caveat.turn != Turn::Brings && !created.has(caveat)
             })
         };
-        let counts = |(number, caveat): &(usize, &Doubt)| {
+        let counts = |(number, caveat): &(usize, &Caveat)| {
             let is_general = self.plan.is_bare && caveat.turn != Turn::Brings;
             (is_general || self.relevant.contains(number)) && !is_moot(caveat)
         };
@@ -82,7 +82,7 @@ impl<'p> Caveats<'p> {
     }
 
     /// Whether the object of a caveat, or a pod named after it, is down for certain.
-    fn has_failed(&self, caveat: &Doubt) -> bool {
+    fn has_failed(&self, caveat: &Caveat) -> bool {
         let of = caveat.subject();
         let from = ObjectKey::new(of.namespace.as_str(), of.name.as_str());
         let near = self.failed.range(from..).take_while(|(key, _)| {
@@ -107,7 +107,7 @@ impl<'s> Created<'s> {
         Created { seen, deleted: deleted.collect() }
     }
 
-    fn has(&self, caveat: &Doubt) -> bool {
+    fn has(&self, caveat: &Caveat) -> bool {
         let of = caveat.subject();
         let key = ObjectKey::new(of.namespace.as_str(), of.name.as_str());
         self.seen.model.get(of.kind, &key).is_some() || self.deleted.contains(&(of.kind, &key))
@@ -118,7 +118,7 @@ impl<'s> Created<'s> {
 /// has ended.
 #[doc(hidden)]
 #[must_use]
-pub fn standing_caveat(plan: &Plan) -> Option<&Doubt> {
+pub fn standing_caveat(plan: &Plan) -> Option<&Caveat> {
     plan.doubts.iter().filter(|caveat| caveat.turn != Turn::Brings).find(|caveat| {
         plan.is_bare || plan.expect.iter().any(|expected| caveat.turns(&expected.value, false))
     })

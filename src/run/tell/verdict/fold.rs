@@ -2,7 +2,7 @@
 
 use crate::kernel::OrderedMap;
 use crate::lab::Verdict;
-use crate::scenario::caveats::Doubt;
+use crate::scenario::caveats::Caveat;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::Results;
@@ -41,7 +41,7 @@ fn grouped<T, K: Ord>(items: impl Iterator<Item = T>, key: impl Fn(&T) -> K) -> 
 
 /// One line for all caveats about the same field.
 pub(super) fn caveats(verdict: &Verdict, lang: Lang) -> Vec<String> {
-    let line = |group: Vec<&Doubt>| {
+    let line = |group: Vec<&Caveat>| {
         let objects = listed(group.iter().map(|own| own.object.as_str()), group.len(), lang);
         Some(super::caveat_about(&objects, group.first()?, lang))
     };

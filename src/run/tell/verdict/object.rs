@@ -1,7 +1,7 @@
 //! Sentences for what is down at the end of a run.
 
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
-use crate::lab::{Fallen, Missing, Why};
+use crate::lab::{HostFailure, Missing, Why};
 use crate::observe::Model;
 use crate::tell::{object_state, observed_values};
 use crate::texts::Key as _;
@@ -12,16 +12,16 @@ use crate::texts::verdict::Verdict;
 const NAMED_MAX: usize = 4;
 
 /// `n1: machine is off; 4 of its containers do not run: cache-n1, …`.
-pub(super) fn by_hand(fallen: &Fallen, lang: Lang) -> String {
+pub(super) fn by_hand(fallen: &HostFailure, lang: Lang) -> String {
     match fallen {
-        Fallen::Containers { machine, is_off, down } => {
+        HostFailure::Containers { machine, is_off, down } => {
             let key = if *is_off { Verdict::MachineOff } else { Verdict::NotRunning };
             let more = if down.len() > NAMED_MAX { ", …" } else { "" };
             let named: Vec<&str> = down.iter().take(NAMED_MAX).map(|name| name.as_str()).collect();
             let (count, names) = (down.len().to_string(), format!("{}{more}", named.join(", ")));
             key.fill(lang, &[("machine", machine.to_string()), ("count", count), ("names", names)])
         }
-        Fallen::Client { name, lost, of } => {
+        HostFailure::Client { name, lost, of } => {
             let (lost, all) = (lost.to_string(), of.to_string());
             let args = [("client", name.as_str()), ("lost", &lost), ("all", &all)];
             Verdict::Unanswered.fill(lang, &args)

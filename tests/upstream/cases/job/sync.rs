@@ -6,7 +6,7 @@ use prova::api::job::{CompletionMode, JobStatus, PodReplacementPolicy};
 use prova::api::{Condition, Conditions, Job, Pod, PodPhase, Time, Uid};
 use prova::controllers::job::backoff::Failures;
 use prova::controllers::job::backoff_per_index;
-use prova::controllers::job::plan::{Course, Known, Outcome, Work, is_tracked};
+use prova::controllers::job::plan::{Known, Outcome, SyncPlan, Work, is_tracked};
 use prova::kernel::{OrderedSet, Span};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -195,7 +195,7 @@ pub(super) fn sync(input: &Value, expect: &Value) -> Result<(), String> {
     };
     let seen = input["unsatisfied_expectation"] != json!(true);
     let known = Known { job: &job, pods: &pods, handled: &nobody, seen, failures, now: NOW };
-    let (mut course, work) = Course::begin(known);
+    let (mut course, work) = SyncPlan::begin(known);
     let (mut asked, outcome) = answer(&work, input);
     course.worked(&work, outcome);
     let release = course.count();
