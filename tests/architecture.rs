@@ -115,13 +115,29 @@ fn floor_of(room: &str) -> Option<u32> {
     FLOORS.iter().find(|(name, _)| *name == room).map(|(_, floor)| *floor)
 }
 
-/// Lines of code: without comments, and without what stands behind `#[cfg(test)]`.
+/// The lines of production code: without comments, and without the items behind `#[cfg(test)]`.
+///
+/// In formatted code such an item is one line, or ends at the closing bracket of its own indentation.
 fn code_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
-    text.lines()
-        .enumerate()
-        .map(|(number, line)| (number + 1, line.trim()))
-        .take_while(|(_, line)| *line != "#[cfg(test)]")
-        .filter(|(_, line)| !line.starts_with("//"))
+    let mut test_item: Option<usize> = None;
+    let is_code = move |(_, line): &(usize, &str)| {
+        let (code, indent) = (line.trim(), line.len() - line.trim_start().len());
+        if code == "#[cfg(test)]" && test_item.is_none() {
+            test_item = Some(indent);
+        }
+        let Some(own) = test_item else { return !code.starts_with("//") };
+        if indent == own && !code.starts_with("//") && code.ends_with([';', '}', ',']) {
+            test_item = None;
+        }
+        false
+    };
+    text.lines().enumerate().filter(is_code).map(|(number, line)| (number + 1, line.trim()))
+}
+
+#[test]
+fn code_behind_a_test_item_is_checked() {
+    let text = "#[cfg(test)]\nmod tests;\nuse a;\n#[cfg(test)]\nmod t {\n    use b;\n}\nuse c;\n";
+    assert_eq!(code_lines(text).collect::<Vec<_>>(), [(3, "use a;"), (8, "use c;")]);
 }
 
 /// The rooms named by `crate::room` in a line.
