@@ -7,7 +7,7 @@ use crate::api::Kind;
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::values::ObjectRef;
-use crate::texts::diagnostics::dump::{Caveat, OBJECT_LEFT_OUT};
+use crate::texts::diagnostics::dump::{self, OBJECT_LEFT_OUT};
 use crate::texts::{Key as _, Lang};
 
 /// One caveat for each kind of which the dump's reader has left objects out. No controller acts on Events and
@@ -48,6 +48,6 @@ impl Caveat {
     pub fn left_out_text(&self, lang: Lang) -> Option<String> {
         let count = self.left_out.to_string();
         let args = [("count", &count), ("kind", &self.field), ("object", &self.object)];
-        self.is_left_out().then(|| Caveat::LeftOut.fill(lang, &args))
+        self.is_left_out().then(|| dump::Caveat::LeftOut.fill(lang, &args))
     }
 }
