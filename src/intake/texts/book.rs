@@ -34,10 +34,10 @@ crate::texts! {
         },
         Help {
             tr: "Kitabın iddialarını kanıtlar, sayfalarını kurar ve bu makinede sunar",
-            en: "Proves the claims of the book, builds its pages and serves them on this machine",
+            en: "Verify the claims of the book, build its pages or serve them locally",
         },
         Task { tr: "check (denetle), build (kur) ya da serve (sun)", en: "check, build or serve" },
-        Port { tr: "Sunucunun bağlantı noktası (öntanımlı 3000)", en: "The server's port (3000 by default)" },
+        Port { tr: "Sunucunun bağlantı noktası (öntanımlı 3000)", en: "Port of the server; default: 3000" },
     }
 }
 

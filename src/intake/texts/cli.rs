@@ -6,8 +6,7 @@ crate::texts! {
         About {
             tr: "Prova: bir Kubernetes kümesinin provası, tek bir sanal saatte.\n\
                  Arızaları oynatır, kayıpları sayar, nedenini söyler; aynı tohum her yerde aynı koşuyu verir.",
-            en: "Prova rehearses a Kubernetes cluster on one virtual clock.\n\
-                 It plays failures, counts what they cost and says why; the same seed is the same run everywhere.",
+            en: "Prova is a deterministic Kubernetes simulator.\nIt injects faults, measures their cost and explains why; the same seed gives the same run.",
         },
         Usage { tr: "Kullanım:", en: "Usage:" },
         Commands { tr: "Komutlar", en: "Commands" },
@@ -17,160 +16,160 @@ crate::texts! {
         OptionsWord { tr: "SEÇENEKLER", en: "OPTIONS" },
         Examples {
             tr: "Örnekler:\n  \
-                 prova                                      gösterge panelini açar; çıktısı yönlendirilince hazır senaryoyu anlatır\n  \
-                 prova run dukkan.yaml --nodes 4            bildirim dosyasını 4 düğümde dener\n  \
-                 prova run leader-election --seed 7         hazır bir senaryoyu başka bir tohumla oynatır\n\n\
-                 Hazır senaryolar: {scenarios}\n\
+                 prova                                gösterge panelini açar; boruda hazır senaryoyu anlatır\n  \
+                 prova list                           hazır senaryoları listeler\n  \
+                 prova run dukkan.yaml --nodes 4      bildirim dosyasını 4 düğümde dener\n  \
+                 prova run leader-election --seed 7   hazır bir senaryoyu başka bir tohumla oynatır\n\n\
                  Çıkış kodları: 0 tamam · 1 beklenti tutmadı · 2 kullanım hatası · 3 geçersiz senaryo ·\n  \
                  4 tekrar farklı çıktı · 5 Prova'nın kendi hatası · 6 dosya hatası · 7 belirsiz · 130 kesildi",
             en: "Examples:\n  \
-                 prova                                      opens the dashboard on a terminal; in a pipe tells the default scenario\n  \
-                 prova run shop.yaml --nodes 4              rehearses a manifest on 4 nodes\n  \
-                 prova run leader-election --seed 7         plays a built-in scenario with another seed\n\n\
-                 Built-in scenarios: {scenarios}\n\
-                 Exit codes: 0 fine · 1 an expectation failed · 2 usage · 3 invalid scenario ·\n  \
-                 4 replay differs · 5 a bug of Prova's own · 6 file trouble · 7 inconclusive · 130 interrupted",
+                 prova                                Open the dashboard; in a pipe, run node-failure\n  \
+                 prova list                           List the built-in scenarios\n  \
+                 prova run shop.yaml --nodes 4        Run a manifest on 4 nodes\n  \
+                 prova run leader-election --seed 7   Run a built-in scenario with another random seed\n\n\
+                 Exit codes: 0 passed · 1 failed · 2 usage error · 3 invalid input · 4 replay differs ·\n  \
+                 5 internal error · 6 file error · 7 inconclusive · 130 interrupted",
         },
-        Run { tr: "Senaryoyu ya da bildirim dosyalarını oynatır", en: "Plays a scenario or manifests" },
+        Run { tr: "Senaryoyu ya da bildirim dosyalarını oynatır", en: "Run a scenario or manifests" },
         Replay {
             tr: "Kaydedilmiş bir koşuyu yeniden oynatır ve karşılaştırır",
-            en: "Plays a recorded run again and compares",
+            en: "Replay a recording and check that the run is identical",
         },
         Sweep {
             tr: "Aynı senaryoyu çok tohumla oynatır, dağılımı gösterir",
-            en: "Plays a scenario with many seeds and shows the distribution",
+            en: "Run a scenario with many random seeds and show the distribution",
         },
         Compare {
             tr: "İki senaryoyu oynatır; kesintiyi, kaybolan siparişleri ve insan eliyle işlemleri yan yana koyar",
-            en: "Plays two scenarios; puts downtime, lost orders and human actions side by side",
+            en: "Run two scenarios and compare downtime, lost orders and manual actions",
         },
         Explain {
             tr: "Bir nesnenin bir andaki durumunu ve nedenlerini anlatır",
-            en: "Tells the state of an object at a moment, and why it is so",
+            en: "Show the state of an object at a given time, and its causes",
         },
         Dashboard {
             tr: "Gösterge paneli: senaryoyu oynatır, durdurur, geri sarar, çatallar, nedenini söyler",
-            en: "The dashboard: plays a scenario, pauses, rewinds, forks, says why",
+            en: "Open the dashboard: run, pause, rewind and fork a scenario",
         },
         DashboardFiles {
             tr: "senaryo ya da bildirim dosyaları; yoksa ders listesi açılır",
-            en: "scenario or manifests; without them the list of lessons opens",
+            en: "Scenario or manifests; default: the list of lessons",
         },
-        Theme { tr: "tema: koyu, açık, yüksek-karşıtlık, renk-körü, 16-renk, tek-renk", en: "theme: dark, light, high contrast, colour-blind, monochrome" },
-        Ascii { tr: "imleri ve harfleri ASCII ile yazar", en: "writes signs and letters in ASCII" },
-        Mouse { tr: "fare: acik ya da kapali", en: "mouse: on or off" },
-        Lesson { tr: "yanında okunacak bölüm", en: "chapter to read beside it" },
+        Theme { tr: "tema: koyu, açık, yüksek-karşıtlık, renk-körü, 16-renk, tek-renk", en: "Color theme: dark, light, high contrast, colour-blind, monochrome" },
+        Ascii { tr: "imleri ve harfleri ASCII ile yazar", en: "Use only ASCII characters" },
+        Mouse { tr: "fare: acik ya da kapali", en: "Mouse support: on or off" },
+        Lesson { tr: "yanında okunacak bölüm", en: "Chapter of the book to show beside the run" },
         Frame {
             tr: "Gösterge panelinin bir karesini terminalsiz çizer: metin, ANSI, SVG, düz cümleler",
-            en: "Draws a frame of the dashboard without a terminal: text, ANSI, SVG, sentences",
+            en: "Render one screen of the dashboard as text, ANSI, SVG or plain sentences",
         },
-        FrameAt { tr: "hangi an: 55s, bir yer imi, ilk NodeNotReady", en: "which moment: 55s, a bookmark, first NodeNotReady" },
-        FrameSize { tr: "boyut; öntanımlı 80x24", en: "size; default 80x24" },
-        FrameView { tr: "görünüm: rakamı ya da adı (raft, messages)", en: "view: its digit or name (raft, messages)" },
-        FrameKeys { tr: "önce basılacak tuşlar: \"5 f\"", en: "keys to press first: \"5 f\"" },
-        FrameForm { tr: "biçim: text, ansi, svg ya da plain", en: "form: text, ansi, svg or plain" },
+        FrameAt { tr: "hangi an: 55s, bir yer imi, ilk NodeNotReady", en: "Point in time: 55s, a bookmark, or first NodeNotReady" },
+        FrameSize { tr: "boyut; öntanımlı 80x24", en: "Columns and rows; default: 80x24" },
+        FrameView { tr: "görünüm: rakamı ya da adı (raft, messages)", en: "View, by number or name (raft, messages)" },
+        FrameKeys { tr: "önce basılacak tuşlar: \"5 f\"", en: "Keys to press first: \"5 f\"" },
+        FrameForm { tr: "biçim: text, ansi, svg ya da plain", en: "Output format: text, ansi, svg or plain" },
         New {
             tr: "Açıklamalı bir senaryo dosyası yazar; son oturumu ya da bir küme dökümünü de senaryo yapar",
-            en: "Writes a commented scenario, or makes one of the last session or of a dump of a cluster",
+            en: "Create a scenario from a template, the last session or a cluster dump",
         },
-        NewFile { tr: "yazılacak dosya", en: "file to write" },
-        FromScenario { tr: "hazır bir senaryodan; bildirimleri de yanına yazılır", en: "from a built-in scenario; its manifests are written beside it" },
-        FromSession { tr: "gösterge panelindeki son oturumdan", en: "from the last session of the dashboard" },
+        NewFile { tr: "yazılacak dosya", en: "File to create" },
+        FromScenario { tr: "hazır bir senaryodan; bildirimleri de yanına yazılır", en: "Copy a built-in scenario and its manifests" },
+        FromSession { tr: "gösterge panelindeki son oturumdan", en: "Use the last dashboard session" },
         FromCluster {
             tr: "bir kümenin dökümünden (`kubectl get … -A -o yaml`): senaryo o kümeyle başlar",
-            en: "from a dump of a cluster (`kubectl get … -A -o yaml`): the scenario begins with it",
+            en: "Start from a cluster dump (`kubectl get … -A -o yaml`)",
         },
-        Learn { tr: "Alıştırmalar: tahmin et, onar, bul", en: "Exercises: predict, repair, find" },
+        Learn { tr: "Alıştırmalar: tahmin et, onar, bul", en: "Do the exercises: predict, repair, find" },
         LearnId {
             tr: "alıştırmanın kimliği ya da başı; yoksa sıradaki",
-            en: "id of the exercise, or its beginning; default: the next one",
+            en: "Exercise ID or a prefix of it; default: the next exercise",
         },
-        LearnList { tr: "bütün alıştırmaları sıralar", en: "lists all exercises" },
-        LearnHint { tr: "bir ipucu daha gösterir (dört basamak)", en: "shows one hint more (four rungs)" },
-        LearnSolution { tr: "çözümü gösterir; alıştırma bittikten sonra", en: "shows the solution, once the exercise is done" },
-        LearnReset { tr: "dosyayı başlangıca döndürür; eskisini saklar", en: "takes the file back to the start; keeps the old one" },
-        LearnSkip { tr: "alıştırmayı atlar", en: "skips the exercise" },
-        LearnLine { tr: "bütün ekran yerine satır satır: yalın terminaller ve ekran okuyucular için", en: "line by line instead of a whole screen: for plain terminals and screen readers" },
-        LearnOnce { tr: "bir kez denetler ve biter: 0 geçti, 1 geçmedi", en: "judges once and ends: 0 passed, 1 did not" },
+        LearnList { tr: "bütün alıştırmaları sıralar", en: "List all exercises" },
+        LearnHint { tr: "bir ipucu daha gösterir (dört basamak)", en: "Show the next hint (four levels)" },
+        LearnSolution { tr: "çözümü gösterir; alıştırma bittikten sonra", en: "Show the solution of a finished exercise" },
+        LearnReset { tr: "dosyayı başlangıca döndürür; eskisini saklar", en: "Reset the exercise file and keep a backup" },
+        LearnSkip { tr: "alıştırmayı atlar", en: "Skip the exercise" },
+        LearnLine { tr: "bütün ekran yerine satır satır: yalın terminaller ve ekran okuyucular için", en: "Use line mode instead of the full screen, for simple terminals and screen readers" },
+        LearnOnce { tr: "bir kez denetler ve biter: 0 geçti, 1 geçmedi", en: "Check once and exit: 0 passed, 1 failed" },
         LearnJson {
             tr: "--once ile: adı böyle başlayan bütün alıştırmaları notlar, sonucu JSON olarak yazar",
-            en: "with --once: grades all exercises whose id begins so, and writes the grade as JSON",
+            en: "With --once: grade all exercises with this ID prefix and print the grades as JSON",
         },
         LearnClass {
             tr: "sınıfın gizli sözcüğü: notlarken ondan türeyen tohumlar da denenir; PROVA_CLASS da okunur",
-            en: "the secret word of a class: grading tries seeds that come from it, too; or PROVA_CLASS",
+            en: "Secret of a class, from which grading derives more random seeds; also PROVA_CLASS",
         },
         Course {
             tr: "kendi derslerinizin ve alıştırmalarınızın klasörü; PROVA_COURSE da okunur",
-            en: "a folder with lessons and exercises of your own; PROVA_COURSE is read, too",
+            en: "Folder with your own lessons and exercises; also PROVA_COURSE",
         },
-        Bug { tr: "bir korumayı bilerek kapatır", en: "switches a safeguard off on purpose" },
+        Bug { tr: "bir korumayı bilerek kapatır", en: "Inject a bug by disabling a safeguard" },
         Shrink {
             tr: "tutmayan ilk tohumda, hata için gereken en az adımı bulur",
-            en: "finds the fewest steps with which the first failing seed still fails",
+            en: "Find the fewest steps that still fail with the first failing seed",
         },
-        LearnRepair { tr: "ilerlemeyi okunabilen kayıtlardan ve dosyalarınızdan geri yükler", en: "restores the progress from records that can be read and from your files" },
-        LearnVerify { tr: "alıştırmaların kendisini sınar (yazarlar için)", en: "verifies the exercises themselves (for authors)" },
-        LearnSeeds { tr: "sınamada denenecek tohum sayısı; öntanımlı 100", en: "seeds of the verification; default: 100" },
-        Quiz { tr: "Bir bölümün sorularını sorar", en: "Asks the questions of a chapter" },
+        LearnRepair { tr: "ilerlemeyi okunabilen kayıtlardan ve dosyalarınızdan geri yükler", en: "Recover your progress from the readable records and your files" },
+        LearnVerify { tr: "alıştırmaların kendisini sınar (yazarlar için)", en: "Verify the exercises themselves (for authors)" },
+        LearnSeeds { tr: "sınamada denenecek tohum sayısı; öntanımlı 100", en: "Number of random seeds to verify with; default: 100" },
+        Quiz { tr: "Bir bölümün sorularını sorar", en: "Take the quiz of a chapter" },
         QuizChapter {
             tr: "bölümün numarası, adı ya da adının başı; yoksa bölümleri sıralar",
-            en: "number or name of the chapter, or its beginning; default: lists the chapters",
+            en: "Chapter number, name or name prefix; default: list the chapters",
         },
-        Check { tr: "Dosyaları yalnızca denetler", en: "Only checks the files" },
+        Check { tr: "Dosyaları yalnızca denetler", en: "Validate files without running them" },
         Completions {
             tr: "Kabuk için komut tamamlama betiği yazar",
-            en: "Writes a completion script for a shell",
+            en: "Print a shell completion script",
         },
         Alias { tr: "ya da: {alias}", en: "or: {alias}" },
         Files {
             tr: "senaryo (.ron), bildirim (.yaml, .json), klasör, hazır senaryo adı ya da - (standart girdi); birden çok bildirim ya da klasör sırayla uygulanır",
-            en: "scenario (.ron), manifests (.yaml, .json), folder, name of a built-in scenario, or - (stdin); several manifests or folders are applied in their order",
+            en: "Scenario (.ron), manifests (.yaml, .json), folder, built-in scenario, or - for standard input; several manifests or folders are applied in order",
         },
-        Recording { tr: "--trace ya da --record ile yazılmış dosya", en: "file written by --trace or --record" },
-        ExplainWhat { tr: "senaryo dosyası ya da P0201 gibi bir kod", en: "scenario file, or a code such as P0201" },
+        Recording { tr: "--trace ya da --record ile yazılmış dosya", en: "File written by --trace or --record" },
+        ExplainWhat { tr: "senaryo dosyası ya da P0201 gibi bir kod", en: "Scenario file, or an error code such as P0201" },
         ExplainObject {
             tr: "nesne: pod/web, node/n2, deployment/shop/web; adın başı da yeter. etcd için anahtar: /registry/pods. Ya da \"who-can delete pods -n shop\": kimin izni var? \"audit delete pods -n shop\": kim yaptı? \"can-i delete pods --as ayse\": izni var mı? \"request İSTEMCİ\": isteğin yolu. \"dns SERVİS\": DNS kayıtları",
-            en: "object: pod/web, node/n2, deployment/shop/web; the beginning of the name is enough. For etcd a key: /registry/pods. Or \"who-can delete pods -n shop\", or \"audit delete pods -n shop\": who did it. \"can-i delete pods --as ayse\": may she? \"request CLIENT\": the way of a request. \"dns SERVICE\": its records",
+            en: "Object (pod/web, node/n2, deployment/shop/web; a name prefix is enough), etcd key (/registry/pods), or query: \"who-can delete pods -n shop\", \"audit delete pods -n shop\", \"can-i delete pods --as ayse\", \"request CLIENT\" (path of a request), \"dns SERVICE\" (DNS records)",
         },
         Shell { tr: "bash, zsh, fish, elvish ya da powershell", en: "bash, zsh, fish, elvish or powershell" },
-        Seed { tr: "rastlantının tohumu", en: "seed of all chance" },
-        Seeds { tr: "tohumlar, iki ucu da içinde: 1..1000", en: "seeds, both ends included: 1..1000" },
-        Nodes { tr: "işçi düğüm sayısı: n1, n2, …", en: "number of worker nodes: n1, n2, …" },
+        Seed { tr: "rastlantının tohumu", en: "Random seed" },
+        Seeds { tr: "tohumlar, iki ucu da içinde: 1..1000", en: "Inclusive range of random seeds: 1..1000" },
+        Nodes { tr: "işçi düğüm sayısı: n1, n2, …", en: "Number of worker nodes: n1, n2, …" },
         Kustomize {
             tr: "kustomize klasörü, `kubectl apply -k` gibi; kurulu kubectl ya da kustomize açar",
-            en: "kustomize folder, as for `kubectl apply -k`; put together by the installed kubectl or kustomize",
+            en: "Kustomization folder, as in `kubectl apply -k`; needs kubectl or kustomize",
         },
         CreateNamespace {
             tr: "bildirimlerde olmayan ad alanlarını önce yaratır",
-            en: "first makes the namespaces that are not in the manifests",
+            en: "Create the namespaces that the manifests do not define",
         },
-        Until { tr: "koşunun sonu, sanal saatte: 10m", en: "end of the run in virtual time: 10m" },
+        Until { tr: "koşunun sonu, sanal saatte: 10m", en: "End of the run, in virtual time: 10m" },
         Set {
             tr: "bir Kubernetes ayarını değiştirir: node-monitor-grace-period=20s",
-            en: "changes a setting of Kubernetes: node-monitor-grace-period=20s",
+            en: "Override a Kubernetes setting: node-monitor-grace-period=20s",
         },
         Trace {
             tr: "her önemli olayı JSON satırı olarak yazar; replay bununla da çalışır",
-            en: "writes every notable event as a line of JSON; replay reads it, too",
+            en: "Write every notable event as JSON Lines; can be replayed",
         },
-        Record { tr: "yalnızca tekrar için gerekenleri yazar", en: "writes only what a replay needs" },
-        Json { tr: "sonucu JSON olarak verir", en: "gives the result as JSON" },
-        Csv { tr: "ölçümleri CSV olarak verir", en: "gives the samples as CSV" },
-        Quiet { tr: "anlatmaz; yalnızca sonucu söyler", en: "tells no story, only the result" },
-        Verbose { tr: "hiçbir şeyi özetlemez", en: "sums nothing up" },
+        Record { tr: "yalnızca tekrar için gerekenleri yazar", en: "Write a recording with only what replay needs" },
+        Json { tr: "sonucu JSON olarak verir", en: "Print the result as JSON" },
+        Csv { tr: "ölçümleri CSV olarak verir", en: "Print the samples as CSV" },
+        Quiet { tr: "anlatmaz; yalnızca sonucu söyler", en: "Print only the result" },
+        Verbose { tr: "hiçbir şeyi özetlemez", en: "Show every event instead of summaries" },
         Plain {
             tr: "renksiz, simgesiz, düz cümleler (ekran okuyucu, günlük)",
-            en: "plain sentences without colour and signs (screen reader, log)",
+            en: "Print plain sentences without color or symbols, for screen readers and logs",
         },
-        Measure { tr: "ölçülecek nicelik; birkaç kez yazılabilir", en: "quantity to measure; may be repeated" },
-        Measures { tr: "Ölçülebilen nicelikler: {names}", en: "Quantities: {names}" },
-        Threads { tr: "iş parçacığı sayısı; sonucu değiştirmez", en: "number of threads; never changes the result" },
-        At { tr: "bakılacak an, sanal saatte: 2m30s; yoksa koşunun sonu", en: "moment to look at: 2m30s; default: the end" },
-        Lang { tr: "dil: tr ya da en; PROVA_LANG değişkeni de okunur", en: "language: tr or en; PROVA_LANG is read, too" },
-        Color { tr: "renk: otomatik, her-zaman ya da asla", en: "colour: auto, always or never" },
-        ShowHelp { tr: "bu yardımı gösterir", en: "shows this help" },
-        ShowVersion { tr: "sürümü gösterir", en: "shows the version" },
+        Measure { tr: "ölçülecek nicelik; birkaç kez yazılabilir", en: "Metric to measure; can be repeated" },
+        Measures { tr: "Ölçülebilen nicelikler: {names}", en: "Metrics: {names}" },
+        Threads { tr: "iş parçacığı sayısı; sonucu değiştirmez", en: "Number of threads; does not affect the result" },
+        At { tr: "bakılacak an, sanal saatte: 2m30s; yoksa koşunun sonu", en: "Virtual time to inspect: 2m30s; default: the end of the run" },
+        Lang { tr: "dil: tr ya da en; PROVA_LANG değişkeni de okunur", en: "Language: tr or en; also PROVA_LANG" },
+        Color { tr: "renk: otomatik, her-zaman ya da asla", en: "When to use color: auto, always or never" },
+        ShowHelp { tr: "bu yardımı gösterir", en: "Print help" },
+        ShowVersion { tr: "sürümü gösterir", en: "Print the version" },
     }
 }
 
@@ -194,14 +193,14 @@ crate::texts! {
             en: "etcd at {at}, below {key}: {count} key(s)",
         },
         Nothing { tr: "etcd, {at} anında: {key} altında anahtar yok", en: "etcd at {at}: no key below {key}" },
-        Count { tr: "{count} anahtar", en: "{count} keys" },
+        Count { tr: "{count} anahtar", en: "{count} key(s)" },
         Revision { tr: "revizyon {revision}, sürüm {version}", en: "revision {revision}, version {version}" },
         Numbers {
             tr: "yaratıldığı revizyon {create}, son değiştiği revizyon {revision}, sürüm {version}",
             en: "created at revision {create}, last changed at revision {revision}, version {version}",
         },
-        Lease { tr: "kirayla tutuluyor: {lease}; kira bitince silinir", en: "held by lease {lease}; it goes with the lease" },
-        Bytes { tr: "Diskteki hâli (okunabilen parçalar):", en: "As it lies on the disk (what can be read of it):" },
+        Lease { tr: "kirayla tutuluyor: {lease}; kira bitince silinir", en: "attached to lease {lease}; deleted when the lease expires" },
+        Bytes { tr: "Diskteki hâli (okunabilen parçalar):", en: "As stored on disk (the readable parts):" },
     }
 }
 
@@ -210,17 +209,17 @@ crate::texts! {
     pub enum Refusal {
         NotFound { tr: "böyle bir dosya ya da klasör yok", en: "there is no such file or folder" },
         Denied { tr: "izniniz yok", en: "permission is denied" },
-        There { tr: "bu adda bir dosya zaten var", en: "a file of this name is already there" },
+        There { tr: "bu adda bir dosya zaten var", en: "the file already exists" },
         Folder { tr: "bu bir klasör, dosya değil", en: "this is a folder, not a file" },
-        NoFolder { tr: "yoldaki adlardan biri klasör değil", en: "a name on the way is not a folder" },
+        NoFolder { tr: "yoldaki adlardan biri klasör değil", en: "a component of the path is not a folder" },
         Full { tr: "diskte yer kalmadı", en: "there is no space left on the disk" },
-        ReadOnly { tr: "bu disk yalnızca okunabilir", en: "this disk can only be read" },
+        ReadOnly { tr: "bu disk yalnızca okunabilir", en: "the file system is read-only" },
         TooLarge { tr: "dosya çok büyük", en: "the file is too large" },
         BadName { tr: "dosya adı geçersiz", en: "the file name is not valid" },
         NotUtf8 { tr: "metin UTF-8 değil", en: "the text is not UTF-8" },
         Closed { tr: "karşı taraf bağlantıyı kapattı", en: "the other side closed the connection" },
         Interrupted { tr: "yarıda kesildi", en: "it was interrupted" },
-        Late { tr: "zamanında bitmedi", en: "it did not end in time" },
+        Late { tr: "zamanında bitmedi", en: "it timed out" },
     }
 }
 
@@ -230,23 +229,23 @@ crate::texts! {
         Error { tr: "hata", en: "error" },
         SeeHelp { tr: "yardım için: prova {command}--help", en: "for help: prova {command}--help" },
         DidYouMean { tr: "bunu mu demek istediniz: {names}", en: "did you mean: {names}" },
-        UnknownArgument { tr: "`{word}` diye bir seçenek yok", en: "there is no option `{word}`" },
-        UnknownCommand { tr: "`{word}` diye bir komut yok", en: "there is no command `{word}`" },
+        UnknownArgument { tr: "`{word}` diye bir seçenek yok", en: "unknown option `{word}`" },
+        UnknownCommand { tr: "`{word}` diye bir komut yok", en: "unknown command `{word}`" },
         RunFile {
             tr: "bir dosyayı oynatmak için: prova run {shell_word}",
-            en: "to play a file: prova run {shell_word}",
+            en: "to run a file: prova run {shell_word}",
         },
-        BadValue { tr: "{option} için `{word}` değeri olmaz", en: "`{word}` is no value for {option}" },
+        BadValue { tr: "{option} için `{word}` değeri olmaz", en: "invalid value `{word}` for {option}" },
         Missing { tr: "eksik: {word}", en: "missing: {word}" },
-        Conflict { tr: "{word} ile {other} birlikte yazılamaz", en: "{word} and {other} exclude each other" },
-        BadUsage { tr: "komut anlaşılamadı", en: "the command was not understood" },
-        Twice { tr: "{option} birden çok kez yazılmış", en: "{option} is written more than once" },
+        Conflict { tr: "{word} ile {other} birlikte yazılamaz", en: "{word} cannot be used with {other}" },
+        BadUsage { tr: "komut anlaşılamadı", en: "invalid arguments" },
+        Twice { tr: "{option} birden çok kez yazılmış", en: "{option} is given more than once" },
         FileNotFound { tr: "`{file}` adlı dosya ya da klasör bulunamadı", en: "there is no file or folder `{file}`" },
         FileUnreadable { tr: "`{file}` adlı dosya okunamadı: {reason}", en: "file `{file}` cannot be read: {reason}" },
         FileUnwritable { tr: "`{file}` adlı dosya yazılamadı: {reason}", en: "file `{file}` cannot be written: {reason}" },
-        FileThere { tr: "`{file}` adında bir dosya var; üstüne yazılmaz, başka bir ad verin", en: "there is a file `{file}`; it is not written over, give another name" },
-        NoFolderAbove { tr: "üst klasöre (..) yazılmaz; bulunduğunuz klasörde bir ad verin", en: "nothing is written above (..); give a name in this folder" },
-        EmptyFolder { tr: "`{file}` adlı klasörde bildirim dosyası yok", en: "folder `{file}` holds no manifest" },
+        FileThere { tr: "`{file}` adında bir dosya var; üstüne yazılmaz, başka bir ad verin", en: "`{file}` already exists and is not overwritten; choose another name" },
+        NoFolderAbove { tr: "üst klasöre (..) yazılmaz; bulunduğunuz klasörde bir ad verin", en: "cannot write to a parent folder (..); choose a name in this folder" },
+        EmptyFolder { tr: "`{file}` adlı klasörde bildirim dosyası yok", en: "folder `{file}` contains no manifests" },
         Address {
             tr: "Prova ağdan bir şey indirmez; önce siz indirin: curl -L {shell_file} | prova run -",
             en: "Prova downloads nothing; fetch it first: curl -L {shell_file} | prova run -",
@@ -258,41 +257,41 @@ crate::texts! {
         },
         BadSeeds {
             tr: "`{word}` bir tohum aralığı değil; örnek: 1..100",
-            en: "`{word}` is no range of seeds; example: 1..100",
+            en: "`{word}` is not a range of seeds; example: 1..100",
         },
-        TooManySeeds { tr: "en çok {most} tohum istenebilir", en: "at most {most} seeds can be asked for" },
-        UnknownMeasure { tr: "`{word}` diye bir nicelik yok", en: "there is no quantity `{word}`" },
-        UnknownCode { tr: "`{word}` diye bir kod yok", en: "there is no code `{word}`" },
+        TooManySeeds { tr: "en çok {most} tohum istenebilir", en: "at most {most} seeds are allowed" },
+        UnknownMeasure { tr: "`{word}` diye bir nicelik yok", en: "unknown metric `{word}`" },
+        UnknownCode { tr: "`{word}` diye bir kod yok", en: "unknown error code `{word}`" },
         UnknownObject { tr: "{at} anında `{word}` diye bir nesne yok", en: "at {at} there is no object `{word}`" },
         BadObject {
             tr: "`{word}` bir nesne adı değil; tür/ad yazın: pod/web, node/n2",
-            en: "`{word}` names no object; write kind/name: pod/web, node/n2",
+            en: "`{word}` is not an object name; use kind/name: pod/web, node/n2",
         },
-        BadMoment { tr: "`{word}` bir an değil; örnek: 62s, 2m30s", en: "`{word}` is no moment; example: 62s, 2m30s" },
-        AfterEnd { tr: "koşu {end} anında biter; {at} ondan sonra", en: "the run ends at {end}; {at} lies behind it" },
+        BadMoment { tr: "`{word}` bir an değil; örnek: 62s, 2m30s", en: "`{word}` is not a point in time; example: 62s, 2m30s" },
+        AfterEnd { tr: "koşu {end} anında biter; {at} ondan sonra", en: "{at} is after the end of the run ({end})" },
         NoRecording {
             tr: "`{file}` bir Prova kaydı değil: {reason}",
-            en: "`{file}` is no recording of Prova: {reason}",
+            en: "`{file}` is not a Prova recording: {reason}",
         },
         NewerRecording {
             tr: "kayıt biçiminin sürümü {found}; bu Prova {known} sürümünü okur",
             en: "the recording has version {found}; this Prova reads version {known}",
         },
-        NoHeader { tr: "ilk satırda başlık yok", en: "the first line is no header" },
+        NoHeader { tr: "ilk satırda başlık yok", en: "the first line is not a header" },
         BadLine { tr: "{line}. satır okunamadı", en: "line {line} cannot be read" },
-        NoCheckpoints { tr: "içinde karşılaştırılacak damga yok", en: "it holds no digest to compare" },
+        NoCheckpoints { tr: "içinde karşılaştırılacak damga yok", en: "it contains no digest to compare" },
         CannotBuild { tr: "küme kurulamadı: {reason}", en: "the cluster cannot be built: {reason}" },
         BugTitle {
             tr: "Prova'nın kendi hatası: bir değişmez bozuldu",
-            en: "a bug of Prova's own: an invariant was broken",
+            en: "internal error in Prova: an invariant was violated",
         },
         DefaultKeys {
             tr: "Öntanımlı tuşlar geçerli: {file}:{why}",
-            en: "The default keys hold: {file}:{why}",
+            en: "Using the default keys: {file}:{why}",
         },
         BugHint {
             tr: "lütfen bildirin; aynı hata şu komutla yeniden görülür: {command}",
-            en: "please report it; this command shows it again: {command}",
+            en: "please report it; this command reproduces it: {command}",
         },
         BugReport {
             tr: "lütfen bu iletiyi, komutu ve dosyaları bildirin: {url}",
@@ -300,12 +299,12 @@ crate::texts! {
         },
         CheckedScenario {
             tr: "tamam: {file} ({nodes} düğüm, {objects} nesne, {steps} adım, {expects} beklenti)",
-            en: "fine: {file} ({nodes} nodes, {objects} objects, {steps} steps, {expects} expectations)",
+            en: "valid: {file} ({nodes} node(s), {objects} object(s), {steps} step(s), {expects} expectation(s))",
         },
-        MoreFiles { tr: " · {count} dosyada daha benzeri var", en: " · and the like in {count} more file(s)" },
+        MoreFiles { tr: " · {count} dosyada daha benzeri var", en: " · likewise in {count} more file(s)" },
         FromInside {
             tr: "ClusterIP dışarıya kapalı olduğundan istekler kümenin içinden çıkar: {clients}",
-            en: "a ClusterIP is closed to the outside, so requests start inside the cluster: {clients}",
+            en: "a ClusterIP is not reachable from outside, so requests start inside the cluster: {clients}",
         },
         OneByOne {
             tr: "kubectl apply art arda {count} kez çalışır; her seferinde bir öncekinin tanımları ve webhook'ları beklenir. Sonraki dosyalarda öncekilerin tanımladığı ya da webhook'larının denetlediği türler olduğu için tek bir kubectl apply yetmezdi",
@@ -314,26 +313,26 @@ crate::texts! {
         Remarks { tr: "dosyalarla ilgili notlar:", en: "notes on the files:" },
         NoTerminal { tr: "terminal kullanılamıyor: {reason}", en: "the terminal cannot be used: {reason}" },
         NoTheme { tr: "`{name}` diye bir tema yok; olanlar: {names}", en: "there is no theme `{name}`; there are: {names}" },
-        BadSize { tr: "`{word}` bir boyut değil; örnek: 80x24 (en az 20x5, en çok 400x200)", en: "`{word}` is no size; example: 80x24 (at least 20x5, at most 400x200)" },
+        BadSize { tr: "`{word}` bir boyut değil; örnek: 80x24 (en az 20x5, en çok 400x200)", en: "`{word}` is not a valid size; example: 80x24 (at least 20x5, at most 400x200)" },
         SessionKept {
             tr: "Yaptıklarınız {file} dosyasında duruyor; senaryo yapmak için: prova new --from-session benim.ron",
-            en: "What you did is kept in {file}; to make it a scenario: prova new --from-session mine.ron",
+            en: "Your session is saved in {file}; to make it a scenario: prova new --from-session mine.ron",
         },
         NoSession {
             tr: "kaydedilmiş bir oturum yok ({file}); gösterge panelinde bir şey yapıp (m tuşu) çıkınca oluşur",
-            en: "there is no kept session ({file}); it appears when you do something in the dashboard (key m) and leave",
+            en: "there is no saved session ({file}); the dashboard saves one when you change something (key m)",
         },
         NoDump {
             tr: "{file} bir küme dökümü değil: içinde kayıtlı düğüm yok",
-            en: "{file} is no dump of a cluster: it holds no registered node",
+            en: "{file} is not a cluster dump: it contains no registered node",
         },
-        RunIt { tr: "oynatmak için: prova run {shell_file}", en: "to play it: prova run {shell_file}" },
+        RunIt { tr: "oynatmak için: prova run {shell_file}", en: "to run it: prova run {shell_file}" },
         PlainHow {
             tr: "Bir satır yazın: tuşlar (örnek: 3 · shift+right · {key_why}), iki noktayla bir komut (:git 60s) ya da seç 5 (5. cümlenin anlattığı). {key_help} bütün tuşları sayar, {key_quit} çıkar.",
             en: "Type a line: keys (for example 3 · shift+right · {key_why}), a command after a colon (:go 60s), or select 5 (what sentence 5 speaks of). {key_help} lists all keys, {key_quit} leaves.",
         },
-        NoChoice { tr: "{number}. cümlede seçilebilecek bir şey yok", en: "sentence {number} speaks of nothing that can be chosen" },
-        StaysAsItIs { tr: "{file} zaten vardı, olduğu gibi kaldı", en: "{file} was there and stays as it is" },
+        NoChoice { tr: "{number}. cümlede seçilebilecek bir şey yok", en: "sentence {number} has nothing to select" },
+        StaysAsItIs { tr: "{file} zaten vardı, olduğu gibi kaldı", en: "{file} already exists and is unchanged" },
         Wrote { tr: "yazıldı: {file}", en: "written: {file}" },
         Took { tr: "{virtual} sanal süre, {real} gerçek sürede oynatıldı", en: "{virtual} of virtual time in {real}" },
         Progress {

@@ -14,6 +14,8 @@
 pub mod book;
 pub mod cli;
 #[doc(hidden)]
+pub mod commands;
+#[doc(hidden)]
 pub mod compatibility;
 pub mod course;
 pub mod dashboard;
@@ -27,6 +29,7 @@ pub mod narration;
 pub mod output;
 #[doc(hidden)]
 pub mod panics;
+mod plural;
 pub mod request_path;
 #[doc(hidden)]
 pub mod settings;
@@ -100,11 +103,15 @@ impl Pair {
 ///
 /// Arguments are inserted as they are: braces inside an argument are not holes. A hole
 /// `{shell_name}` stands in a proposed command: it takes the argument `name`, quoted for a shell.
+///
+/// Plurals agree with the nearest number that filled a hole before them: `{count} pod(s)` gives
+/// `1 pod` and `2 pods`. Other forms are written `(singular|plural)`: `entr(y|ies)`, `(is|are)`.
 pub fn fill<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> String {
     let mut out = String::with_capacity(template.len() + 32);
     let mut rest = template;
+    let mut number = plural::Number::Unknown;
     while let Some(open) = rest.find('{') {
-        out.push_str(&rest[..open]);
+        number.push_agreeing(&rest[..open], &mut out);
         let tail = &rest[open + 1..];
         let Some(close) = tail.find('}').filter(|close| is_hole(&tail[..*close])) else {
             out.push('{');
@@ -113,9 +120,12 @@ pub fn fill<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> String {
         };
         let name = &tail[..close];
         let word = name.strip_prefix("shell_");
-        match args.iter().find(|(key, _)| *key == word.unwrap_or(name)) {
-            Some((_, value)) if word.is_some() => out.push_str(&escape::shell_word(value.as_ref())),
-            Some((_, value)) => out.push_str(value.as_ref()),
+        let found = args.iter().find(|(key, _)| *key == word.unwrap_or(name));
+        let value = found.map(|(_, value)| value.as_ref());
+        number = number.after(value.unwrap_or_default());
+        match value {
+            Some(value) if word.is_some() => out.push_str(&escape::shell_word(value)),
+            Some(value) => out.push_str(value),
             None => {
                 // Writing to a String cannot fail.
                 let _ = write!(out, "{{{name}}}");
@@ -123,7 +133,7 @@ pub fn fill<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> String {
         }
         rest = &tail[close + 1..];
     }
-    out.push_str(rest);
+    number.push_agreeing(rest, &mut out);
     out
 }
 

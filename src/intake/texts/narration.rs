@@ -38,9 +38,9 @@ crate::texts! {
             tr: "etcd {at} anındaki hâline döndü, sonrasını bilmiyor: {parts}",
             en: "etcd is as it was at {at} and knows nothing of what came after: {parts}",
         },
-        Gone { tr: "o zamandan beri yaratılan {count} nesne yok{names}", en: "{count} object(s) made since are gone{names}" },
-        Back { tr: "silinmiş {count} nesne geri geldi{names}", en: "{count} deleted object(s) are back{names}" },
-        Old { tr: "{count} nesne eski hâlinde", en: "{count} object(s) are as they were" },
+        Gone { tr: "o zamandan beri yaratılan {count} nesne yok{names}", en: "{count} object(s) made since (is|are) gone{names}" },
+        Back { tr: "silinmiş {count} nesne geri geldi{names}", en: "{count} deleted object(s) (is|are) back{names}" },
+        Old { tr: "{count} nesne eski hâlinde", en: "{count} object(s) (is|are) as (it|they) (was|were)" },
     }
 }
 
@@ -52,7 +52,7 @@ crate::texts! {
             tr: "küme ayakta: {planes} kontrol düzlemi düğümü, {etcd} etcd üyesi, {nodes} işçi düğüm",
             en: "the cluster is up: {planes} control plane machine(s), {etcd} etcd member(s), {nodes} worker node(s)",
         },
-        NodesReady { tr: "{count} düğüm hazır: {names}", en: "{count} nodes ready: {names}" },
+        NodesReady { tr: "{count} düğüm hazır: {names}", en: "{count} node(s) ready: {names}" },
         NodeReady { tr: "{node} adlı düğüm hazır", en: "node {node} is ready" },
         NodeNotReady {
             tr: "{node} adlı düğüm hazır değil: Ready={status} ({reason})",
@@ -90,7 +90,7 @@ crate::texts! {
         },
         HandFoundMany {
             tr: "nöbetçi {machine} makinesinde durmuş {count} konteyner buldu; ilki {container}",
-            en: "the person on duty found {count} containers down on {machine}; the first is {container}",
+            en: "the person on duty found {count} container(s) down on {machine}; the first is {container}",
         },
         HandFoundSilent {
             tr: "nöbetçi {machine} makinesinden yanıt alamadı",
@@ -182,7 +182,7 @@ crate::texts! {
         },
         RequestsLostAgain {
             tr: "{service} servisinde kayıplar yineleniyor: {times} kez, {count} istek ({from} ile {to} arası)",
-            en: "service {service} keeps losing requests: {times} times, {count} requests (between {from} and {to})",
+            en: "service {service} keeps losing requests: {times} time(s), {count} request(s) (between {from} and {to})",
         },
         RequestsStillLost {
             tr: "{service} servisi koşunun sonunda hâlâ istek kaybediyor; {count} istek kayboldu ({from} anından beri)",
@@ -199,7 +199,7 @@ crate::texts! {
         EventTold { tr: "{object}: {reason}: {message}", en: "{object}: {reason}: {message}" },
         EventMany {
             tr: "{object}: {reason} ({count} kez): {message}",
-            en: "{object}: {reason} ({count} times): {message}",
+            en: "{object}: {reason} ({count} time(s)): {message}",
         },
         PodBound { tr: "{object}: {node} düğümüne bağlandı", en: "{object}: bound to node {node}" },
         PodPhase { tr: "{object}: {from} → {to}", en: "{object}: {from} → {to}" },
@@ -348,7 +348,7 @@ crate::texts! {
         SameFor { tr: "{count} nesnede daha aynı durum ({what}): {names}", en: "the same for {count} more ({what}): {names}" },
         MoreOfCode {
             tr: "{code} kodlu {count} bulgu daha gösterilmedi; `--json` hepsini listeler",
-            en: "{count} more finding(s) with the code {code} are not shown; `--json` lists all",
+            en: "{count} more finding(s) with the code {code} (is|are) not shown; `--json` lists all",
         },
         EtcdFull {
             tr: "etcd doldu: veritabanı `quota-backend-bytes` sınırını aştı (NOSPACE alarmı); yer açılıp `etcdctl alarm disarm` çalıştırılana kadar yazmalar reddedilir",

@@ -6,11 +6,11 @@ crate::texts! {
     pub enum Listing {
         About {
             tr: "benzetilen ayarları öntanımlı değerleri ve kaynaklarıyla listeler",
-            en: "lists the simulated settings with their defaults and sources",
+            en: "List the simulated settings with their defaults and sources",
         },
         Filter {
             tr: "bileşen ya da ayar adının bir parçası: etcd, eviction",
-            en: "part of the name of a component or setting: etcd, eviction",
+            en: "Part of the name of a component or setting: etcd, eviction",
         },
         Name { tr: "AD", en: "NAME" },
         Default { tr: "ÖNTANIMLI", en: "DEFAULT" },

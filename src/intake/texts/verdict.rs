@@ -18,7 +18,7 @@ crate::texts! {
             tr: "Sonuç: koşu bittiğinde her şey ayakta (beklenti yazılmamış)",
             en: "Verdict: everything that was applied is up at the end (no expectations were written)",
         },
-        Down { tr: "Sonuç: {down} nesne reddedildi ya da koşu bittiğinde ayakta değil", en: "Verdict: {down} thing(s) were refused or are down at the end" },
+        Down { tr: "Sonuç: {down} nesne reddedildi ya da koşu bittiğinde ayakta değil", en: "Verdict: {down} object(s) (was|were) refused or (is|are) down at the end" },
         NothingByHand {
             tr: "Sonuç: koşu bittiğinde bütün konteynerler çalışıyor, müşteriler yanıt alıyor (beklenti yazılmamış)",
             en: "Verdict: at the end all containers run and customers are answered (no expectations were written)",
@@ -33,7 +33,7 @@ crate::texts! {
         },
         NotRunning {
             tr: "{machine} açık, ama {count} konteyneri durmuş: {names}",
-            en: "{machine} is up, but {count} of its container(s) do not run: {names}",
+            en: "{machine} is up, but {count} of its containers (is|are) not running: {names}",
         },
         Unanswered {
             tr: "{client}: son {all} isteğin {lost} tanesi yanıtsız kaldı",
@@ -41,7 +41,7 @@ crate::texts! {
         },
         Untold {
             tr: "Sonuç: belirsiz; benzetilmeyen {count} etken sonucu değiştirebilir",
-            en: "Verdict: inconclusive; {count} thing(s) that are not simulated could change the result",
+            en: "Verdict: inconclusive; {count} thing(s) that (is|are) not simulated could change the result",
         },
         Waits { tr: "{object}: {field} konteynerlerin başlamasını engelleyebilir", en: "{object}: {field} could keep containers from starting" },
         Ends { tr: "{object}: {field} içindeki program kendiliğinden bitebilir; bu, çalıştırılmadan bilinemez", en: "{object}: the program in {field} could end by itself; nobody can tell without running it" },
@@ -62,7 +62,7 @@ crate::texts! {
         Up { tr: "koşu bittiğinde her şey ayakta", en: "everything that was applied is up at the end" },
         StartsAgain {
             tr: "program {count} kez kapanıp yeniden başlatıldı; son seferinde henüz öncekinden uzun çalışmadı ({why})",
-            en: "the program ended and was started again ({count} times), and has not yet run longer than before ({why})",
+            en: "the program ended and was started again ({count} time(s)), and has not yet run longer than before ({why})",
         },
         Unnoticed {
             tr: "{node} makinesinde yanıt vermiyor; Kubernetes onu hâlâ hazır sanıyor",
@@ -85,7 +85,7 @@ crate::texts! {
         GaveUp { tr: "Job başarısız oldu ({why})", en: "the Job failed ({why})" },
         NoNode {
             tr: "{count} düğümün hiçbiri podlarına uymuyor; hiç podu yok",
-            en: "its pods suit none of {count} node(s), so it has none",
+            en: "its pods suit no node ({count} in the cluster), so it has none",
         },
         NoTarget { tr: "ölçekleyeceği nesne yok: {object}", en: "what it scales is not there: {object}" },
         NotServed { tr: "istekler hata alıyor: {why}", en: "its requests get errors: {why}" },
@@ -140,7 +140,7 @@ crate::texts! {
         Writes { tr: "etcd", en: "etcd" },
         WritesText {
             tr: "{revisions} yazma, {elections} seçim, lidersiz geçen süre {leaderless}",
-            en: "{revisions} writes, {elections} election(s), {leaderless} without a leader",
+            en: "{revisions} write(s), {elections} election(s), {leaderless} without a leader",
         },
         Requests { tr: "istekler ({service})", en: "requests ({service})" },
         RequestsText {
@@ -250,8 +250,8 @@ crate::texts! {
         Databases { tr: "siparişlerin bulunduğu veritabanı sayısı: {count}", en: "databases that hold orders: {count}" },
         LostAtMost { tr: "en çok {count} kayıp", en: "at most {count} lost" },
         LostAtLeast { tr: "en az {count} kayıp", en: "at least {count} lost" },
-        PodsAtMost { tr: "en çok {count} pod yanıt verir", en: "at most {count} pod(s) answer" },
-        PodsAtLeast { tr: "en az {count} pod yanıt verir", en: "at least {count} pod(s) answer" },
+        PodsAtMost { tr: "en çok {count} pod yanıt verir", en: "at most {count} pod(s) (answers|answer)" },
+        PodsAtLeast { tr: "en az {count} pod yanıt verir", en: "at least {count} pod(s) (answers|answer)" },
         AvailabilityAtLeast { tr: "erişilebilirlik en az {percent}", en: "availability at least {percent}" },
         NearAtLeast { tr: "aynı düğümden gelen yanıtların oranı en az {percent}", en: "at least {percent} of the answers come from the client's own node" },
         Latency { tr: "yanıtların yüzde 99'u en geç {span} içinde", en: "99 of 100 answers within {span}" },
@@ -314,7 +314,7 @@ crate::texts! {
 crate::texts! {
     /// Sweeps.
     pub enum Sweeps {
-        Title { tr: "{count} tohum: {first} – {last}", en: "{count} seeds: {first} – {last}" },
+        Title { tr: "{count} tohum: {first} – {last}", en: "{count} seed(s): {first} – {last}" },
         AllHeld { tr: "bütün tohumlarda bütün beklentiler tuttu", en: "every expectation held with every seed" },
         BrokenSeeds { tr: "{count} tohumda beklenti tutmadı", en: "an expectation failed with {count} seed(s)" },
         BrokenOne { tr: "{count} tohumda tutmadı: {what}", en: "failed with {count} seed(s): {what}" },
@@ -379,7 +379,7 @@ crate::texts! {
         Node { tr: "düğüm", en: "node" },
         Conditions { tr: "koşullar", en: "conditions" },
         Containers { tr: "konteynerler", en: "containers" },
-        Restarts { tr: "{name}: {state}, {count} kez yeniden başladı", en: "{name}: {state}, restarted {count} times" },
+        Restarts { tr: "{name}: {state}, {count} kez yeniden başladı", en: "{name}: {state}, restarted {count} time(s)" },
         LastRun { tr: "{text} (önceki çalışma: {why})", en: "{text} (last run: {why})" },
         Replicas { tr: "kopyalar", en: "replicas" },
         ReplicasText {

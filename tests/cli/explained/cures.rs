@@ -67,7 +67,7 @@ fn custom_resources_beside_their_definition_are_reported_once_with_the_cure() {
         answer(&["run", "--until", "20s"], ("both.yaml", &format!("{definition}{shops}")));
     assert_eq!(exit, 1, "{text}");
     let story = text.split("Verdict").next().unwrap();
-    has(story, &["30 object(s)", "apply the definitions first", "(and 29 more like it)"]);
+    has(story, &["30 objects", "apply the definitions first", "(and 29 more like it)"]);
     assert_eq!(story.matches("no matches for kind").count(), 1, "{story}");
     let place = with("cures-apart", "crds.yaml", definition);
     std::fs::write(place.join("app.yaml"), shops).unwrap();

@@ -44,7 +44,7 @@ fn other_proxy_modes_choose_otherwise() {
             &place,
         )
     };
-    has(&way("proxy-mode=nftables"), &["nftables on n1: one of 3 endpoint(s), at random"]);
+    has(&way("proxy-mode=nftables"), &["nftables on n1: one of 3 endpoints, at random"]);
     has(&way("ipvs-scheduler=sh"), &["by the client's address", "█ 30"]);
 }
 

@@ -13,7 +13,7 @@ super::codes! {
     }
     DEFINED_IN_SAME_APPLY = "P0290" {
         "{count} nesnenin türü aynı `kubectl apply` içinde tanımlanıyor; kubectl bu nesneleri göndermez: {kinds}",
-        "{count} object(s) are of kinds that the same `kubectl apply` defines, so kubectl will not send them: {kinds}";
+        "{count} object(s) (has|have) a kind that the same `kubectl apply` defines, so kubectl will not send (it|them): {kinds}";
         help: "önce tanımları uygulayın: CustomResourceDefinition nesnelerini ayrı bir dosyaya alın ve onu öne yazın (`prova run crds.yaml app.yaml`)",
               "apply the definitions first: move the CustomResourceDefinitions to a file of their own and name it first (`prova run crds.yaml app.yaml`)";
         page: "kubectl, ilk nesneyi göndermeden önce bütün türleri API sunucusuna sorar. Aynı komutun tanımladığı \

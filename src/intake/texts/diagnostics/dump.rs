@@ -16,7 +16,7 @@ super::codes! {
     }
     ASSUMED_THERE = "P0602" {
         "dökümde olmayan {count} nesne kümede var sayıldı: {names}",
-        "{count} object(s) that the dump leaves out count as there: {names}";
+        "{count} object(s) that the dump leaves out (is|are) assumed to exist: {names}";
         page: "Dökümdeki nesneler, dökümde yer almayan başka nesnelere başvurabilir: Secret, ConfigMap, \
                ServiceAccount. Gerçek kümede bunlar vardır, yoksa podlar çalışmazdı. Prova onları istenen \
                anahtarlarla, ama boş değerlerle var sayar. Dökümdeki bir pod bir nesneyi boş yere \
@@ -45,7 +45,7 @@ super::codes! {
     }
     NO_KUBELET = "P0605" {
         "{count} Node nesnesinin kubelet'i yok, üzerlerinde pod çalışmaz: {names}",
-        "{count} Node object(s) have no kubelet, so no pod runs on them: {names}";
+        "{count} Node object(s) (has|have) no kubelet, so no pod runs on (it|them): {names}";
         help: "düğümleri `--nodes` ya da `cluster.nodes` ile tanımlayın veya `kubectl get nodes -o yaml` çıktısını kısaltmadan verin",
               "define nodes with `--nodes` or `cluster.nodes`, or pass the unabridged output of `kubectl get nodes -o yaml`";
         page: "Node nesnesi yalnızca bir kayıttır; podları çalıştıran ve Ready koşulunu yazan kubelet'tir. Elle \
@@ -66,7 +66,7 @@ crate::texts! {
     pub enum Caveat {
         LeftOut {
             tr: "dökümdeki {count} {kind} nesnesi okunamadı, benzetimde yer almıyor (ilki {object}); nedenini `prova check` gösterir (P0603)",
-            en: "{count} {kind} object(s) of the dump could not be read and were not simulated (the first is {object}); `prova check` shows why (P0603)",
+            en: "{count} {kind} object(s) of the dump could not be read and (was|were) not simulated (the first is {object}); `prova check` shows why (P0603)",
         },
     }
 }

@@ -94,7 +94,7 @@ pub fn find(code: &str) -> Option<&'static CodeText> {
 
 /// The page of a code: its number and message as a heading, then the text.
 pub fn page(entry: &CodeText, lang: Lang) -> String {
-    let message = entry.message.template(lang);
+    let message = entry.message.fill::<&str>(lang, &[]);
     format!("{}: {message}\n\n{}\n", entry.code, entry.page.template(lang))
 }
 

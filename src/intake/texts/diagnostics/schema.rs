@@ -62,7 +62,7 @@ super::codes! {
                `v1`. Old versions (such as `extensions/v1beta1`) have been removed from Kubernetes.";
     }
     FIELDS_NOT_SIMULATED = "P0210" {
-        "{count} alan benzetilmiyor: {fields}", "{count} field(s) are not simulated: {fields}";
+        "{count} alan benzetilmiyor: {fields}", "{count} field(s) (is|are) not simulated: {fields}";
         page: "Kubernetes bu alanları bilir ve Prova onları kabul eder, ama benzetimin gidişini \
                değiştirmezler (servis hesapları, güvenlik bağlamı, birimler gibi). Her yol, dosya \
                başına bir kez sayılır.",

@@ -8,7 +8,7 @@ pub const NAME: Pair = Pair { tr: "Fark", en: "Difference" };
 crate::texts! {
     /// Differences.
     pub enum CompareWords {
-        Between { tr: "{left} ile {right} arasında {count} fark", en: "{count} differences between {left} and {right}" },
+        Between { tr: "{left} ile {right} arasında {count} fark", en: "{count} difference(s) between {left} and {right}" },
         Added { tr: "Eklenenler", en: "Added" },
         Removed { tr: "Silinenler", en: "Removed" },
         Changed { tr: "Değişenler", en: "Changed" },
@@ -62,8 +62,8 @@ crate::texts! {
         NeverBack { tr: "{name} bu kez sona dek eksik kaldı; ötekinde toparlanmıştı.", en: "{name} never became whole again this time; in the other it did." },
         Spared { tr: "{name} bu kez hiç eksilmedi.", en: "{name} lost nothing this time." },
         Struck { tr: "{name} bu kez {span} eksik kaldı; ötekinde hiç eksilmemişti.", en: "{name} was short of pods for {span} this time; in the other it never was." },
-        FewerLost { tr: "Kaybolan istek sayısı {count} azaldı.", en: "{count} requests fewer were lost." },
-        MoreLost { tr: "Kaybolan istek sayısı {count} arttı.", en: "{count} requests more were lost." },
+        FewerLost { tr: "Kaybolan istek sayısı {count} azaldı.", en: "{count} request(s) fewer (was|were) lost." },
+        MoreLost { tr: "Kaybolan istek sayısı {count} arttı.", en: "{count} request(s) more (was|were) lost." },
         SameLost { tr: "Kaybolan istek aynı: {lost}.", en: "As many requests were lost: {lost}." },
         LostInstead { tr: "Kaybolan istek: {old} yerine {new}.", en: "Lost requests: {new} instead of {old}." },
         NoneLost { tr: "İkisinde de istek kaybolmadı.", en: "No request was lost in either." },

@@ -14,12 +14,12 @@ pub const HINT: Pair = Pair {
 crate::texts! {
     /// The keys of etcd.
     pub enum EtcdWords {
-        Title { tr: "{path} · {count} anahtar · son revizyon {revision}", en: "{path} · {count} keys · last revision {revision}" },
+        Title { tr: "{path} · {count} anahtar · son revizyon {revision}", en: "{path} · {count} key(s) · last revision {revision}" },
         Key { tr: "anahtar", en: "key" },
         Revision { tr: "revizyon", en: "revision" },
         Version { tr: "sürüm", en: "version" },
         Disk { tr: "diskte", en: "on the disk" },
-        Count { tr: "{count} anahtar", en: "{count} keys" },
+        Count { tr: "{count} anahtar", en: "{count} key(s)" },
         SealedSome { tr: "{count} tanesi şifreli", en: "{count} encrypted" },
         Sealed { tr: "şifreli", en: "encrypted" },
         Nothing { tr: "Burada anahtar yok.", en: "There are no keys here." },

@@ -16,7 +16,7 @@ pub const HINT: Pair = Pair {
 crate::texts! {
     /// The log, and the page of one fact.
     pub enum LogWords {
-        Shown { tr: "{all} kayıt, {shown} satır", en: "{all} entries, {shown} lines" },
+        Shown { tr: "{all} kayıt, {shown} satır", en: "{all} entr(y|ies), {shown} line(s)" },
         Times { tr: "{count} kez, sonuncusu {last}", en: "{count} times, last at {last}" },
         Time { tr: "An", en: "Time" },
         What { tr: "Ne oldu", en: "What happened" },

@@ -26,7 +26,7 @@ crate::texts! {
         },
         Hidden {
             tr: "Aynı sürede burada sütunu olmayan süreçler arasında {count} ileti daha var; süzgece (/) bir süreç adı ya da kayıp yazınca yalnızca onlar gelir.",
-            en: "In the same time, {count} more messages ran between processes without a column here; type a process' name, or lost, into the filter (/) to see only those.",
+            en: "In the same time, {count} more message(s) ran between processes without a column here; type a process' name, or lost, into the filter (/) to see only those.",
         },
         Nothing { tr: "Henüz hiç ileti yok.", en: "There are no messages yet." },
         Brief {

@@ -33,7 +33,7 @@ crate::texts! {
         Figures { tr: "Küme", en: "Cluster" },
         RaftLeader { tr: "etcd lideri", en: "etcd leader" },
         Leaderless { tr: "lidersiz süre", en: "time without a leader" },
-        LeaderlessText { tr: "toplam {total}, {count} kez", en: "{total} in all, {count} times" },
+        LeaderlessText { tr: "toplam {total}, {count} kez", en: "{total} in all, {count} time(s)" },
         NoLeaderSince { tr: "{at} anından beri lider yok", en: "no leader since {at}" },
         Elections { tr: "kazanılan seçim", en: "elections won" },
         Pending { tr: "düğüm bekleyen pod", en: "pods waiting for a node" },

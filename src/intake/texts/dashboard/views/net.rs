@@ -39,7 +39,7 @@ crate::texts! {
         AllFresh { tr: "{fresh} güncel", en: "{fresh} up to date" },
         Cells { tr: "{fresh} güncel, {stale} bayat", en: "{fresh} up to date, {stale} stale" },
         StaleEnd { tr: "{pod} (hazır değil)", en: "{pod} (not ready)" },
-        More { tr: "ve {count} düğüm daha: güncel", en: "and {count} more nodes: up to date" },
+        More { tr: "ve {count} düğüm daha: güncel", en: "and {count} more node(s): up to date" },
         WhenOpened { tr: "açınca görünür", en: "shown when opened" },
         Requests { tr: "İstekler", en: "Requests" },
         Client { tr: "İstemci", en: "Client" },

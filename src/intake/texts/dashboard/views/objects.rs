@@ -72,7 +72,7 @@ crate::texts! {
         Others { tr: "{count} benzeri daha", en: "{count} more like it" },
         NoEvents { tr: "Bu nesneyle ilgili Event yok.", en: "There are no Events about this object." },
         Raw { tr: "YAML", en: "YAML" },
-        Times { tr: "{count} kez", en: "{count} times" },
+        Times { tr: "{count} kez", en: "{count} time(s)" },
         Minutes { tr: "dk", en: "min" },
     }
 }

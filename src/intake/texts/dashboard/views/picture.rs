@@ -57,7 +57,7 @@ crate::texts! {
         Cordoned { tr: "pod almaz", en: "cordoned" },
         NoScheduler { tr: "zamanlayıcı yok", en: "no scheduler" },
         NoControllers { tr: "denetleyici yok", en: "no controllers" },
-        Scaler { tr: "ölçekleyici  {name}: {pods} pod", en: "autoscaler  {name}: {pods} pods" },
+        Scaler { tr: "ölçekleyici  {name}: {pods} pod", en: "autoscaler  {name}: {pods} pod(s)" },
         ScalerWants { tr: "ölçekleyici  {name}: {pods} → {wanted} pod", en: "autoscaler  {name}: {pods} → {wanted} pods" },
         ScalerNext { tr: "{secs} s sonra bakacak", en: "looks in {secs} s" },
         GivenUp { tr: "{count} ?", en: "{count} ?" },

@@ -83,7 +83,7 @@ crate::texts! {
         Awaited { tr: "bekleniyor", en: "awaited" },
         Elections { tr: "kazanılan seçim", en: "elections won" },
         LeaderlessTotal { tr: "geçmişte lidersiz kalınan süre", en: "time without a leader so far" },
-        LeaderlessText { tr: "{total}, {count} kez", en: "{total}, {count} times" },
+        LeaderlessText { tr: "{total}, {count} kez", en: "{total}, {count} time(s)" },
         Majority { tr: "yeter çoğunluk", en: "quorum" },
         MajorityText {
             tr: "gereken: {majority} / {voters} üye; çalışan: {alive}",

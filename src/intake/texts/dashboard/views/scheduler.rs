@@ -52,7 +52,7 @@ crate::texts! {
             tr: "kalan tek düğüm; puanlamaya gerek kalmadı",
             en: "the only node left; no scoring was needed",
         },
-        More { tr: "… ve {count} düğüm daha", en: "… and {count} more nodes" },
+        More { tr: "… ve {count} düğüm daha", en: "… and {count} more node(s)" },
         NoNodes { tr: "Hiçbir düğüme bakılmadı.", en: "No node was looked at." },
     }
 }

@@ -1,0 +1,48 @@
+//! Texts of `help`, `version`, `list`, `man` and `--junit`, and hints for common usage mistakes.
+
+crate::texts! {
+    /// Help and messages of these commands.
+    #[non_exhaustive]
+    pub enum Commands {
+        Help { tr: "Genel yardımı ya da bir komutun yardımını gösterir", en: "Print help for Prova or for a command" },
+        HelpTopic { tr: "yardımı gösterilecek komut", en: "Command to describe" },
+        Version { tr: "Sürümü gösterir", en: "Print the version" },
+        List { tr: "Hazır senaryoları başlıklarıyla listeler", en: "List the built-in scenarios with their titles" },
+        ListHint { tr: "birini oynatmak için: prova run AD", en: "to run one: prova run NAME" },
+        Man { tr: "Kılavuz (man) sayfasını roff biçiminde yazar", en: "Print the man page in roff format" },
+        ManName { tr: "AD", en: "NAME" },
+        ManSummary { tr: "belirlenimci Kubernetes benzeticisi", en: "deterministic Kubernetes simulator" },
+        ManSynopsis { tr: "KULLANIM", en: "SYNOPSIS" },
+        ManDescription { tr: "AÇIKLAMA", en: "DESCRIPTION" },
+        ManCommands { tr: "KOMUTLAR", en: "COMMANDS" },
+        Junit { tr: "sonucu CI için JUnit XML raporu olarak yazar", en: "Write the verdict as a JUnit XML report" },
+        NoJunit {
+            tr: "`{file}` Prova'nın yazdığı bir JUnit raporu olmadığı için üstüne yazılmaz; --junit için başka bir ad verin",
+            en: "`{file}` is not a JUnit report written by Prova and is not overwritten; give --junit another name",
+        },
+        JunitCollides {
+            tr: "--junit ile {option} aynı yere yazamaz (`{file}`)",
+            en: "--junit and {option} cannot write to the same place (`{file}`)",
+        },
+        ApplyHint {
+            tr: "bildirimleri benzetilen bir kümeye uygulamak için: prova run {files}",
+            en: "to apply manifests to a simulated cluster: prova run {files}",
+        },
+        CompareNeedsTwo {
+            tr: "compare tam iki senaryo ister: prova compare once.yaml sonra.yaml",
+            en: "compare needs exactly two scenarios: prova compare before.yaml after.yaml",
+        },
+        ReplayHint {
+            tr: "`{file}` bir kayıt; yeniden oynatmak için: prova replay {shell_file}",
+            en: "`{file}` is a recording; to replay it: prova replay {shell_file}",
+        },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn both_languages_are_complete() {
+        crate::texts::assert_complete::<super::Commands>();
+    }
+}
