@@ -1,7 +1,6 @@
 //! Parses command-line arguments into options; `tree` defines the commands.
 
 use clap::ArgMatches;
-use clap_complete::Shell;
 
 use crate::dashboard::views::{VIEWS, view_named};
 use crate::scenario::Overrides;
@@ -11,10 +10,10 @@ use crate::texts::Lang;
 use crate::texts::cli::Talk;
 
 use super::command::tree;
-use super::commands::book::Task;
+use super::commands::{VERBS, book::Task};
 use super::exit::Exit;
 use super::options::*;
-use super::output::console::{Colour, OutputOptions, Screen};
+use super::output::console::{Colour, OutputOptions};
 use super::output::usage_errors::complain;
 use super::{commands::bugs, exercises::grade, sources};
 
@@ -90,9 +89,9 @@ pub(super) fn read(words: &[String], lang: Lang) -> Result<Words, Exit> {
             (Command::Settings(wishes), own)
         }
         Some(("book", own)) => (Command::Book(book_wishes(own)), own),
-        Some((_, own)) => {
-            let shell = own.get_one::<Shell>("shell").copied().unwrap_or(Shell::Bash);
-            (Command::Completions(shell), own)
+        Some((name, own)) => {
+            let verb = VERBS.iter().find(|verb| verb.name == name).ok_or(Exit::Usage)?;
+            (Command::Verb(verb, own.clone()), own)
         }
     };
     let course = text(own, "course").or_else(|| text(&matches, "course"));
@@ -115,8 +114,8 @@ fn run_wishes(own: &ArgMatches) -> RunArgs {
     if files.is_empty() {
         files.push(sources::DEFAULT.to_owned());
     }
-    let (trace, record) = (text(own, "trace"), text(own, "record"));
-    RunArgs { files, overrides: overrides(own), trace, record, json: own.get_flag("json") }
+    let [trace, record, junit] = ["trace", "record", "junit"].map(|name| text(own, name));
+    RunArgs { files, overrides: overrides(own), trace, record, junit, json: own.get_flag("json") }
 }
 
 fn sweep_wishes(own: &ArgMatches) -> SweepArgs {
@@ -270,14 +269,6 @@ fn text(own: &ArgMatches, name: &str) -> Option<String> {
 fn texts(own: &ArgMatches, name: &str) -> Vec<String> {
     let found = own.try_get_many::<String>(name).ok().flatten();
     found.map(|values| values.cloned().collect()).unwrap_or_default()
-}
-
-/// Writes the completion script of a shell.
-pub(super) fn completions(shell: Shell, lang: Lang, screen: &mut Screen) -> Exit {
-    let mut script = Vec::new();
-    clap_complete::generate(shell, &mut tree(lang), "prova", &mut script);
-    screen.write(&String::from_utf8_lossy(&script));
-    Exit::Fine
 }
 
 #[cfg(test)]

@@ -2,24 +2,22 @@
 //! languages.
 
 use clap::{Arg, ArgAction, value_parser};
-use clap_complete::Shell;
 
 use crate::texts::book::BookTalk;
 use crate::texts::cli::Help;
+use crate::texts::commands::Commands;
 use crate::texts::settings::Listing;
 use crate::texts::{Key, Lang};
 
-use super::{commands::bugs, sources};
+use super::commands::{VERBS, bugs};
 
 /// The whole tree of commands.
 pub(super) fn tree(lang: Lang) -> clap::Command {
-    let scenarios: Vec<String> = sources::built_in_names().collect();
-    let after = Help::Examples.fill(lang, &[("scenarios", scenarios.join(", "))]);
     let parts = |name: &'static str, words: &str| usage(lang, name, words);
     clap::Command::new("prova")
         .version(env!("CARGO_PKG_VERSION"))
         .about(Help::About.text(lang))
-        .after_help(after)
+        .after_help(Help::Examples.text(lang))
         .disable_help_subcommand(true)
         .disable_help_flag(true)
         .disable_version_flag(true)
@@ -42,7 +40,7 @@ pub(super) fn tree(lang: Lang) -> clap::Command {
         .subcommand(check_command(lang))
         .subcommand(settings_command(lang))
         .subcommand(book_command(lang))
-        .subcommand(completions_command(lang))
+        .subcommands(VERBS.iter().map(|verb| verb.definition(lang)))
 }
 
 /// What stands for a value in the help, in Turkish and in English.
@@ -55,6 +53,7 @@ const PLACES: &[(&str, &str)] = &[
     ("BÖLÜM", "CHAPTER"),
     ("ALIŞTIRMA", "EXERCISE"),
     ("KABUK", "SHELL"),
+    ("KOMUT", "COMMAND"),
     ("SÜZGEÇ", "FILTER"),
     ("acik|kapali", "on|off"),
 ];
@@ -71,23 +70,23 @@ fn usage(lang: Lang, name: &str, words: &str) -> String {
         Lang::Tr => words.to_owned(),
         Lang::En => PLACES.iter().fold(words.to_owned(), of_lang),
     };
-    format!("{name} {words} [{}]", Help::OptionsWord.text(lang))
+    format!("{} [{}]", format!("{name} {words}").trim_end(), Help::OptionsWord.text(lang))
 }
 
 fn template(lang: Lang) -> String {
     format!("{{about}}\n\n{} {{usage}}\n\n{{all-args}}{{after-help}}", Help::Usage.text(lang))
 }
 
-fn sub(
+/// A command with the options that all commands take; `words` are its arguments in the usage line.
+pub(super) fn sub(
     lang: Lang,
     (name, turkish): (&'static str, &'static str),
     about: impl Key,
     words: &str,
 ) -> clap::Command {
-    let alias = Help::Alias.fill(lang, &[("alias", turkish)]);
     clap::Command::new(name)
         .alias(turkish)
-        .about(format!("{} ({alias})", about.text(lang)))
+        .about(with_alias(lang, about, turkish))
         .disable_help_flag(true)
         .next_help_heading(Help::Options.text(lang))
         .help_template(template(lang))
@@ -95,18 +94,29 @@ fn sub(
         .args(common(lang))
 }
 
-fn described(lang: Lang, help: Help, turkish: Option<&'static str>) -> String {
+/// A description. Turkish aliases work in both languages, but only the Turkish help names them.
+fn with_alias(lang: Lang, help: impl Key, turkish: &str) -> String {
+    let text = help.text(lang);
+    match lang {
+        Lang::Tr => format!("{text} ({})", Help::Alias.fill(lang, &[("alias", turkish)])),
+        Lang::En => text.to_owned(),
+    }
+}
+
+fn described(lang: Lang, help: impl Key, turkish: Option<&'static str>) -> String {
     match turkish {
-        Some(name) => {
-            let alias = Help::Alias.fill(lang, &[("alias", format!("--{name}"))]);
-            format!("{} ({alias})", help.text(lang))
-        }
+        Some(name) => with_alias(lang, help, &format!("--{name}")),
         None => help.text(lang).to_owned(),
     }
 }
 
 /// A switch.
-fn flag(lang: Lang, name: &'static str, turkish: Option<&'static str>, help: Help) -> Arg {
+pub(super) fn flag(
+    lang: Lang,
+    name: &'static str,
+    turkish: Option<&'static str>,
+    help: impl Key,
+) -> Arg {
     let arg = Arg::new(name).long(name).action(ArgAction::SetTrue);
     arg.aliases(turkish).help(described(lang, help, turkish))
 }
@@ -130,7 +140,13 @@ fn many(lang: Lang, names: (&'static str, &'static str), value: &'static str, he
     option(lang, names, value, help).action(ArgAction::Append)
 }
 
-fn positional(lang: Lang, name: &'static str, value: &'static str, help: impl Key) -> Arg {
+/// An argument without an option name.
+pub(super) fn positional(
+    lang: Lang,
+    name: &'static str,
+    value: &'static str,
+    help: impl Key,
+) -> Arg {
     let arg = Arg::new(name).value_name(place(lang, value));
     arg.help(help.text(lang)).help_heading(Help::Arguments.text(lang))
 }
@@ -184,12 +200,14 @@ fn kustomize_arg(lang: Lang) -> Arg {
 }
 
 fn run_command(lang: Lang) -> clap::Command {
+    let junit = Arg::new("junit").long("junit").value_name(place(lang, "DOSYA"));
     sub(lang, ("run", "calistir"), Help::Run, "DOSYA…")
         .arg(positional(lang, "files", "DOSYA", Help::Files).num_args(1..))
         .arg(kustomize_arg(lang))
         .args(override_args(lang))
         .arg(option(lang, ("trace", "iz"), "DOSYA", Help::Trace))
         .arg(option(lang, ("record", "kayit"), "DOSYA", Help::Record))
+        .arg(junit.help(Commands::Junit.text(lang)))
         .arg(flag(lang, "json", None, Help::Json))
 }
 
@@ -341,18 +359,10 @@ fn settings_command(lang: Lang) -> clap::Command {
 }
 
 fn book_command(lang: Lang) -> clap::Command {
-    let alias = Help::Alias.fill(lang, &[("alias", "kitap")]);
     let task = Arg::new("task").value_name("check|build|serve").help(BookTalk::Task.text(lang));
     let tasks = ["check", "denetle", "build", "kur", "serve", "sun"];
     let port = Arg::new("port").long("port").value_name("N");
-    sub(lang, ("book", "kitap"), Help::Check, "check|build|serve")
-        .about(format!("{} ({alias})", BookTalk::Help.text(lang)))
+    sub(lang, ("book", "kitap"), BookTalk::Help, "check|build|serve")
         .arg(task.value_parser(tasks).hide_possible_values(true))
         .arg(port.value_parser(value_parser!(u16)).help(BookTalk::Port.text(lang)))
-}
-
-fn completions_command(lang: Lang) -> clap::Command {
-    let shell = positional(lang, "shell", "KABUK", Help::Shell).required(true);
-    sub(lang, ("completions", "tamamla"), Help::Completions, "KABUK")
-        .arg(shell.value_parser(value_parser!(Shell)).hide_possible_values(true))
 }

@@ -82,7 +82,7 @@ fn begin(words: &[String], lang: Lang) -> Exit {
         Command::Check(wishes) => commands::check::check(&wishes, &mut screen),
         Command::Settings(wishes) => commands::settings::settings(&wishes, &mut screen),
         Command::Book(wishes) => commands::book::book(&wishes, &mut screen),
-        Command::Completions(shell) => args::completions(shell, lang, &mut screen),
+        Command::Verb(verb, matches) => (verb.run)(&matches, &mut screen),
     };
     screen.finish(exit)
 }

@@ -1,10 +1,10 @@
 //! The parsed commands and their options.
 
-use clap_complete::Shell;
+use clap::ArgMatches;
 
 use crate::scenario::Overrides;
 
-use super::commands::book::Task;
+use super::commands::{Verb, book::Task};
 use super::output::console::OutputOptions;
 
 /// What the command line wants.
@@ -47,8 +47,8 @@ pub(super) enum Command {
     Settings(SettingsArgs),
     /// `book`.
     Book(BookArgs),
-    /// `completions`.
-    Completions(Shell),
+    /// A command that reads its own arguments.
+    Verb(&'static Verb, ArgMatches),
 }
 
 /// Wishes of `run`.
@@ -62,6 +62,8 @@ pub(super) struct RunArgs {
     pub(super) trace: Option<String>,
     /// Where to write the recording.
     pub(super) record: Option<String>,
+    /// Where to write the JUnit report.
+    pub(super) junit: Option<String>,
     /// JSON instead of a story.
     pub(super) json: bool,
 }

@@ -16,11 +16,13 @@ use crate::scenario::source::Files;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
+use crate::texts::commands::Commands;
 use crate::texts::diagnostics::files as file_texts;
 use crate::texts::escape::shell_word as quoted;
 
 use super::exit::Exit;
 use super::output::console::Screen;
+use super::output::destination::is_recording;
 use super::sources::{Shelf, whole_folders};
 
 /// A plan, and all that is known about where it came from.
@@ -56,7 +58,11 @@ pub(super) fn load_given(
         }
     };
     let overrides = Overrides { folders: whole_folders(given), ..overrides.clone() };
-    load_named(names, &overrides, shelf, json, screen)
+    load_named(names, &overrides, shelf, json, screen).inspect_err(|_| {
+        if let Some(file) = given.iter().find(|name| is_recording(name)) {
+            screen.complain(&Commands::ReplayHint.fill(screen.lang, &[("file", file)]));
+        }
+    })
 }
 
 /// Loads by names that a load understands.
@@ -114,16 +120,18 @@ fn exit_of(found: &[Diagnostic], files: &Files, names: &[String]) -> Exit {
 /// Every finding: as JSON on stdout, or as text on stderr.
 pub(super) fn show_errors(found: &[Diagnostic], files: &Files, json: bool, screen: &mut Screen) {
     let lang = screen.lang;
+    // Errors last and whole: they are what must be read. Remarks would only hide them.
+    let errors: Vec<Diagnostic> =
+        found.iter().filter(|one| one.severity != Severity::Note).cloned().collect();
+    let text = super::output::diagnostics::blocks(&errors, files, lang);
     if json {
         let all: Vec<Value> =
             found.iter().map(|one| render_diagnostics::to_json(one, files, lang)).collect();
         screen.line(&Value::Array(all).to_string());
-        return;
+        screen.errors.push(text);
+    } else {
+        screen.complain(&text);
     }
-    // Errors last and whole: they are what must be read. Remarks would only hide them.
-    let errors: Vec<Diagnostic> =
-        found.iter().filter(|one| one.severity != Severity::Note).cloned().collect();
-    screen.complain(&super::output::diagnostics::blocks(&errors, files, lang));
 }
 
 /// Begins the run of a plan.

@@ -11,6 +11,7 @@ use std::process::{Command, Output, Stdio};
 use serde_json::Value;
 
 mod control_plane;
+mod conventions;
 mod dashboard_command;
 mod explained;
 mod flags;
@@ -429,7 +430,7 @@ fn a_shop_without_kubernetes_is_judged_by_its_machines_and_customers() {
     assert!(!out(&mended).contains("etcd"), "{}", out(&mended));
     let dead = run(&["--until", "170s"]);
     assert_eq!(code(&dead), 1, "{}", out(&dead));
-    for part in ["n1 is off, and 1 container", "web-n1", "m: 10 of the last 10 request(s)"] {
+    for part in ["n1 is off, and 1 container", "web-n1", "m: 10 of the last 10 requests"] {
         assert!(out(&dead).contains(part), "{part}\n{}", out(&dead));
     }
     let back = run(&["--until", "185s"]);

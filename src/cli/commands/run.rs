@@ -5,6 +5,7 @@
     reason = "how long a run took in real time is of interest to people"
 )]
 
+use std::io::{ErrorKind, Write as _};
 use std::time::Instant;
 
 use crate::kernel::SimTime;
@@ -21,34 +22,67 @@ use crate::cli::output::narrate::Narrator;
 use crate::cli::output::recording::Writer;
 use crate::cli::playback::{Reader, play};
 use crate::cli::prepare::{Prepared, begin, load_given};
-use crate::cli::{number_format, output::destination, output::report, output::verdict};
+use crate::cli::{
+    number_format, output::destination, output::junit, output::report, output::verdict,
+};
 
 /// Plays, tells, judges.
 pub(in crate::cli) fn run(wishes: &RunArgs, screen: &mut Screen) -> Exit {
-    let staged = match load_given(&wishes.files, &wishes.overrides, wishes.json, screen) {
-        Ok(staged) => staged,
-        Err(exit) => return exit,
+    let ended = match &wishes.junit {
+        Some(name) => with_junit(name, wishes, screen),
+        None => load(wishes, screen)
+            .and_then(|staged| judge(&staged, wishes, screen))
+            .map(|(exit, _)| exit),
     };
-    let mut run = match begin(&staged, screen) {
-        Ok(run) => run,
-        Err(exit) => return exit,
-    };
-    let mut writers = match destination::open_all(wishes, &staged, run.sim().seed(), screen) {
-        Ok(writers) => writers,
-        Err(exit) => return exit,
-    };
+    ended.unwrap_or_else(|exit| exit)
+}
+
+fn load(wishes: &RunArgs, screen: &mut Screen) -> Result<Prepared, Exit> {
+    load_given(&wishes.files, &wishes.overrides, wishes.json, screen)
+}
+
+/// Writes the report even if there is no verdict, so that CI never reads that of an earlier run.
+fn with_junit(name: &str, wishes: &RunArgs, screen: &mut Screen) -> Result<Exit, Exit> {
+    let mut file = destination::open_junit(name, wishes, screen)?;
+    let loaded = load(wishes, screen);
+    if let Ok(staged) = &loaded {
+        destination::check_junit_is_no_input(name, staged.shelf.read_so_far().keys(), screen)?;
+    }
+    let (exit, xml) = loaded
+        .and_then(|staged| judge(&staged, wishes, screen))
+        .unwrap_or_else(|exit| (exit, None));
+    let xml = xml.unwrap_or_else(|| junit::of_error(&wishes.files, exit, &screen.errors));
+    match file.write_all(xml.as_bytes()).and_then(|()| file.commit()) {
+        Ok(()) => screen.talk(&Talk::Wrote.fill(screen.lang, &[("file", name)])),
+        // A reader that goes away is no error.
+        Err(why) if why.kind() == ErrorKind::BrokenPipe => {}
+        Err(why) => return Err(unwritable(name, &why, screen)),
+    }
+    Ok(exit)
+}
+
+/// Runs the plan; gives the exit code of the verdict, and the JUnit report if one is wanted.
+///
+/// Errors: the exit code, after the reason was shown.
+fn judge(
+    staged: &Prepared,
+    wishes: &RunArgs,
+    screen: &mut Screen,
+) -> Result<(Exit, Option<String>), Exit> {
+    let mut run = begin(staged, screen)?;
+    let mut writers = destination::open_all(wishes, staged, run.sim().seed(), screen)?;
     let started = Instant::now();
-    tell(&staged, &mut run, wishes, &mut writers, screen);
+    tell(staged, &mut run, wishes, &mut writers, screen);
     let end = run.report();
     if wishes.json {
-        let value = report::to_json(&staged, &run, &end, screen.lang);
+        let value = report::to_json(staged, &run, &end, screen.lang);
         screen.line(&value.to_string());
     } else if !screen.closed() {
-        verdict::closing(&staged, &run, &end, screen);
+        verdict::closing(staged, &run, &end, screen);
     }
     for (path, writer) in writers {
         if let Err(why) = writer.close() {
-            return unwritable(&path, &why, screen);
+            return Err(unwritable(&path, &why, screen));
         }
         screen.talk(&Talk::Wrote.fill(screen.lang, &[("file", path)]));
     }
@@ -58,10 +92,11 @@ pub(in crate::cli) fn run(wishes: &RunArgs, screen: &mut Screen) -> Exit {
         screen,
     );
     let exit = report::exit_of(&end.verdict);
+    let xml = wishes.junit.is_some().then(|| junit::of_run(staged, &run, &end, screen.lang));
     // The process ends: the system takes all memory back at once, while freeing millions of objects
     // one by one takes seconds.
     std::mem::forget(run);
-    exit
+    Ok((exit, xml))
 }
 
 /// Plays with the readers that were wished for.

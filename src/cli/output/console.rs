@@ -94,6 +94,8 @@ pub(in crate::cli) struct Screen {
     pub(in crate::cli) lang: Lang,
     /// How things shall look.
     pub(in crate::cli) look: OutputOptions,
+    /// The errors reported so far, for a report file that must repeat them.
+    pub(in crate::cli) errors: Vec<String>,
     out: BufWriter<Stdout>,
     colour: bool,
     width: Option<usize>,
@@ -110,7 +112,17 @@ impl Screen {
         let out = std::io::stdout();
         let (colour, width) = (has_colour(look, &out), width(terminal_size_of(&out)));
         let out = BufWriter::new(out);
-        Screen { lang, look, out, colour, width, closed: false, failed: None, left_stdout: false }
+        Screen {
+            lang,
+            look,
+            errors: Vec::new(),
+            out,
+            colour,
+            width,
+            closed: false,
+            failed: None,
+            left_stdout: false,
+        }
     }
 
     /// Writes to stderr from now on.
@@ -216,6 +228,7 @@ impl Screen {
 
     /// Something went wrong: on stderr, always.
     pub(in crate::cli) fn complain(&mut self, text: &str) {
+        self.errors.push(text.to_owned());
         self.flush();
         whisper(text);
     }

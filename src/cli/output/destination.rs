@@ -1,10 +1,10 @@
-//! Checks and writes the output files of `--trace` and `--record`.
+//! Checks and writes the output files of `--trace`, `--record` and `--junit`.
 //!
-//! Invariant: the only files that are replaced are empty ones and recordings of a known format
-//! version, and never an input of the same run.
+//! Invariant: the only files that are replaced are empty ones and those of the option's own format
+//! (of a known version), and never an input of the same run.
 
 use std::fs::{self, File, Metadata, OpenOptions};
-use std::io::{self, BufReader, ErrorKind, IsTerminal as _, Seek as _, Write};
+use std::io::{self, BufReader, ErrorKind, IsTerminal as _, Read as _, Seek as _, Write};
 use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
@@ -12,6 +12,7 @@ use serde::Deserialize;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
+use crate::texts::commands::Commands;
 use crate::texts::output::Output;
 
 use crate::cli::exercises::workspace::trouble;
@@ -19,24 +20,34 @@ use crate::cli::exit::Exit;
 use crate::cli::options::RunArgs;
 use crate::cli::output::atomic;
 use crate::cli::output::console::Screen;
+use crate::cli::output::junit;
 use crate::cli::output::recording::{Header, VERSION, Writer};
 use crate::cli::prepare::Prepared;
 
 /// Names of open file descriptors: their owner reads the open file, not one that took its name.
 const DESCRIPTORS: [&str; 3] = ["/dev/fd", "/dev/stderr", "/proc"];
 
-/// What receives a recording.
+/// What an output option writes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::cli) enum Format {
+    /// `--trace` and `--record`.
+    Recording,
+    /// `--junit`.
+    Junit,
+}
+
+/// What receives a recording or a report.
 pub(in crate::cli) enum Destination {
     /// Standard output.
     Stdout,
     /// A device, a pipe or an open file descriptor: written to as the run plays.
     Stream(File),
     /// A regular file: the bytes wait in a file without a name until the run has ended.
-    File { path: PathBuf, waiting: File },
+    File { path: PathBuf, waiting: File, format: Format },
 }
 
 impl Destination {
-    fn open(name: &str) -> io::Result<Self> {
+    fn open(name: &str, format: Format) -> io::Result<Self> {
         if is_stdout(name) {
             return Ok(Destination::Stdout);
         }
@@ -54,16 +65,16 @@ impl Destination {
             OpenOptions::new().write(true).open(name)?;
         }
         let path = atomic::resolved(Path::new(name));
-        Ok(Destination::File { waiting: atomic::unnamed_beside(&path)?, path })
+        Ok(Destination::File { waiting: atomic::unnamed_beside(&path)?, path, format })
     }
 
-    /// Puts the recording in its place.
+    /// Puts the file in its place.
     ///
     /// Errors: the system's reason; the former file is unchanged then.
     pub(in crate::cli) fn commit(&mut self) -> io::Result<()> {
-        let Destination::File { path, waiting } = self else { return self.flush() };
+        let Destination::File { path, waiting, format } = self else { return self.flush() };
         // A long run leaves time to save something else under this name.
-        if !content(path)?.is_replaceable() {
+        if !content(path)?.is_replaceable_by(*format) {
             return Err(ErrorKind::AlreadyExists.into());
         }
         waiting.rewind()?;
@@ -100,14 +111,10 @@ pub(in crate::cli) fn open_all(
     screen: &mut Screen,
 ) -> Result<Vec<(String, Writer)>, Exit> {
     let lang = screen.lang;
-    let refuse = |text: String, exit: Exit, screen: &mut Screen| {
-        screen.complain(&format!("{}: {text}", Talk::Error.text(lang)));
-        exit
-    };
     if let (Some(trace), Some(record)) = (&wishes.trace, &wishes.record)
         && collide(trace, record)
     {
-        return Err(refuse(Output::SameFile.fill(lang, &[("file", record)]), Exit::Usage, screen));
+        return Err(refuse(&Output::SameFile.fill(lang, &[("file", record)]), Exit::Usage, screen));
     }
     let mut checked = Vec::new();
     for (option, name, events) in
@@ -116,19 +123,77 @@ pub(in crate::cli) fn open_all(
         let Some(name) = name else { continue };
         let header = Header::of(staged, seed, events);
         if let Some(text) = objection(option, name, &header, lang) {
-            return Err(refuse(text, Exit::Files, screen));
+            return Err(refuse(&text, Exit::Files, screen));
         }
         checked.push((name, header));
     }
     let mut writers = Vec::new();
     for (name, header) in checked {
-        let destination = Destination::open(name).map_err(|why| trouble(name)(why).told(screen))?;
-        if matches!(destination, Destination::Stdout) {
-            screen.leave_stdout();
-        }
+        let destination = opened(name, Format::Recording, screen)?;
         writers.push((name.clone(), Writer::new(destination, &header)));
     }
     Ok(writers)
+}
+
+/// Opens the file of `--junit`. This comes before loading, so that invalid input is reported in it.
+///
+/// Errors: the exit code, after the reason was shown.
+pub(in crate::cli) fn open_junit(
+    name: &str,
+    wishes: &RunArgs,
+    screen: &mut Screen,
+) -> Result<Destination, Exit> {
+    let lang = screen.lang;
+    for (option, other) in [("--trace", &wishes.trace), ("--record", &wishes.record)] {
+        if other.as_ref().is_some_and(|other| collide(name, other)) {
+            let text = Commands::JunitCollides.fill(lang, &[("option", option), ("file", name)]);
+            return Err(refuse(&text, Exit::Usage, screen));
+        }
+    }
+    check_junit_is_no_input(name, wishes.files.iter(), screen)?;
+    if !is_stdout(name) {
+        let found = content(Path::new(name)).map_err(|why| trouble(name)(why).told(screen))?;
+        if !found.is_replaceable_by(Format::Junit) {
+            return Err(refuse(
+                &Commands::NoJunit.fill(lang, &[("file", name)]),
+                Exit::Files,
+                screen,
+            ));
+        }
+    }
+    opened(name, Format::Junit, screen)
+}
+
+/// Errors: the exit code, after saying that the file of `--junit` is one of the inputs.
+pub(in crate::cli) fn check_junit_is_no_input<'a>(
+    name: &str,
+    mut inputs: impl Iterator<Item = &'a String>,
+    screen: &mut Screen,
+) -> Result<(), Exit> {
+    if name == "-" || !inputs.any(|input| same_file(input, name)) {
+        return Ok(());
+    }
+    let text = Output::IsInput.fill(screen.lang, &[("file", name), ("option", "--junit")]);
+    Err(refuse(&text, Exit::Files, screen))
+}
+
+/// Whether a name stands for a file that `--trace` or `--record` wrote.
+pub(in crate::cli) fn is_recording(name: &str) -> bool {
+    matches!(content(Path::new(name)), Ok(Content::Recording(_)))
+}
+
+fn opened(name: &str, format: Format, screen: &mut Screen) -> Result<Destination, Exit> {
+    let destination =
+        Destination::open(name, format).map_err(|why| trouble(name)(why).told(screen))?;
+    if matches!(destination, Destination::Stdout) {
+        screen.leave_stdout();
+    }
+    Ok(destination)
+}
+
+fn refuse(text: &str, exit: Exit, screen: &mut Screen) -> Exit {
+    screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    exit
 }
 
 /// Why a recording must not be written under this name.
@@ -149,9 +214,9 @@ fn objection(option: &str, name: &str, header: &Header, lang: Lang) -> Option<St
         return None;
     }
     match content(Path::new(name)) {
-        Ok(content) if content.is_replaceable() => None,
+        Ok(content) if content.is_replaceable_by(Format::Recording) => None,
         Ok(Content::Recording(version)) => told(Output::LaterRecording, version),
-        Ok(Content::Nothing | Content::Other) => told(Output::NoRecording, 0),
+        Ok(Content::Nothing | Content::Junit | Content::Other) => told(Output::NoRecording, 0),
         Err(why) => Some(trouble(name)(why).text(lang)),
     }
 }
@@ -162,14 +227,19 @@ enum Content {
     Nothing,
     /// A recording of this format version.
     Recording(u64),
+    /// A JUnit report that Prova wrote.
+    Junit,
     Other,
 }
 
 impl Content {
-    fn is_replaceable(self) -> bool {
+    fn is_replaceable_by(self, format: Format) -> bool {
         match self {
             Content::Nothing => true,
-            Content::Recording(version) => version <= u64::from(VERSION),
+            Content::Recording(version) => {
+                format == Format::Recording && version <= u64::from(VERSION)
+            }
+            Content::Junit => format == Format::Junit,
             Content::Other => false,
         }
     }
@@ -193,14 +263,20 @@ fn content(path: &Path) -> io::Result<Content> {
     if !about.is_file() || about.len() == 0 {
         return Ok(Content::Nothing);
     }
-    let mut values = serde_json::Deserializer::from_reader(BufReader::new(File::open(path)?));
+    let mut file = File::open(path)?;
+    let mut start = [0; junit::SIGNATURE.len()];
+    if file.read_exact(&mut start).is_ok() && start == junit::SIGNATURE.as_bytes() {
+        return Ok(Content::Junit);
+    }
+    file.rewind()?;
+    let mut values = serde_json::Deserializer::from_reader(BufReader::new(file));
     Ok(match Signature::deserialize(&mut values) {
         Ok(first) if first.prova == "recording" => Content::Recording(first.v),
         Ok(_) | Err(_) => Content::Other,
     })
 }
 
-/// Whether two recordings would end up in one place.
+/// Whether two outputs would end up in one place.
 fn collide(one: &str, other: &str) -> bool {
     match (is_stdout(one), is_stdout(other)) {
         (false, false) => same_file(one, other) && !same_file(one, "/dev/null"),

@@ -5,6 +5,7 @@ pub(super) mod console;
 pub(super) mod destination;
 pub(super) mod diagnostics;
 pub(super) mod io_errors;
+pub(super) mod junit;
 pub(super) mod narrate;
 pub(super) mod recording;
 pub(super) mod report;

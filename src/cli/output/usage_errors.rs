@@ -5,6 +5,8 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
+use crate::texts::commands::Commands;
+use crate::texts::escape::shell_word;
 
 use crate::cli::exit::Exit;
 use crate::cli::output::console::{OutputOptions, Screen, whisper};
@@ -18,7 +20,10 @@ pub(in crate::cli) fn complain(error: &clap::Error, words: &[String], lang: Lang
         return screen.finish(Exit::Fine);
     }
     let mut lines = vec![format!("{}: {}", Talk::Error.text(lang), sentence(error, lang))];
-    lines.extend(hints(error, lang));
+    match apply_hint(error, words, lang) {
+        Some(hint) => lines.push(format!("  {hint}")),
+        None => lines.extend(hints(error, lang)),
+    }
     let command = command(words).map(|name| format!("{name} ")).unwrap_or_default();
     lines.push(format!("  {}", Talk::SeeHelp.fill(lang, &[("command", command)])));
     whisper(&lines.join("\n"));
@@ -61,8 +66,36 @@ fn sentence(error: &clap::Error, lang: Lang) -> String {
             }
             Talk::Conflict.fill(lang, &[("word", option), ("other", other)])
         }
+        // No other command takes a fixed number of values.
+        ErrorKind::WrongNumberOfValues => Commands::CompareNeedsTwo.text(lang).to_owned(),
         _ => Talk::BadUsage.text(lang).to_owned(),
     }
+}
+
+/// The `run` command for what was typed as for kubectl: `prova apply -f x.yaml`, `prova run -f x.yaml`.
+fn apply_hint(error: &clap::Error, words: &[String], lang: Lang) -> Option<String> {
+    let verb = one(error, ContextKind::InvalidSubcommand);
+    let option = one(error, ContextKind::InvalidArg);
+    let is_apply = matches!(verb.as_deref(), Some("apply" | "create" | "kubectl"));
+    let is_run = command(words).is_none_or(|name| name == "run" || name == "calistir");
+    if !(is_apply || (is_run && matches!(option.as_deref(), Some("-f" | "--filename")))) {
+        return None;
+    }
+    let mut files = Vec::new();
+    for (place, word) in words.iter().enumerate() {
+        let next = words.get(place + 1).map(String::as_str);
+        let (name, value) =
+            word.split_once('=').map_or((word.as_str(), next), |(name, value)| (name, Some(value)));
+        match (name, value) {
+            ("-f" | "--filename", Some(file)) => files.push(shell_word(file)),
+            ("-k" | "--kustomize", Some(folder)) => {
+                files.push(format!("-k {}", shell_word(folder)))
+            }
+            _ => {}
+        }
+    }
+    let files = if files.is_empty() { "shop.yaml".to_owned() } else { files.join(" ") };
+    Some(Commands::ApplyHint.fill(lang, &[("files", files)]))
 }
 
 /// Words that were perhaps meant, and the command for a file that stands alone.

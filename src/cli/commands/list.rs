@@ -1,0 +1,44 @@
+//! `prova list`: lists the built-in scenarios with their titles, without loading them.
+
+use clap::ArgMatches;
+use serde_json::{Value, json};
+
+use crate::course::assets;
+use crate::course::scenario_translations::Texts;
+use crate::texts::cli::Help;
+use crate::texts::commands::Commands;
+use crate::texts::{Key as _, Lang};
+
+use super::Verb;
+use crate::cli::command::{flag, sub};
+use crate::cli::exit::Exit;
+use crate::cli::output::console::Screen;
+
+pub(super) const VERB: Verb = Verb { name: "list", alias: "liste", define, run };
+
+fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
+    sub(lang, names, Commands::List, "").arg(flag(lang, "json", None, Help::Json))
+}
+
+fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+    let texts = Texts::of(screen.lang);
+    let mut scenarios = assets::scenarios();
+    scenarios.sort();
+    for (_, title) in &mut scenarios {
+        if let Some(translated) = texts.said(title) {
+            translated.clone_into(title);
+        }
+    }
+    if matches.get_flag("json") {
+        let entries: Vec<Value> =
+            scenarios.iter().map(|(name, title)| json!({"name": name, "title": title})).collect();
+        screen.line(&json!({"schema": "prova.list/1", "scenarios": entries}).to_string());
+        return Exit::Fine;
+    }
+    let width = scenarios.iter().map(|(name, _)| name.len()).max().unwrap_or(0);
+    for (name, title) in &scenarios {
+        screen.line(&format!("{name:width$}  {title}"));
+    }
+    screen.talk(Commands::ListHint.text(screen.lang));
+    Exit::Fine
+}
