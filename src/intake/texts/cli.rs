@@ -299,7 +299,7 @@ crate::texts! {
         },
         CheckedScenario {
             tr: "tamam: {file} ({nodes} düğüm, {objects} nesne, {steps} adım, {expects} beklenti)",
-            en: "valid: {file} ({nodes} node(s), {objects} object(s), {steps} step(s), {expects} expectation(s))",
+            en: "fine: {file} ({nodes} node(s), {objects} object(s), {steps} step(s), {expects} expectation(s))",
         },
         MoreFiles { tr: " · {count} dosyada daha benzeri var", en: " · likewise in {count} more file(s)" },
         FromInside {
