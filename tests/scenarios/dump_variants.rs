@@ -313,10 +313,11 @@ fn what_was_unhealthy_in_a_dump_must_not_get_worse() {
 
 #[test]
 fn a_pod_that_ran_in_the_dump_runs_again_when_it_is_replaced() {
-    // This image is known to need a password, and the dump does not list the RuntimeClass.
+    // This image is known to need a password. The dump lists neither its Secret nor the RuntimeClass.
     let dump = serde_json::to_string(&cluster()).expect("JSON");
+    let mysql = r#""mysql:8","env":[{"name":"MYSQL_ROOT_PASSWORD","valueFrom":{"secretKeyRef":{"name":"s","key":"k"}}}]"#;
     let dump = dump
-        .replace("agent:1", "mysql:8")
+        .replace(r#""agent:1""#, mysql)
         .replace(r#""initContainers":"#, r#""runtimeClassName":"fast","initContainers":"#);
     let dump: Vec<Value> = serde_json::from_str(&dump).expect("JSON");
     let verdict = verdict_after(&dump, r#"(at: "30s", do: delete("pod/web-7c9-p0"))"#);

@@ -31,6 +31,14 @@ pub(super) fn is_guessed_to_fail(pod: &Pod, index: ContainerIndex) -> bool {
     course.is_some_and(|course| matches!(course.end, shell::End::Exits(_, code) if code != 0))
 }
 
+/// Whether `new` has every variable of `old`. The kubelet has resolved those of `new` that refer to objects.
+fn has_variables_of(new: &Container, old: &Container) -> bool {
+    old.env.iter().all(|was| {
+        let found = new.env.iter().find(|own| own.name == was.name);
+        found.is_some_and(|own| was.value_from.is_some() || own.value == was.value)
+    })
+}
+
 impl Proven {
     /// The containers of these pods that run and are ready.
     pub(crate) fn of<'p>(pods: impl Iterator<Item = &'p Arc<Pod>>) -> Proven {
@@ -53,7 +61,7 @@ impl Proven {
         known.and_then(|(pod, place)| containers(pod).nth(*place)).is_some_and(|old| {
             (&old.image, &old.command, &old.args) == (&new.image, &new.command, &new.args)
                 && (&old.ports, &old.resources.limits) == (&new.ports, &new.resources.limits)
-                && (&old.env, &old.env_from) == (&new.env, &new.env_from)
+                && has_variables_of(new, old)
                 && old.startup_probe == new.startup_probe
                 && old.readiness_probe == new.readiness_probe
                 && old.liveness_probe == new.liveness_probe

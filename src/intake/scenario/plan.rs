@@ -231,7 +231,8 @@ impl Plan {
         let before = |place: usize| objects[..place].iter().map(Vec::len).sum();
         let further = further_applies(manifests).into_iter().map(before).collect();
         Plan {
-            title: scenario.title,
+            // A second line could pass for a line of Prova's own.
+            title: scenario.title.replace('\n', " "),
             notes: scenario.notes,
             seed: scenario.seed,
             until: moment(scenario.until.value.0),

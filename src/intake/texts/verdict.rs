@@ -180,6 +180,10 @@ crate::texts! {
             tr: "Dökümde de sağlıklı olmadığı için sonuca katılmadı: {names}",
             en: "Not counted, as it was already unhealthy in the dump: {names}",
         },
+        RequestsWaiting {
+            tr: "{client}: {count} istek koşu bittiğinde hâlâ yanıt bekliyor; koşuyu uzatın ya da `timeout` değerini kısaltın",
+            en: "{client}: {count} request(s) (is|are) still waiting at the end; run longer, or shorten `timeout`",
+        },
         AndMore { tr: "{names} ve {count} tane daha", en: "{names} and {count} more" },
         Likewise { tr: "{error} (aynı türden {count} hata daha)", en: "{error} (and {count} more like it)" },
         DefinitionsFirst {

@@ -13,7 +13,7 @@ use crate::observe::Operation;
 use crate::scenario::expect::predicate::Linearizable;
 
 /// Reads that do not show the present value of one key.
-const OTHER_READS: [&str; 4] = ["--prefix", "--keys-only", "--count-only", "--rev"];
+const OTHER_READS: [&str; 4] = ["--limit", "--keys-only", "--count-only", "--rev"];
 
 /// A command as the key sees it.
 #[derive(Clone, Copy, Debug)]
@@ -51,14 +51,16 @@ fn call<'h>(operation: &'h Operation, key: &str) -> Option<Call<'h>> {
     let (flags, words): (Vec<&str>, Vec<&str>) =
         command.split_whitespace().skip(1).partition(|word| word.starts_with("--"));
     let has = |name: &str| flags.iter().any(|flag| flag.starts_with(name));
+    let covers = |own: &str| own == key || has("--prefix") && key.starts_with(own);
     let answer = operation.ended.as_ref();
     let answer = answer.and_then(|(at, outcome)| Some((*at, outcome.as_ref().ok()?.as_str())));
     let (writes, value) = match words[..] {
         ["put", own, value] if own == key => (true, Some(value)),
-        ["del", own] if own == key || has("--prefix") && key.starts_with(own) => (true, None),
-        ["get", own] if own == key && !OTHER_READS.into_iter().any(has) => {
-            (false, answer?.1.strip_prefix(key).and_then(|rest| rest.strip_prefix("  ")))
-        }
+        ["del", own] if covers(own) => (true, None),
+        ["get", own] if covers(own) && !OTHER_READS.into_iter().any(has) => (
+            false,
+            answer?.1.split("; ").find_map(|pair| pair.strip_prefix(key)?.strip_prefix("  ")),
+        ),
         _ => return None,
     };
     Some(Call { command, writes, value, began: operation.began, ended: answer.map(|(at, _)| at) })
@@ -91,6 +93,13 @@ mod tests {
         assert!(!holds(&[one, two, ("get k", 9, 10, "k  1")]));
         assert!(!holds(&[one, ("get k", 9, 10, "0 keys")]));
         assert!(holds(&[one, ("del k", 3, 4, "1"), ("get k", 9, 10, "0 keys")]));
+    }
+
+    #[test]
+    fn a_read_of_a_prefix_is_a_read_of_the_key() {
+        let (one, two) = (("put k 1", 1, 2, "OK"), ("put k 2", 3, 4, "OK"));
+        assert!(holds(&[one, two, ("get k --prefix", 5, 6, "k  2; kk  1")]));
+        assert!(!holds(&[one, two, ("get k --prefix", 5, 6, "k  1; kk  2")]));
     }
 
     #[test]

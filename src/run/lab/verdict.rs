@@ -7,9 +7,10 @@
 mod assumptions;
 mod caveats;
 pub(crate) mod subject;
+mod waiting;
 
-use crate::api::{Kind, ObjectKey};
-use crate::kernel::OrderedSet;
+use crate::api::{Kind, ObjectKey, Str};
+use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::Violation;
 use crate::scenario::caveats::Caveat;
 use crate::scenario::expect::Expectation;
@@ -65,6 +66,9 @@ pub enum Cause {
     DownInDump(Vec<(Kind, ObjectKey)>),
     /// Containers that were started by hand do not run, or a client gets no answers.
     Host(HostFailure),
+    /// So many requests of this client, sent in the window of an expectation, have neither been answered
+    /// nor timed out.
+    RequestsWaiting(Str, usize),
     /// The control plane does not work at the end, so a status may be out of date.
     ControlPlane(Halt),
     /// Something that is not simulated.
@@ -126,10 +130,21 @@ impl Verdict {
         let (reasons, remarks) = (Vec::new(), Vec::new());
         let assumptions = assumptions::of(run);
         let mut verdict = Verdict { status: Status::Passed, reasons, remarks, assumptions };
+        let mut unanswered = OrderedMap::new();
         let mut caveats = Caveats::new(run.plan());
         for (number, (expected, outcome)) in run.plan().expect.iter().zip(outcomes).enumerate() {
             let status = caveats.status(&expected.value, outcome.is_broken());
-            verdict.add(status, Cause::Expectation(number));
+            let waits = (status == Status::Passed)
+                .then(|| waiting::in_window(&expected.value, run))
+                .flatten();
+            verdict.add(
+                if waits.is_some() { Status::Inconclusive } else { status },
+                Cause::Expectation(number),
+            );
+            unanswered.extend(waits);
+        }
+        for (client, count) in unanswered {
+            verdict.add(Status::Inconclusive, Cause::RequestsWaiting(client, count));
         }
         for violation in violations {
             verdict.add(Status::Failed, Cause::Invariant(violation.clone()));

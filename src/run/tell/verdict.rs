@@ -3,7 +3,7 @@
 mod fold;
 mod object;
 
-use crate::lab::{Assumption, Cause, Failure, Halt, Outcome, Report, Run, Status, Verdict};
+use crate::lab::{Assumption, Cause, Failure, Halt, Outcome, Reason, Report, Run, Status, Verdict};
 use crate::scenario::caveats::{Caveat, Turn};
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -23,6 +23,9 @@ pub fn headline(run: &Run, report: &Report, lang: Lang) -> String {
     let held = report.outcomes.iter().filter(|outcome| !outcome.is_broken()).count();
     let all = report.outcomes.len() + unnamed;
     let by_hand = run.plan().by_hand.is_some();
+    if verdict.status == Status::Inconclusive && verdict.caveats().next().is_none() {
+        return format!("{}: {}", Results::Verdict.text(lang), status(verdict.status, lang));
+    }
     let (key, count) = match verdict.status {
         _ if verdict.found_a_bug() => (W::Broken, report.violations.len()),
         Status::Inconclusive => (W::Untold, verdict.caveats().count()),
@@ -64,6 +67,7 @@ pub fn findings(run: &Run, report: &Report, lang: Lang, in_full: bool) -> Vec<(S
             | Cause::Drain(_)
             | Cause::Object(..)
             | Cause::DownInDump(_)
+            | Cause::RequestsWaiting(..)
             | Cause::Host(_)
             | Cause::ControlPlane(_)
             | Cause::Caveat(_)
@@ -83,12 +87,11 @@ pub fn findings(run: &Run, report: &Report, lang: Lang, in_full: bool) -> Vec<(S
 #[must_use]
 pub fn main_reason(run: &Run, report: &Report, lang: Lang) -> Option<String> {
     let verdict = &report.verdict;
-    if verdict.status == Status::Inconclusive
-        && let Some(first) = verdict.caveats().next()
-    {
-        return Some(caveat(first, lang));
-    }
-    let first = verdict.reasons.iter().find(|own| own.status == verdict.status)?;
+    // An expectation is inconclusive only because of a later reason.
+    let tells =
+        |own: &&Reason| own.status == Status::Failed || !matches!(own.cause, Cause::Expectation(_));
+    let mut all = verdict.reasons.iter().filter(|own| own.status == verdict.status);
+    let first = all.clone().find(tells).or_else(|| all.next())?;
     Some(sentence(&first.cause, run, report, lang))
 }
 
@@ -118,6 +121,8 @@ pub fn sentence(cause: &Cause, run: &Run, report: &Report, lang: Lang) -> String
             let names = fold::listed(names.iter().map(String::as_str), names.len(), lang);
             Results::DownInDump.fill(lang, &[("names", names)])
         }
+        Cause::RequestsWaiting(client, count) => Results::RequestsWaiting
+            .fill(lang, &[("client", client.to_string()), ("count", count.to_string())]),
         Cause::Host(fallen) => object::by_hand(fallen, lang),
         Cause::ControlPlane(halt) => match halt {
             Halt::Writes => W::Stale,
@@ -169,8 +174,12 @@ pub fn why_open(number: usize, run: &Run, report: &Report, lang: Lang) -> Option
     let expected = run.plan().expect.get(number);
     let expected = expected.filter(|_| verdict.expectation(number) == Status::Inconclusive)?;
     let is_broken = report.outcomes.get(number).is_some_and(Outcome::is_broken);
-    let found = run.plan().doubts.iter().find(|own| own.turns(&expected.value, is_broken))?;
-    Some(Results::Open.fill(lang, &[("why", caveat(found, lang))]))
+    let found = run.plan().doubts.iter().find(|own| own.turns(&expected.value, is_broken));
+    let waiting =
+        verdict.reasons.iter().find(|own| matches!(own.cause, Cause::RequestsWaiting(..)));
+    let waiting = || waiting.map(|own| sentence(&own.cause, run, report, lang));
+    let why = found.map(|own| caveat(own, lang)).or_else(waiting).unwrap_or_default();
+    Some(Results::Open.fill(lang, &[("why", why)]))
 }
 
 fn caveat_about(objects: &str, caveat: &Caveat, lang: Lang) -> String {

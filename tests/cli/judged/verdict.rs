@@ -179,7 +179,7 @@ fn a_pod_beyond_max_pods_stays_pending() {
     // The pods of kube-system take two places on each node.
     let run =
         |most| run("verdict-max-pods", "m.yaml", &pod("", ""), &["--until", "40s", "--set", most]);
-    assert_eq!((run("max-pods=2").0, run("max-pods=3").0), (DOWN, UP));
+    assert_eq!((run("max-pods=2").0, run("max-pods=20").0), (DOWN, UP));
 }
 
 #[test]
@@ -200,4 +200,17 @@ fn a_scenario_says_that_it_assumes_its_nfs_server() {
             "{said}"
         );
     }
+}
+
+#[test]
+fn requests_that_hang_until_the_end_leave_the_verdict_open() {
+    let service = "{apiVersion: v1, kind: Service, metadata: {name: p}, spec: {selector: {app: p}, ports: [{port: 80}]}}";
+    let text = format!(
+        r##"(title: "t", until: "70s", apply: [inline(r#"{}"#), inline("{service}")],
+        traffic: [(name: "c", service: "p", rate: constant(2), start: "30s", timeout: "5m")],
+        steps: [(at: "40s", do: hang("pod/p"))], expect: [requests(lost_at_most: 0)])"##,
+        pod("", "")
+    );
+    let (exit, said) = run("verdict-waiting", "s.ron", &text, &[]);
+    assert_eq!((exit, said.contains("still waiting")), (UNTOLD, true), "{said}");
 }

@@ -84,6 +84,20 @@ pub(super) fn nodes_without_kubelet(manifests: &[Manifest], found: &mut Diagnost
     dump::tell_without_kubelet(&names, first.place, found);
 }
 
+/// Warns once of a dump that lacks its Nodes: it has pods that a controller made and a node runs.
+pub(super) fn dump_without_nodes(manifests: &[Manifest], found: &mut Diagnostics) {
+    let is_exported = |item: &&ManifestObject| {
+        let has = |path: &[&str]| item.node.at(path).is_some();
+        item.object.kind() == Kind::Pod
+            && has(&["metadata", "ownerReferences"])
+            && has(&["metadata", "uid"])
+            && has(&["spec", "nodeName"])
+    };
+    if let Some(pod) = manifests.iter().flat_map(|manifest| &manifest.objects).find(is_exported) {
+        found.push(Diagnostic::warning(&crate::texts::diagnostics::dump::NO_NODES, pod.place));
+    }
+}
+
 /// The text that fills the hole `name` of a finding.
 fn arg<'d>(found: &'d Diagnostic, name: &str) -> &'d str {
     match found.args.iter().find(|(own, _)| *own == name) {

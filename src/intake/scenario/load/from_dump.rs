@@ -22,6 +22,7 @@ impl Loading<'_> {
         advice::definitions_first(before.unwrap_or_default(), manifests, &mut self.found);
         if standing.is_none() {
             advice::nodes_without_kubelet(manifests, &mut self.found);
+            advice::dump_without_nodes(manifests, &mut self.found);
         }
     }
 

@@ -43,6 +43,16 @@ super::codes! {
               "`cluster: (from: …)` wants a dump of a cluster, taken with `kubectl get … -o yaml`. The machines are \
                made from its nodes; a file without nodes is a manifest and belongs into the `apply` list.";
     }
+    NO_NODES = "P0606" {
+        "bu dosya bir küme dökümüne benziyor, ama içinde düğüm yok; nesneleri yeni bir kümeye bildirim olarak uygulanacak",
+        "this looks like a cluster dump, but it has no Nodes; its objects are applied to a new cluster as manifests";
+        help: "döküme düğümleri de ekleyin: `kubectl get nodes -o yaml`",
+              "add the nodes to the dump: `kubectl get nodes -o yaml`";
+        page: "Prova bir dökümü düğümlerinden tanır ve makineleri onlardan kurar. Düğümler yoksa podlar, bulunmayan \
+               düğümlere bağlı kalır; denetleyicileri de yanlarına yeni podlar açar.",
+              "Prova recognizes a dump by its Nodes and builds the machines from them. Without them the pods stay \
+               bound to nodes that do not exist, and their controllers create further pods.";
+    }
     NO_KUBELET = "P0605" {
         "{count} Node nesnesinin kubelet'i yok, üzerlerinde pod çalışmaz: {names}",
         "{count} Node object(s) (has|have) no kubelet, so no pod runs on (it|them): {names}";

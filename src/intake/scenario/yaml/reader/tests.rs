@@ -34,11 +34,11 @@ fn values_know_their_places() {
 #[test]
 fn anchors_and_merges_unfold() {
     let (documents, shown, _) =
-        parse("base: &b {x: 1, y: 2}\nother:\n  <<: *b\n  y: 3\nlist: [*b]\n");
+        parse("base: &b {x: 1, z: 2}\nother:\n  <<: *b\n  z: 3\nlist: [*b]\n");
     assert_eq!(shown, "");
     let other = documents[0].root.get("other").unwrap();
     assert_eq!(other.get("x").and_then(Node::int), Some(1));
-    assert_eq!(other.get("y").and_then(Node::int), Some(3));
+    assert_eq!(other.get("z").and_then(Node::int), Some(3));
     assert_eq!(documents[0].root.get("list").unwrap().items()[0].entries().len(), 2);
 }
 
