@@ -1,16 +1,16 @@
-//! The house rules, read from the source text: floors, headers, bans, sizes.
+//! The architecture rules, checked on the source text: layers, headers, bans, sizes.
 //!
-//! Each room's `mod.rs` says on which floor it stands and which rooms it imports; this test holds
-//! the words against the code. It reads text, so rooms import by `use crate::room::…` (or name
-//! `crate::room::…` in place), one room a line.
+//! Each module's `mod.rs` names its layer and its imports, and this test checks
+//! them against the code. It reads text, so modules import by `use crate::module::…` (or name
+//! `crate::module::…` in place), one module a line.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-/// Every room and its floor. A room may import lower floors only.
-const FLOORS: &[(&str, u32)] = &[
+/// Every module and its layer. A module may import lower layers only.
+const LAYERS: &[(&str, u32)] = &[
     ("kernel", 0),
     ("raft", 0),
     ("texts", 0),
@@ -40,7 +40,7 @@ const FLOORS: &[(&str, u32)] = &[
     ("book", 7),
 ];
 
-/// Imports between neighbours of one floor that the house allows: (who, whom).
+/// Imports between neighbours of one layer that the architecture allows: (who, whom).
 const NEIGHBOURS: &[(&str, &str)] = &[
     ("wire", "api"),
     // As upstream's, it asks the scheduler's own code where pods would fit.
@@ -53,7 +53,7 @@ const NEIGHBOURS: &[(&str, &str)] = &[
     ("book", "dashboard"),
 ];
 
-/// Words that must not stand below floor 5.
+/// Words that must not stand below layer 5.
 const BANNED_BELOW_5: &[&str] = &[
     "std::fs",
     "std::net",
@@ -71,14 +71,14 @@ const BANNED_BELOW_5: &[&str] = &[
 /// Files that may lift a ban of `.clippy.toml`, with the ban they lift.
 const LIFTED: &[(&str, &str)] = &[("kernel/fixed_map.rs", "clippy::disallowed_types")];
 
-/// Folders of `src/` that are packages of their own; their rooms stand one level deeper.
+/// Folders of `src/` that are packages of their own; their modules stand one level deeper.
 const PACKAGES: &[&str] = &["engine", "intake", "run"];
 
 /// Longest file.
 const LINES_MAX: usize = 500;
 
 struct Source {
-    room: String,
+    module: String,
     path: String,
     text: String,
 }
@@ -94,8 +94,8 @@ fn sources() -> Vec<Source> {
             let path = file.strip_prefix(&root).unwrap().to_string_lossy().replace('\\', "/");
             let inner = path.split_once('/').filter(|(first, _)| PACKAGES.contains(first));
             let path = inner.map_or(path.clone(), |(_, rest)| rest.to_owned());
-            let room = path.split('/').next().unwrap().trim_end_matches(".rs").to_owned();
-            Source { room, path, text: std::fs::read_to_string(&file).unwrap() }
+            let module = path.split('/').next().unwrap().trim_end_matches(".rs").to_owned();
+            Source { module, path, text: std::fs::read_to_string(&file).unwrap() }
         })
         .collect()
 }
@@ -111,8 +111,8 @@ fn collect(folder: &Path, files: &mut Vec<PathBuf>) {
     }
 }
 
-fn floor_of(room: &str) -> Option<u32> {
-    FLOORS.iter().find(|(name, _)| *name == room).map(|(_, floor)| *floor)
+fn layer_of(module: &str) -> Option<u32> {
+    LAYERS.iter().find(|(name, _)| *name == module).map(|(_, layer)| *layer)
 }
 
 /// The lines of production code: without comments, and without the items behind `#[cfg(test)]`.
@@ -140,8 +140,8 @@ fn code_behind_a_test_item_is_checked() {
     assert_eq!(code_lines(text).collect::<Vec<_>>(), [(3, "use a;"), (8, "use c;")]);
 }
 
-/// The rooms named by `crate::room` in a line.
-fn rooms_named(line: &str) -> impl Iterator<Item = &str> {
+/// The modules named by `crate::module` in a line.
+fn modules_named(line: &str) -> impl Iterator<Item = &str> {
     line.split("crate::").skip(1).map(|rest| {
         let end = rest.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(rest.len());
         &rest[..end]
@@ -149,17 +149,17 @@ fn rooms_named(line: &str) -> impl Iterator<Item = &str> {
 }
 
 #[test]
-fn rooms_import_lower_floors_only() {
+fn modules_import_lower_layers_only() {
     let mut wrong = Vec::new();
     for source in sources() {
-        let Some(own) = floor_of(&source.room) else { continue };
+        let Some(own) = layer_of(&source.module) else { continue };
         for (number, line) in code_lines(&source.text) {
-            for room in rooms_named(line) {
-                let Some(floor) = floor_of(room) else { continue };
-                let neighbour = NEIGHBOURS.contains(&(source.room.as_str(), room));
-                if room != source.room && floor >= own && !neighbour {
-                    let Source { path, room: from, .. } = &source;
-                    wrong.push(format!("src/{path}:{number}: {from} may not import {room}"));
+            for module in modules_named(line) {
+                let Some(layer) = layer_of(module) else { continue };
+                let neighbour = NEIGHBOURS.contains(&(source.module.as_str(), module));
+                if module != source.module && layer >= own && !neighbour {
+                    let Source { path, module: from, .. } = &source;
+                    wrong.push(format!("src/{path}:{number}: {from} may not import {module}"));
                 }
             }
         }
@@ -168,37 +168,37 @@ fn rooms_import_lower_floors_only() {
 }
 
 #[test]
-fn every_room_is_listed_and_says_what_it_imports() {
+fn every_module_is_listed_and_says_what_it_imports() {
     let mut wrong = Vec::new();
     let sources = sources();
     let mut used: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for source in &sources {
-        let rooms = used.entry(&source.room).or_default();
+        let modules = used.entry(&source.module).or_default();
         for (_, line) in code_lines(&source.text) {
-            rooms.extend(rooms_named(line).filter(|room| floor_of(room).is_some()));
+            modules.extend(modules_named(line).filter(|module| layer_of(module).is_some()));
         }
-        rooms.remove(source.room.as_str());
+        modules.remove(source.module.as_str());
     }
-    for (room, uses) in used {
-        if ["lib", "main", "aliases"].contains(&room) {
+    for (module, uses) in used {
+        if ["lib", "main", "aliases"].contains(&module) {
             continue;
         }
-        let Some(floor) = floor_of(room) else {
-            wrong.push(format!("src/{room}: not in the plan of the house"));
+        let Some(layer) = layer_of(module) else {
+            wrong.push(format!("src/{module}: not in the list of layers"));
             continue;
         };
-        let roots = ["mod", "lib"].map(|name| format!("{room}/{name}.rs"));
+        let roots = ["mod", "lib"].map(|name| format!("{module}/{name}.rs"));
         let header = sources.iter().find(|source| roots.contains(&source.path));
         let Some(header) = header else {
-            wrong.push(format!("src/{room}/mod.rs is missing"));
+            wrong.push(format!("src/{module}/mod.rs is missing"));
             continue;
         };
         let line = |name: &str| {
             let found = header.text.lines().find_map(|line| line.strip_prefix(name));
             found.map(|rest| rest.trim().to_owned())
         };
-        if line("//! Floor:").as_deref() != Some(floor.to_string().as_str()) {
-            wrong.push(format!("src/{room}/mod.rs: `//! Floor: {floor}` is missing"));
+        if line("//! Layer:").as_deref() != Some(layer.to_string().as_str()) {
+            wrong.push(format!("src/{module}/mod.rs: `//! Layer: {layer}` is missing"));
         }
         let said = line("//! Imports:").unwrap_or_default();
         let said: BTreeSet<&str> = said
@@ -207,7 +207,7 @@ fn every_room_is_listed_and_says_what_it_imports() {
             .filter(|name| !name.is_empty() && *name != "nothing")
             .collect();
         if said != uses {
-            wrong.push(format!("src/{room}/mod.rs says Imports {said:?}, the code has {uses:?}"));
+            wrong.push(format!("src/{module}/mod.rs says Imports {said:?}, the code has {uses:?}"));
         }
     }
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
@@ -234,10 +234,10 @@ fn every_file_opens_with_a_header_and_stays_short() {
 }
 
 #[test]
-fn below_floor_5_the_real_world_does_not_exist() {
+fn below_layer_5_the_real_world_does_not_exist() {
     let mut wrong = Vec::new();
     for source in sources() {
-        if floor_of(&source.room).is_none_or(|floor| floor >= 5) {
+        if layer_of(&source.module).is_none_or(|layer| layer >= 5) {
             continue;
         }
         for (number, line) in code_lines(&source.text) {
@@ -250,16 +250,17 @@ fn below_floor_5_the_real_world_does_not_exist() {
 }
 
 #[test]
-fn bans_are_lifted_only_where_the_house_allows() {
+fn bans_are_lifted_only_where_it_is_allowed() {
     let mut wrong = Vec::new();
     for source in sources() {
-        let face = floor_of(&source.room).is_some_and(|floor| floor >= 7) || source.room == "main";
+        let is_front_end =
+            layer_of(&source.module).is_some_and(|layer| layer >= 7) || source.module == "main";
         for ban in
             ["clippy::disallowed_types", "clippy::disallowed_methods", "clippy::print_stdout"]
         {
             let lifted = code_lines(&source.text).any(|(_, line)| line.contains(ban));
             let allowed = LIFTED.contains(&(source.path.as_str(), ban));
-            if lifted && !face && !allowed {
+            if lifted && !is_front_end && !allowed {
                 wrong.push(format!("src/{}: lifts {ban}", source.path));
             }
         }

@@ -35,10 +35,10 @@
 //! | `cron_schedule` `time_zone` | cron schedules and time zones |
 //! | `reasons` | well-known reasons, conditions, taints and labels |
 //!
-//! Floor: 1
+//! Layer: 1
 //! Imports: kernel
 
-// A package of its own; its paths are spelled as in the rooms above.
+// A package of its own; its paths are spelled as in the other packages.
 extern crate self as api;
 use prova_kernel as kernel;
 

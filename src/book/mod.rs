@@ -26,7 +26,7 @@
 //!
 //! Proving needs no mdBook: `tests/course/book.rs` and `prova book check` do it in any build.
 //!
-//! Floor: 7
+//! Layer: 7
 //! Imports: api, cluster, course, dashboard, kernel, lab, observe, raft, scenario, tell, texts, wire
 
 pub mod animation;

@@ -16,7 +16,7 @@
 //! | `engine_version` `later_formats` | recordings and stored files of other versions |
 //! | `exit` `panics` | the exit codes; the panic hook |
 //!
-//! Floor: 7
+//! Layer: 7
 //! Imports: kernel, book, api, wire, scenario, observe, lab, tell, course, texts, dashboard
 
 mod args;

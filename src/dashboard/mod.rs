@@ -30,7 +30,7 @@
 //! | `screen_reader` `plain` | a page, and a screen, as sentences |
 //! | `export` | a screen as text, with ANSI colours, as SVG |
 //!
-//! Floor: 7
+//! Layer: 7
 //! Imports: hosts, controllers, kernel, api, lab, observe, texts, tell, cluster, raft, wire, course, scenario, runtime, traffic, etcd
 
 pub mod app;

@@ -7,7 +7,7 @@ mod aliases;
 pub mod scenario;
 pub mod texts;
 
-// The floors below, so that every room is named the same way wherever it is used.
+// The lower layers, so that every module has the same path wherever it is used.
 pub use prova_engine::{
     api, apiserver, autoscaler, client, cluster, controllers, etcd, hosts, kernel, kubectl,
     kubelet, metrics, proxy, raft, runtime, scheduler, traffic, wire,

@@ -22,7 +22,7 @@
 //! | `copy_on_write` `shared_list` | a copy-on-write value; a shared short list |
 //! | `shared_map` `sorted_map` `chunked_list` | a look-up table, a sorted map and a list, cheap to clone |
 //!
-//! Floor: 0
+//! Layer: 0
 //! Imports: nothing
 
 mod actor;

@@ -35,10 +35,10 @@
 //! does not look like a chain; and work that waited in a queue goes on from what brought it there
 //! ([`Note::Because`]), not from whatever set the timer.
 //!
-//! Floor: 5
+//! Layer: 5
 //! Imports: kernel, api, wire, cluster, raft
 
-// A package of its own, since it hears of every event; its paths are spelled as in the rooms above.
+// A package of its own, since it hears of every event; its paths are spelled as in the other packages.
 extern crate self as observe;
 use prova_engine::{api, cluster, kernel, raft, wire};
 

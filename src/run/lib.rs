@@ -10,7 +10,7 @@ pub mod tell;
 
 pub use prova_observe as observe;
 
-// The floors below, so that every room is named the same way wherever it is used.
+// The lower layers, so that every module has the same path wherever it is used.
 pub use prova_intake::{
     api, apiserver, autoscaler, client, cluster, controllers, etcd, hosts, kernel, kubectl,
     kubelet, metrics, proxy, raft, runtime, scenario, scheduler, texts, traffic, wire,

@@ -8,6 +8,8 @@
 //! ```
 //! `PROVA_REWRITE=1` writes the answers into the files; whoever does that reads the difference.
 
+#![expect(clippy::disallowed_methods, reason = "PROVA_REWRITE asks for new answers")]
+
 use std::path::Path;
 
 /// Holds every dialogue in `tests/dialogues/<folder>`. `begin` makes a fresh partner for each.

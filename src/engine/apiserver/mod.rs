@@ -33,7 +33,7 @@
 //! | `load_balancer` | the layer-4 load balancer in front of the servers, a separate actor |
 //!
 //! Imports: kernel, api, wire
-//! Floor: 3
+//! Layer: 3
 
 mod admission;
 mod audit;

@@ -19,7 +19,7 @@
 //!
 //! Source: kubernetes/autoscaler:cluster-autoscaler, version 1.37, core/static_autoscaler.go `RunOnce`.
 //!
-//! Floor: 3
+//! Layer: 3
 //! Imports: kernel, api, wire, client, scheduler
 
 mod actuation;

@@ -71,7 +71,7 @@
 //! }
 //! ```
 //!
-//! Floor: 2
+//! Layer: 2
 //! Imports: kernel, api, wire
 
 mod apiclient;

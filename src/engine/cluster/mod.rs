@@ -20,7 +20,7 @@
 //! | `queries` | read-only queries over the cluster |
 //! | `etcd_data` | etcd's disks: encryption, snapshots, restore |
 //!
-//! Floor: 4
+//! Layer: 4
 //! Imports: kernel, api, raft, wire, apiserver, autoscaler, controllers, etcd, hosts, kubelet, metrics, kubectl, proxy, runtime, scheduler, traffic
 
 mod actor_directory;

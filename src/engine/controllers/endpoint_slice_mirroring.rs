@@ -123,8 +123,8 @@ fn items<'v>(owner: &'v Value, field: &str) -> impl Iterator<Item = &'v Value> +
 
 /// The slices, without names, that mirror an Endpoints object.
 fn slices(endpoints: &Object) -> Vec<EndpointSlice> {
-    let mut groups: OrderedMap<(&str, Vec<EndpointPort>), OrderedMap<Vec<Str>, Endpoint>> =
-        OrderedMap::new();
+    type ByAddress = OrderedMap<Vec<Str>, Endpoint>;
+    let mut groups: OrderedMap<(&str, Vec<EndpointPort>), ByAddress> = OrderedMap::new();
     let written = endpoints.to_json();
     for subset in items(&written, "subsets") {
         let mut ports: Vec<EndpointPort> = items(subset, "ports").filter_map(port).collect();

@@ -19,7 +19,7 @@
 //! | `deployment` `replicaset` `statefulset` `daemonset` `job` `cronjob` `garbage_collector` `pod_gc` `namespace` `node_lifecycle` `taint_eviction` `endpoint_slice` `endpoint_slice_mirroring` `api_service` `hpa` `service_account` `service_account_token` `root_ca_publisher` `disruption` `resource_quota` `service_lb` `ingress` `gateway` `certificates` `volume_binder` `volume_provisioner` `attach_detach` `pvc_protection` `pv_protection` `ephemeral_volume` `resource_claim` `device_taint_eviction` | controllers |
 //! | `prometheus_operator` `longhorn_manager` | programs that people install, and whose manifests alone do not tell which pods there will be |
 //!
-//! Floor: 3
+//! Layer: 3
 //! Imports: kernel, api, wire, client
 
 mod api_service;

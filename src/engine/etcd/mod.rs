@@ -13,7 +13,7 @@
 //! | `request_routing` | routing of requests to the log or the local store |
 //!
 //! Imports: kernel, raft, wire
-//! Floor: 3
+//! Layer: 3
 
 mod config;
 mod disk;

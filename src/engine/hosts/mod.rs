@@ -12,7 +12,7 @@
 //! | `administrator` | the administrator: inspects and repairs, sequentially and not at night |
 //! | `observation` | the administrator's activity and beliefs, for observers |
 //!
-//! Floor: 3
+//! Layer: 3
 //! Imports: kernel, api, wire
 
 mod administrator;

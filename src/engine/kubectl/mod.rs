@@ -15,7 +15,7 @@
 //! | `etcdctl` | questions to etcd itself |
 //! | `list_flood` | a careless program on the same machine |
 //!
-//! Floor: 3
+//! Layer: 3
 //! Imports: kernel, api, wire, client
 
 mod apply;

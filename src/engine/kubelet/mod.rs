@@ -37,7 +37,7 @@
 //! | `certificate` | the client certificate and its expiry |
 //! | `node` `node_status` | the Node object and its Lease; node status updates |
 //!
-//! Floor: 3
+//! Layer: 3
 //! Imports: kernel, api, wire, client
 
 mod admission;

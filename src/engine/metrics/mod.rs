@@ -13,7 +13,7 @@
 //!
 //! Source: kubernetes-sigs/metrics-server:pkg/scraper/scraper.go, pkg/storage/pod.go.
 //!
-//! Floor: 3
+//! Layer: 3
 //! Imports: kernel, api, wire
 
 mod config;

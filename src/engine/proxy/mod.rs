@@ -15,7 +15,7 @@
 //! | `pod_api_calls` | API requests of programs in the node's pods |
 //! | `ingresses` `gateways` | caches of the node's ingress and Gateway controllers |
 //!
-//! Floor: 3
+//! Layer: 3
 //! Imports: kernel, api, wire, client
 
 mod config;

@@ -36,7 +36,7 @@
 //! etcd-io/raft 3.6 for everything they leave open.
 //!
 //! Imports: nothing
-//! Floor: 0
+//! Layer: 0
 
 mod config;
 mod entry;

@@ -33,7 +33,7 @@
 //! | `network_policy` | NetworkPolicy enforcement |
 //! | `faults` | faults |
 //!
-//! Floor: 3
+//! Layer: 3
 //! Imports: kernel, api, wire
 
 mod config;

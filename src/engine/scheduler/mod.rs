@@ -18,7 +18,7 @@
 //! | `cycle` | one scheduling cycle: from a pod to a node |
 //! | `result_cache` | cached per-node results for pods of the same shape |
 //!
-//! Floor: 3
+//! Layer: 3
 //! Imports: kernel, api, wire, client
 
 mod actor;

@@ -4,7 +4,7 @@
 //! do not wait for each other). It stands on a node, or outside before a `balancer` that spreads
 //! connections over the healthy nodes; the rules of that node decide which pod answers.
 //!
-//! Floor: 3
+//! Layer: 3
 //! Imports: kernel, api, wire
 
 mod config;

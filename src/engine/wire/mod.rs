@@ -32,7 +32,7 @@
 //! | `setting` | named settings that override defaults |
 //! | `webhook` | admission webhook calls and responses |
 //!
-//! Floor: 1
+//! Layer: 1
 //! Imports: kernel, raft, api
 
 pub mod api;

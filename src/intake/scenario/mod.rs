@@ -25,7 +25,7 @@
 //! | `source` `diagnostic` `suggest` `render_diagnostics` | places, findings, did-you-mean, how they are shown |
 //!
 //! Imports: api, cluster, controllers, hosts, kernel, runtime, texts, wire
-//! Floor: 5
+//! Layer: 5
 
 pub mod caveats;
 pub mod check;

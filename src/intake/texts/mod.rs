@@ -9,7 +9,7 @@
 //! added in one place; the same tests hold them.
 //!
 //! Imports: nothing
-//! Floor: 0
+//! Layer: 0
 
 pub mod book;
 pub mod cli;

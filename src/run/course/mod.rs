@@ -25,7 +25,7 @@
 //! This module opens no file: the learner's texts come in through
 //! [`Sources`](crate::scenario::source::Sources).
 //!
-//! Floor: 6
+//! Layer: 6
 //! Imports: api, kernel, observe, scenario, lab, tell, texts
 
 pub mod answer;

@@ -21,7 +21,7 @@
 //!
 //! A [`Run`] is a value: a clone is a checkpoint, and stepping a clone is a what-if.
 //!
-//! Floor: 6
+//! Layer: 6
 //! Imports: kernel, api, wire, runtime, controllers, cluster, scenario, observe
 
 mod by_seed;

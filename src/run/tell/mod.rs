@@ -22,7 +22,7 @@
 //! | `shorten` | folds repeats and bounds the length of lines |
 //! | `number_format` | times and numbers as a language writes them |
 //!
-//! Floor: 6
+//! Layer: 6
 //! Imports: kernel, api, wire, scenario, observe, lab, texts
 
 pub mod cause;

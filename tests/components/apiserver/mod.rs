@@ -1,7 +1,6 @@
 //! API servers on real members of etcd: failures, races, overload, and the law of watches.
 
 #![expect(clippy::wildcard_enum_match_arm, reason = "a test looks for one variant")]
-#![expect(clippy::disallowed_methods, reason = "PROVA_REWRITE asks for new answers")]
 
 mod content;
 mod custom;

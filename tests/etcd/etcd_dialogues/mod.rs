@@ -4,8 +4,6 @@
 //! 3 ms. Members are called by number, or `leader`, `follower1`, `follower2` as they are at that
 //! moment. `ask …` does not wait for the answer; `run` tells which answers have come.
 
-#![expect(clippy::disallowed_methods, reason = "PROVA_REWRITE asks for new answers")]
-
 use crate::dialogue;
 use crate::etcd_stage;
 

@@ -5,8 +5,6 @@
 //! can be read from top to bottom. Jitter is 0 unless `jitter` sets it, so a node campaigns after
 //! exactly the election time-out.
 
-#![expect(clippy::disallowed_methods, reason = "PROVA_REWRITE asks for new answers")]
-
 use crate::dialogue;
 
 mod words;
