@@ -2,6 +2,7 @@
 //!
 //! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
 
+#[cfg(feature = "terminal")]
 pub(crate) mod book {
     pub use crate::book::animation as scene;
     pub use crate::book::chapter_spec as stage;
