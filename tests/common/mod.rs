@@ -25,7 +25,7 @@ fn root() -> &'static Path {
 
 /// The names of all scenarios that run as tests, without folder and ending, sorted.
 ///
-/// Those under `scenarios/scale` are too large for a test; the README names their command.
+/// Those under `scenarios/scale` are too large for a test; the manual names their command.
 pub(crate) fn scenario_names() -> Vec<String> {
     let folder = std::fs::read_dir(root().join("scenarios")).expect("the folder of scenarios");
     let paths = folder.map(|entry| entry.expect("a readable folder").path());

@@ -93,7 +93,7 @@ fn golden_screens_of_what_lies_over_a_view() {
     insta::assert_snapshot!("ascii", text);
 }
 
-/// What issue and README promise to a new user, by keys that the screen shows.
+/// What the manual promises to a new user, by keys that the screen shows.
 #[test]
 fn the_node_failure_can_be_played_rewound_explained_forked_and_compared() {
     let mut app = open("node-failure", DisplayOptions::default());
