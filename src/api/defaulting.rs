@@ -17,6 +17,7 @@ use super::autoscaling::{
     Behavior, HorizontalPodAutoscalerSpec, MetricSpec, MetricTarget, ResourceMetric, ScalingPolicy,
     ScalingRules,
 };
+use super::base64;
 use super::deployment::{RollingUpdate, StrategyType};
 use super::pod::Probe;
 use super::reasons::CPU;
@@ -291,7 +292,7 @@ pub(super) fn secret(secret: &mut Arc<Secret>) {
     }
     let plain = std::mem::take(&mut secret.string_data);
     for (key, value) in plain.iter() {
-        secret.data = secret.data.with(key.clone(), base64(value.as_bytes()));
+        secret.data = secret.data.with(key.clone(), base64::encode(value.as_bytes()));
     }
     secret.string_data = Labels::default();
 }
@@ -304,21 +305,6 @@ pub(super) fn slice(slice: &mut Arc<EndpointSlice>) {
             }
         }
     }
-}
-
-/// RFC 4648.
-fn base64(bytes: &[u8]) -> String {
-    const LETTERS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    let mut text = String::with_capacity(bytes.len().div_ceil(3) * 4);
-    for chunk in bytes.chunks(3) {
-        let at = |place: usize| u32::from(chunk.get(place).copied().unwrap_or(0));
-        let word = at(0) << 16 | at(1) << 8 | at(2);
-        for place in 0..4 {
-            let letter = LETTERS[(word >> (18 - 6 * place) & 63) as usize];
-            text.push(if place <= chunk.len() { char::from(letter) } else { '=' });
-        }
-    }
-    text
 }
 
 #[cfg(test)]
@@ -388,14 +374,5 @@ mod tests {
         assert_eq!(json["spec"]["metrics"][0]["resource"]["target"]["averageUtilization"], 80);
         assert_eq!(json["spec"]["behavior"]["scaleUp"]["policies"][0]["value"], 4);
         assert_eq!(json["spec"]["behavior"]["scaleDown"]["policies"][0]["type"], "Percent");
-    }
-
-    #[test]
-    fn secrets_are_spelled_in_base64() {
-        for (plain, spelled) in
-            [("", ""), ("f", "Zg=="), ("fo", "Zm8="), ("foo", "Zm9v"), ("foob", "Zm9vYg==")]
-        {
-            assert_eq!(base64(plain.as_bytes()), spelled);
-        }
     }
 }

@@ -20,6 +20,7 @@
 //! | `selector` | label selector strings |
 //! | `names` | syntax checks of names |
 //! | `quantity` | `100m`, `64Mi` |
+//! | `base64` | the encoding of Secrets and binary data |
 //! | `intstr` | "25%" or 3 |
 //! | `conditions` | status conditions |
 //! | `pod` `pod_status` `node` `deployment` `stateful_set` `daemon_set` `job` `job_status` `job_policy` `cron_job` `replication_controller` `controller_revision` `pod_disruption_budget` `limit_range` `resource_quota` `service` `persistent_volume` `persistent_volume_claim` `storage_class` `volume_attachment` `autoscaling` `small_kinds` | the kinds |
@@ -45,6 +46,8 @@ use prova_kernel as kernel;
 mod aliases;
 mod apps;
 pub mod autoscaling;
+#[doc(hidden)]
+pub mod base64;
 mod batch;
 pub mod cel;
 pub mod certificates;

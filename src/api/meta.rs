@@ -10,6 +10,7 @@ use crate::kernel::{Few, SimTime};
 
 use super::kind::Kind;
 use super::labels::Labels;
+use super::time_zone;
 use super::unsimulated_fields::Rest;
 
 /// A short shared text: cloning copies a pointer, a literal costs nothing.
@@ -284,7 +285,7 @@ impl Time {
     pub fn rfc3339(self) -> String {
         let nanos = self.0.as_nanos();
         let (secs, micros) = (EPOCH_UNIX_SECS + nanos / 1_000_000_000, nanos / 1_000 % 1_000_000);
-        let (year, month, day) = civil(secs / 86_400);
+        let (year, month, day) = time_zone::date((secs / 86_400).cast_signed());
         let (hour, minute, second) = (secs / 3600 % 24, secs / 60 % 60, secs % 60);
         let fraction = if micros == 0 { String::new() } else { format!(".{micros:06}") };
         format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}{fraction}Z")
@@ -320,8 +321,7 @@ impl Time {
             let digits = text.get(from..from + if from == 0 { 4 } else { 2 })?;
             digits_below(digits, below)
         };
-        let date = (number(0, 10_000)?, number(5, 13)?, number(8, 32)?);
-        let days = days_since_unix(date.0, date.1, date.2).filter(|days| civil(*days) == date)?;
+        let days = days_since_unix(number(0, 10_000)?, number(5, 13)?, number(8, 32)?)?;
         let secs = days * 86_400 + number(11, 24)? * 3600 + number(14, 60)? * 60 + number(17, 60)?;
         let (fraction, ahead) = zoned(text.get(19..)?)?;
         let nanos = match fraction.strip_prefix(['.', ',']) {
@@ -360,29 +360,11 @@ fn zoned(text: &str) -> Option<(&str, i64)> {
     }
 }
 
-/// Year, month, day of a day number since 1970-01-01 (Gregorian, by eras of 400 years).
-fn civil(days: u64) -> (u64, u64, u64) {
-    let shifted = days + 719_468;
-    let (era, of_era) = (shifted / 146_097, shifted % 146_097);
-    let year_of_era = (of_era - of_era / 1_460 + of_era / 36_524 - of_era / 146_096) / 365;
-    let day_of_year = of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    let month_from_march = (5 * day_of_year + 2) / 153;
-    let day = day_of_year - (153 * month_from_march + 2) / 5 + 1;
-    let month = if month_from_march < 10 { month_from_march + 3 } else { month_from_march - 9 };
-    (year_of_era + era * 400 + u64::from(month <= 2), month, day)
-}
-
-/// The inverse of [`civil`].
+/// The days from 1970-01-01 to a date; none for an earlier date, or for one that no calendar has.
 fn days_since_unix(year: u64, month: u64, day: u64) -> Option<u64> {
-    if !(1970..=9999).contains(&year) || !(1..=12).contains(&month) || !(1..=31).contains(&day) {
-        return None;
-    }
-    let year = year - u64::from(month <= 2);
-    let (era, year_of_era) = (year / 400, year % 400);
-    let month_from_march = (month + 9) % 12;
-    let day_of_year = (153 * month_from_march + 2) / 5 + day - 1;
-    let of_era = year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
-    Some(era * 146_097 + of_era - 719_468)
+    let [year, month, day] = [year, month, day].map(u64::cast_signed);
+    let days = time_zone::days(year, month, day);
+    u64::try_from(days).ok().filter(|_| time_zone::date(days) == (year, month, day))
 }
 
 impl Serialize for Time {

@@ -16,6 +16,7 @@
 //! | `distributions` | integer, table-driven distributions |
 //! | `links` | sites, latency, loss, partitions |
 //! | `digest` | the digest of a run |
+//! | `fnv` | the FNV-1a hash |
 //! | `livelock` | livelock detection |
 //! | `fixed_map` | a look-up table that offers no iteration |
 //! | `ordered_map` | an ordered map and set that compile to little code |
@@ -33,6 +34,8 @@ mod digest;
 mod distribution_tables;
 mod distributions;
 mod fixed_map;
+#[doc(hidden)]
+pub mod fnv;
 mod links;
 mod livelock;
 mod ordered_map;

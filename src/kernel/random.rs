@@ -8,6 +8,7 @@ use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
 use super::actor::Slot;
+use super::fnv;
 
 /// What a stream is for; made from a name, at compile time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -20,14 +21,7 @@ impl Purpose {
     /// The purpose called `name` (FNV-1a of the name).
     #[must_use]
     pub const fn named(name: &str) -> Purpose {
-        let bytes = name.as_bytes();
-        let mut hash: u32 = 0x811c_9dc5;
-        let mut at = 0;
-        while at < bytes.len() {
-            hash = (hash ^ bytes[at] as u32).wrapping_mul(0x0100_0193);
-            at += 1;
-        }
-        Purpose(hash)
+        Purpose(fnv::hash_32(name.as_bytes()))
     }
 }
 

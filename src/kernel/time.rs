@@ -233,6 +233,32 @@ impl Sum for Span {
     }
 }
 
+impl Span {
+    /// As Go prints a duration, without parts of a millisecond: `312ms`, `1m2.5s`, `5m0s`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn to_go_string(self) -> String {
+        let millis = self.as_millis();
+        if millis == 0 {
+            return String::from("0s");
+        }
+        if millis < 1000 {
+            return format!("{millis}ms");
+        }
+        let (hours, minutes) = (millis / 3_600_000, millis / 60_000 % 60);
+        let (seconds, rest) = (millis / 1000 % 60, millis % 1000);
+        let fraction = match rest {
+            0 => String::new(),
+            rest => format!(".{rest:03}").trim_end_matches('0').to_owned(),
+        };
+        match (hours, minutes) {
+            (0, 0) => format!("{seconds}{fraction}s"),
+            (0, minutes) => format!("{minutes}m{seconds}{fraction}s"),
+            (hours, minutes) => format!("{hours}h{minutes}m{seconds}{fraction}s"),
+        }
+    }
+}
+
 impl fmt::Display for SimTime {
     /// Seconds with three decimals: `12.500s`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -344,6 +370,16 @@ fn parse_part(number: &str, unit: &str) -> Result<u128, ParseSpanError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn durations_are_written_as_go_writes_them() {
+        let rows = [(0, "0s"), (312, "312ms"), (2000, "2s"), (2001, "2.001s"), (62_500, "1m2.5s")];
+        for (millis, text) in rows {
+            assert_eq!(Span::millis(millis).to_go_string(), text);
+        }
+        assert_eq!(Span::mins(5).to_go_string(), "5m0s");
+        assert_eq!(Span::hours(1).to_go_string(), "1h0m0s");
+    }
 
     #[test]
     fn durations_read_as_go_reads_them() {

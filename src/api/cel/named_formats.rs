@@ -4,11 +4,11 @@
 
 use std::sync::Arc;
 
+use crate::api::base64;
 use crate::api::names::{
     LABEL_LENGTH_MAX, dns1123_label_faults, dns1123_subdomain_faults, has_letters_of_labels,
     label_key_faults, without_last_dash,
 };
-use crate::api::pods::environment::decoded;
 use crate::api::validation::meta::{DNS1035, LABEL_VALUE};
 
 use super::evaluate::{Outcome, no_overload};
@@ -122,7 +122,9 @@ pub fn with_format(text: &str, format: &str) -> Value {
         "duration" => {
             read("duration", text).or_else(|| read("duration", &format!("{}ns", lasting(text)?)))
         }
-        "byte" if has_format(text, format) => decoded(text).map(|own| Value::Bytes(own.into())),
+        "byte" if has_format(text, format) => {
+            base64::decode(text).map(|own| Value::Bytes(own.into()))
+        }
         _ => None,
     };
     found.unwrap_or_else(|| Value::text(text))
@@ -234,14 +236,8 @@ fn label_value_faults(text: &str) -> Vec<String> {
     faults
 }
 
-/// Source: RFC 4648, with its padding.
 fn is_base64(text: &str) -> bool {
-    let digits = text.trim_end_matches('=');
-    let fits = |own: u8| own.is_ascii_alphanumeric() || b"+/".contains(&own);
-    !text.is_empty()
-        && text.len().is_multiple_of(4)
-        && text.len() - digits.len() <= 2
-        && digits.bytes().all(fits)
+    !text.is_empty() && base64::decode(text).is_some()
 }
 
 /// Source: go-openapi/strfmt:default.go `UUIDPattern`.

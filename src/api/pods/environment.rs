@@ -1,7 +1,7 @@
 //! Resolves a container's environment variables from ConfigMaps and Secrets.
 
 use crate::api::pod_env_and_volumes::{EnvFromSource, EnvVar, EnvVarSource, KeySelector};
-use crate::api::{Container, Kind, Object, PodSpec, Secret, Str};
+use crate::api::{Container, Kind, Object, PodSpec, Secret, Str, base64};
 
 /// The text under a key of a ConfigMap or Secret.
 fn text(object: &Object, key: &str) -> Option<String> {
@@ -15,7 +15,7 @@ fn text(object: &Object, key: &str) -> Option<String> {
 /// The text under a key of a Secret.
 pub(crate) fn secret_text(secret: &Secret, key: &str) -> Option<String> {
     let plain = secret.string_data.get(key).map(ToString::to_string);
-    plain.or_else(|| String::from_utf8(decoded(secret.data.get(key)?)?).ok())
+    plain.or_else(|| String::from_utf8(base64::decode_lenient(secret.data.get(key)?)?).ok())
 }
 
 fn keys(object: &Object) -> Vec<&Str> {
@@ -24,29 +24,6 @@ fn keys(object: &Object) -> Vec<&Str> {
     }
     let Object::Secret(secret) = object else { return Vec::new() };
     secret.data.iter().chain(secret.string_data.iter()).map(|(key, _)| key).collect()
-}
-
-/// What base64 spells; none when it is none. Source: RFC 4648.
-pub(crate) fn decoded(text: &str) -> Option<Vec<u8>> {
-    let mut bytes = Vec::with_capacity(text.len() / 4 * 3);
-    let (mut held, mut bits) = (0u32, 0);
-    for letter in text.bytes().filter(|letter| !letter.is_ascii_whitespace() && *letter != b'=') {
-        let value = match letter {
-            b'A'..=b'Z' => letter - b'A',
-            b'a'..=b'z' => letter - b'a' + 26,
-            b'0'..=b'9' => letter - b'0' + 52,
-            b'+' => 62,
-            b'/' => 63,
-            _ => return None,
-        };
-        (held, bits) = (held << 6 | u32::from(value), bits + 6);
-        if bits >= 8 {
-            bits -= 8;
-            bytes.push((held >> bits & 0xff) as u8);
-            held &= (1 << bits) - 1;
-        }
-    }
-    Some(bytes)
 }
 
 /// A variable whose value is written down. A dollar in it stands for itself.

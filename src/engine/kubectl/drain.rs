@@ -219,7 +219,7 @@ impl Drain {
                 pod.why = why.clone();
                 self.refused.push((pod.key.clone(), why.clone()));
             }
-            let wait = go_duration(TRY_AGAIN_AFTER);
+            let wait = TRY_AGAIN_AFTER.to_go_string();
             let text = status.message;
             self.lines
                 .push(format!("error when evicting {name} (will retry after {wait}): {text}"));
@@ -257,7 +257,7 @@ impl Drain {
     }
 
     fn give_up(&mut self) {
-        let span = go_duration(self.flags.timeout.unwrap_or_default());
+        let span = Span::secs(self.flags.timeout.unwrap_or_default().as_secs()).to_go_string();
         for Leaving { key: ObjectKey { namespace, name }, goes, .. } in self.leaving.drain(..) {
             self.errors.push(if goes {
                 format!("error when waiting for pod {name:?} in namespace {namespace:?} to terminate: context deadline exceeded")
@@ -307,17 +307,6 @@ fn filter(pod: &Arc<Pod>, flags: &DrainFlags) -> Filtered {
         Filtered::Warning("deleting Pods that declare no controller", true)
     } else {
         Filtered::Fatal("Pods that declare no controller (use --force to override)")
-    }
-}
-
-/// A span as Go prints it: `5s`, `1m30s`, `1h0m0s`.
-fn go_duration(span: Span) -> String {
-    let seconds = span.as_secs();
-    let (hours, minutes, rest) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
-    match (hours, minutes) {
-        (0, 0) => format!("{rest}s"),
-        (0, _) => format!("{minutes}m{rest}s"),
-        (_, _) => format!("{hours}h{minutes}m{rest}s"),
     }
 }
 

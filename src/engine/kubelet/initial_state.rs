@@ -6,7 +6,6 @@ use crate::wire::Cx;
 use crate::wire::cri::ContainerIndex;
 
 use super::context::Hub;
-use super::go_format::go_duration;
 use super::pod_worker::Worker;
 
 /// Reasons to wait that stem from a crash, and from an image.
@@ -29,7 +28,7 @@ impl Hub {
             let limits = (config.crash_back_off_initial, config.crash_back_off_max);
             for _ in 0..DOUBLINGS {
                 record.crashes.next(limits, now, now);
-                let told = format!("back-off {} ", go_duration(record.crashes.delay()));
+                let told = format!("back-off {} ", record.crashes.delay().to_go_string());
                 if waiting.message.contains(&told) {
                     break;
                 }

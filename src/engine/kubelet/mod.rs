@@ -33,7 +33,7 @@
 //! | `probes` `probe_thresholds` | probes |
 //! | `status_manager` | the status manager |
 //! | `phase` `restart_policy` `container_status` `pod_status` | status computation, as pure functions |
-//! | `go_format` | Go's formatting of lists and durations |
+//! | `go_format` | Go's formatting of lists |
 //! | `certificate` | the client certificate and its expiry |
 //! | `node` `node_status` | the Node object and its Lease; node status updates |
 //!

@@ -8,12 +8,11 @@ use std::sync::Arc;
 use crate::api::pod::ContainerStateWaiting;
 use crate::api::{Container, Str};
 use crate::client::Told;
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, fnv};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, PulledImage, RunState, SandboxId};
 
 use super::context::Hub;
-use super::go_format::go_duration;
 use super::image_name;
 use super::pod_worker::{Step, Worker};
 use super::sync_pod::name_of;
@@ -141,8 +140,8 @@ impl Hub {
         let Some(image) = index.of(&worker.pod.spec).map(|own| own.image.clone()) else { return };
         match result {
             Ok(PulledImage { size, took }) => {
-                let whole = go_duration(now.since(worker.record(index).pull_asked));
-                let took = go_duration(took);
+                let whole = now.since(worker.record(index).pull_asked).to_go_string();
+                let took = took.to_go_string();
                 let message = format!(
                     "Successfully pulled image \"{image}\" in {took} ({whole} including waiting). Image size: {size} bytes."
                 );
@@ -294,9 +293,7 @@ impl Hub {
 /// The name of a run on the node called `node`, as the API shows it.
 #[must_use]
 pub fn container_name(node: &str, container: ContainerId) -> Str {
-    let node = node.bytes().fold(0xcbf2_9ce4_8422_2325u64, |hash, byte| {
-        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
-    });
+    let node = fnv::hash_64(node);
     Str::from(format!("containerd://{node:016x}{:016x}", container.0))
 }
 

@@ -12,7 +12,6 @@ use crate::wire::cri::{ContainerIndex, CriCall};
 use crate::wire::kubelet::{KubeletIn, KubeletTimer};
 
 use super::context::Hub;
-use super::go_format::go_duration;
 use super::pod_updates::is_final;
 use super::pod_worker::{Stage, Step, Worker};
 use super::resize::Resize;
@@ -109,7 +108,7 @@ impl Hub {
         let (pod, name) = (&worker.pod.metadata, name_of(worker, index));
         let message = Str::from(format!(
             "back-off {} restarting failed container={name} pod={}_{}({})",
-            go_duration(delay),
+            delay.to_go_string(),
             pod.name,
             pod.namespace,
             pod.uid

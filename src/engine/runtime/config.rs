@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::api::{Str, Uid};
-use crate::kernel::{OrderedMap, Span};
+use crate::kernel::{OrderedMap, Span, fnv};
 use crate::runtime::shell::TERMINATED;
 use crate::setting;
 use crate::wire::proxy::Balancing;
@@ -148,7 +148,7 @@ impl ImageModel {
         let said = said_of(&self.by_name, image).and_then(|spec| spec.size);
         said.unwrap_or_else(|| {
             let width = self.size_max.saturating_sub(self.size_min).saturating_add(1);
-            self.size_min + fingerprint(image) % width
+            self.size_min + fnv::hash_64(image) % width
         })
     }
 
@@ -170,13 +170,6 @@ pub(super) fn said_of<'a, T>(said: &'a OrderedMap<Str, T>, image: &str) -> Optio
         let (name, tag) = named.rsplit_once(':')?;
         // A colon before a slash belongs to a registry's port, not to a tag.
         if tag.contains('/') { None } else { said.get(name) }
-    })
-}
-
-/// FNV-1a, 64 bits.
-fn fingerprint(text: &str) -> u64 {
-    text.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
-        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
     })
 }
 

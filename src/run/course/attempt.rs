@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use crate::kernel::fnv;
 use crate::scenario::plan::Plan;
 use crate::texts::Lang;
 
@@ -21,9 +22,7 @@ pub const MORE_SEEDS: std::ops::RangeInclusive<u64> = 2..=21;
 /// As many seeds again, which only who knows the word of the class can name.
 #[must_use]
 pub fn class_seeds(class: &str, id: &str) -> std::ops::RangeInclusive<u64> {
-    // FNV-1a: the same on every machine and in every version.
-    let mix = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
-    let hash = class.bytes().chain([0]).chain(id.bytes()).fold(0xcbf2_9ce4_8422_2325, mix);
+    let hash = fnv::hash_64(&format!("{class}\0{id}"));
     let first = MORE_SEEDS.end() + 1 + (hash >> 16);
     first..=first + (MORE_SEEDS.end() - MORE_SEEDS.start())
 }

@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, fnv};
 use crate::scenario::Loaded;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::format::LaterVersion;
@@ -288,8 +288,7 @@ pub(super) fn field(record: &mut Record, entry: &Entry, file: &SourceFile) -> Op
 /// The fingerprint of a text (FNV-1a), to know a solution again.
 #[must_use]
 pub fn fingerprint(text: &str) -> String {
-    let step = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3);
-    format!("{:016x}", text.bytes().fold(0xcbf2_9ce4_8422_2325, step))
+    format!("{:016x}", fnv::hash_64(text))
 }
 
 fn take_rest(known: &mut Vec<(String, String)>, rest: &[(String, String)]) {

@@ -23,7 +23,7 @@ use crate::controllers::endpoint_slice::reconciler;
 use crate::controllers::pods_by_pvc::claims;
 use crate::controllers::root_ca_publisher::root_ca;
 use crate::controllers::service_account::SYSTEM_ACCOUNTS;
-use crate::kernel::{OrderedMap, OrderedSet};
+use crate::kernel::{OrderedMap, OrderedSet, fnv};
 
 /// What `kubectl rollout restart` writes into a template.
 const RESTARTED_AT: Str = arcstr::literal!("kubectl.kubernetes.io/restartedAt");
@@ -94,14 +94,7 @@ pub(super) fn add(objects: &mut Vec<Object>, first: Vec<Object>) {
 
 /// An identity that follows from the name.
 pub(in crate::cluster) fn identity(kind: Kind, key: &ObjectKey) -> Uid {
-    Uid::new(fingerprint(&format!("{kind}/{key}")))
-}
-
-/// FNV-1a, 64 bits.
-fn fingerprint(text: &str) -> u64 {
-    text.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
-        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
-    })
+    Uid::new(fnv::hash_64(&format!("{kind}/{key}")))
 }
 
 /// The heart-beat of a node.
@@ -172,7 +165,7 @@ fn slices(objects: &[Object]) -> Vec<EndpointSlice> {
         let changes = reconciler::changes(service, &[], (wanted, &Extent::All), MAX_ENDPOINTS);
         for (number, mut slice) in (0..).zip(changes.create) {
             let name = &metadata.name;
-            let hash = fingerprint(&format!("{}/{name}/{number}", metadata.namespace));
+            let hash = fnv::hash_64(&format!("{}/{name}/{number}", metadata.namespace));
             slice.metadata.name = format!("{name}-{:05x}", hash & 0xf_ffff).into();
             made.push(slice);
         }

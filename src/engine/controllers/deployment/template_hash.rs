@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use crate::api::reasons::LABEL_POD_TEMPLATE_HASH;
 use crate::api::{Deployment, PodTemplateSpec, ReplicaSet, Str};
+use crate::kernel::fnv;
 
 use super::util::by_creation;
 
@@ -32,20 +33,13 @@ pub fn compute_hash(template: &PodTemplateSpec, collisions: Option<i32>) -> Str 
 /// The hash of the JSON of a template, as names carry it.
 #[must_use]
 pub fn hash(json: &[u8], collisions: Option<i32>) -> Str {
-    let mut hash = fnv_32a(FNV_OFFSET, json);
+    let mut hash = fnv::hash_32(json);
     if let Some(count) = collisions {
         let mut bytes = [0u8; 8];
         bytes[..4].copy_from_slice(&count.to_le_bytes());
-        hash = fnv_32a(hash, &bytes);
+        hash = fnv::extend_32(hash, &bytes);
     }
     safe_encode(&hash.to_string()).into()
-}
-
-/// Start value of FNV-32.
-const FNV_OFFSET: u32 = 0x811c_9dc5;
-
-fn fnv_32a(start: u32, bytes: &[u8]) -> u32 {
-    bytes.iter().fold(start, |hash, byte| (hash ^ u32::from(*byte)).wrapping_mul(0x0100_0193))
 }
 
 /// Whether two templates are the same but for the hash label.

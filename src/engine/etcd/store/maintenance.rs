@@ -3,7 +3,7 @@
 use super::Store;
 use super::versions::Step;
 use super::write::WriteTxn;
-use crate::kernel::{Chunks, SimTime};
+use crate::kernel::{Chunks, SimTime, fnv};
 use crate::wire::etcd::{
     AlarmAction, AlarmMember, AlarmRequest, AlarmResponse, AlarmType, EtcdError, EtcdResponse,
     EtcdResult, HashKvResponse, Key, LeaseGrantResponse, LeaseId, LeaseLeasesResponse,
@@ -178,16 +178,14 @@ struct Fnv(u64);
 
 impl Default for Fnv {
     fn default() -> Self {
-        Fnv(0xcbf2_9ce4_8422_2325)
+        Fnv(fnv::OFFSET_64)
     }
 }
 
 impl Fnv {
     /// Takes in bytes and, so that two neighbours cannot trade bytes, the end of them.
     fn feed(&mut self, bytes: &[u8]) {
-        for byte in bytes.iter().chain(&[0xff]) {
-            self.0 = (self.0 ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
-        }
+        self.0 = fnv::extend_64(fnv::extend_64(self.0, bytes), &[0xff]);
     }
 
     /// Both halves over each other.

@@ -3,6 +3,7 @@
 use serde_json::Value as Json;
 
 use crate::api::{Kind, Object};
+use crate::kernel::fnv;
 
 use super::kv::{KeyValue, Value};
 
@@ -80,8 +81,8 @@ fn noise(key: &str, revision: i64, place: u64) -> char {
     const LETTERS: &[u8] =
         b"0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ#$%&+/=?@";
     let seeds = key.bytes().map(u64::from).chain([revision.unsigned_abs(), place]);
-    let hash = seeds.fold(0xcbf2_9ce4_8422_2325_u64, |hash, part| {
-        (hash ^ part).wrapping_mul(0x0100_0000_01b3).rotate_left(17)
+    let hash = seeds.fold(fnv::OFFSET_64, |hash, part| {
+        (hash ^ part).wrapping_mul(fnv::PRIME_64).rotate_left(17)
     });
     let mixed = (hash ^ hash >> 29).wrapping_mul(0xbf58_476d_1ce4_e5b9) >> 32;
     let place = mixed % (LETTERS.len() as u64 * 2);

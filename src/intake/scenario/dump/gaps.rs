@@ -5,9 +5,9 @@
 use serde_json::{Value as Json, json};
 
 use super::Raw;
-use super::json::{fingerprint, key};
+use super::json::key;
 use crate::api::{Kind, Uid};
-use crate::kernel::{OrderedMap, OrderedSet};
+use crate::kernel::{OrderedMap, OrderedSet, fnv};
 
 /// Completes the objects of a dump.
 pub(super) fn fill(all: &mut [Raw]) {
@@ -51,7 +51,7 @@ fn uids(all: &mut [Raw]) {
     let mut unresolved = false;
     for (kind, object) in all.iter_mut() {
         if object["metadata"]["uid"].is_null() {
-            let uid = Uid::new(fingerprint(&format!("{kind}/{}", key(object))));
+            let uid = Uid::new(fnv::hash_64(&format!("{kind}/{}", key(object))));
             default(&mut object["metadata"], "uid", uid.to_string().into());
         }
         let mut owners = object["metadata"]["ownerReferences"].as_array().into_iter().flatten();
@@ -71,7 +71,7 @@ fn uids(all: &mut [Raw]) {
                 ["kind", "name"].map(|field| owner[field].as_str().unwrap_or_default());
             let (near, global) = (format!("{kind}/{namespace}/{name}"), format!("{kind}/{name}"));
             let uid = known.get(&near).or_else(|| known.get(&global)).cloned();
-            let made_up = || Uid::new(fingerprint(&near)).to_string().into();
+            let made_up = || Uid::new(fnv::hash_64(&near)).to_string().into();
             default(owner, "uid", uid.unwrap_or_else(made_up));
         }
     }

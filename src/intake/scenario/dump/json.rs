@@ -4,6 +4,7 @@ use serde_json::{Value as Json, json};
 
 use super::Raw;
 use crate::api::{Kind, Uid};
+use crate::kernel::fnv;
 use crate::scenario::syntax_tree::Node;
 
 /// Metadata that says nothing here: who wrote which field.
@@ -75,7 +76,7 @@ fn identify(json: &mut Json) {
                     let known: Result<Uid, _> = serde_json::from_value(value.clone());
                     if known.is_err() {
                         let text = value.as_str().unwrap_or_default();
-                        *value = Uid::new(fingerprint(text)).to_string().into();
+                        *value = Uid::new(fnv::hash_64(text)).to_string().into();
                     }
                 } else {
                     identify(value);
@@ -84,11 +85,4 @@ fn identify(json: &mut Json) {
         }
         Json::Null | Json::Bool(_) | Json::Number(_) | Json::String(_) => {}
     }
-}
-
-/// FNV-1a, 64 bits.
-pub(super) fn fingerprint(text: &str) -> u64 {
-    text.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
-        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
-    })
 }

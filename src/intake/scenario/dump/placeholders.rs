@@ -8,7 +8,7 @@ use crate::api::pod_env_and_volumes::KeyToPath;
 use crate::api::reasons::{NS_DEFAULT, NS_KUBE_NODE_LEASE, NS_KUBE_SYSTEM};
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::{Kind, Object, ObjectKey, Pod, PodSpec, Resource as _, Str, Uid};
-use crate::kernel::{OrderedMap, OrderedSet};
+use crate::kernel::{OrderedMap, OrderedSet, fnv};
 
 /// What every namespace has by itself.
 const ROOT_CA: &str = "kube-root-ca.crt";
@@ -68,10 +68,7 @@ pub(super) fn add(objects: &mut Vec<Object>) -> Vec<String> {
 
 /// An object that is known by its name alone.
 fn stand_in(kind: Kind, key: &ObjectKey, (keys, priority): (&OrderedSet<Str>, i32)) -> Json {
-    let place = format!("{kind}/{key}");
-    let uid = Uid::new(place.bytes().fold(0xcbf2_9ce4_8422_2325, |hash: u64, byte| {
-        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
-    }));
+    let uid = Uid::new(fnv::hash_64(&format!("{kind}/{key}")));
     let mut json = json!({"metadata": {
         "name": key.name.as_str(), "namespace": key.namespace.as_str(), "uid": uid.to_string(),
     }});

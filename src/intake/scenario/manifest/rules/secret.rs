@@ -1,6 +1,7 @@
 //! Checks the data of Secrets.
 
 use super::{Cx, push};
+use crate::api::base64;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::Node;
 use crate::texts::diagnostics::kubernetes;
@@ -17,10 +18,7 @@ pub(super) fn data(secret: &Node, cx: &mut Cx<'_>) {
 
 /// Letters of the standard alphabet in groups of four, the last one padded.
 pub(in crate::scenario::manifest) fn is_base64(text: &str) -> bool {
-    let text: String = text.chars().filter(|letter| !matches!(letter, '\n' | '\r')).collect();
-    let body = text.trim_end_matches('=');
-    let letter = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'+' | b'/');
-    text.len().is_multiple_of(4) && text.len() - body.len() <= 2 && body.bytes().all(letter)
+    base64::decode_wrapped(text).is_some()
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@
 use saphyr_parser::{ScalarStyle, Tag};
 
 use super::Builder;
+use crate::api::base64;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::Value;
@@ -40,7 +41,7 @@ impl Builder<'_> {
             "float" => plain(|value| matches!(value, Value::Int(_) | Value::Float(_))),
             "bool" => plain(|value| matches!(value, Value::Bool(_))),
             "null" => plain(|value| matches!(value, Value::Null)),
-            "binary" => base64(text).map(Value::Str),
+            "binary" => binary(text).map(Value::Str),
             // Simplified: `kubectl` parses the whole date.
             "timestamp" => as_text().filter(|_| text.starts_with(|it: char| it.is_ascii_digit())),
             _ => as_text(),
@@ -65,21 +66,6 @@ fn full_name(tag: &Tag) -> String {
 }
 
 /// Decodes base64 that may be wrapped; bytes that are not UTF-8 become U+FFFD, as in Go's JSON.
-fn base64(text: &str) -> Option<String> {
-    const ALPHABET: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    let text = text.replace(['\n', '\r'], "");
-    let digits = text.trim_end_matches('=');
-    if !text.len().is_multiple_of(4) || text.len() - digits.len() > 2 {
-        return None;
-    }
-    let (mut bytes, mut held, mut bits) = (Vec::new(), 0_usize, 0);
-    for digit in digits.chars() {
-        (held, bits) = (held << 6 | ALPHABET.find(digit)?, bits + 6);
-        if bits >= 8 {
-            bits -= 8;
-            bytes.push(u8::try_from(held >> bits).ok()?);
-            held &= (1 << bits) - 1;
-        }
-    }
-    Some(String::from_utf8_lossy(&bytes).into_owned())
+fn binary(text: &str) -> Option<String> {
+    Some(String::from_utf8_lossy(&base64::decode_wrapped(text)?).into_owned())
 }
