@@ -40,3 +40,7 @@ pub(crate) mod dashboard_picture {
 pub(crate) mod dashboard_app {
     pub use crate::dashboard::app::DisplayOptions as Look;
 }
+
+pub(crate) mod texts_dashboard {
+    pub use crate::texts::dashboard::screen_reader as speech;
+}

@@ -39,13 +39,22 @@ pub mod book;
 pub mod cli;
 #[doc(hidden)]
 pub mod dashboard;
+#[doc(hidden)]
+pub mod texts;
 
 pub use prova_run::{api, kernel, lab, observe, raft, scenario};
 #[doc(hidden)]
 pub use prova_run::{
     apiserver, autoscaler, client, cluster, controllers, course, etcd, hosts, kubectl, kubelet,
-    metrics, proxy, runtime, scheduler, tell, texts, traffic, wire,
+    metrics, proxy, runtime, scheduler, tell, traffic, wire,
 };
+
+// `texts` names a macro and a module. Only a glob lets our module shadow the one and keep the other.
+#[doc(hidden)]
+pub use texts_macro::*;
+mod texts_macro {
+    pub use prova_run::texts;
+}
 
 /// Compiles and runs the examples of the manual.
 #[cfg(doctest)]

@@ -213,6 +213,21 @@ fn every_module_is_listed_and_says_what_it_imports() {
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 
+/// Rewording a text of `src/intake/texts` compiles three packages, one of `src/texts` only the last.
+#[test]
+fn texts_that_only_front_ends_use_are_in_the_top_package() {
+    let sources = sources();
+    let is_below = |source: &&Source| matches!(layer_of(&source.module), Some(5 | 6));
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/intake/texts");
+    for entry in std::fs::read_dir(folder).unwrap() {
+        let name = entry.unwrap().path().file_stem().unwrap().to_string_lossy().into_owned();
+        let is_mechanism = ["mod", "escape", "plural"].contains(&name.as_str());
+        let path = format!("texts::{name}");
+        let is_used = sources.iter().filter(is_below).any(|source| source.text.contains(&path));
+        assert!(is_mechanism || is_used, "src/intake/texts/{name} belongs in src/texts");
+    }
+}
+
 #[test]
 fn every_file_opens_with_a_header_and_stays_short() {
     let mut wrong = Vec::new();

@@ -26,10 +26,6 @@ pub(crate) mod texts {
     pub use crate::texts::request_path as way;
 }
 
-pub(crate) mod texts_dashboard {
-    pub use crate::texts::dashboard::screen_reader as speech;
-}
-
 pub(crate) mod texts_diagnostics {
     pub use crate::texts::diagnostics::schema as shape;
     pub use crate::texts::diagnostics::timeline as physics;

@@ -161,7 +161,9 @@ fn the_words_are_those_of_the_glossary_and_pods_take_their_suffixes_bare() {
         read_by_learners(&root.join(folder), &mut files);
     }
     // The file with the diagnostics' own rule names the words that it forbids.
-    read_by_learners(&root.join("src/intake/texts"), &mut files);
+    for folder in ["src/intake/texts", "src/texts"] {
+        read_by_learners(&root.join(folder), &mut files);
+    }
     files.retain(|(name, _)| !name.ends_with("texts/diagnostics/mod.rs"));
     // Quizzes in English.
     files.retain(|(name, _)| !name.contains("/en/"));

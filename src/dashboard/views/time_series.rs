@@ -190,8 +190,7 @@ impl History {
     fn told(mut self, scene: &Scene<'_>) -> Vec<Series> {
         let lang = scene.lang;
         let now = number_format::short(lang, Span::secs(scene.run.now().as_secs()));
-        let pods = W::AboutPods.fill(lang, &[("now", now.as_str())]);
-        let requests = W::AboutRequests.fill(lang, &[("now", now)]);
+        let about = |key: W| key.fill(lang, &[("now", &now)]);
         let level = |name: String, role: Role, mut level: Level| {
             level.reach(BUCKETS);
             // The last bucket ends at the cursor: it holds what holds now.
@@ -199,7 +198,8 @@ impl History {
                 *last = level.now;
             }
             let last = level.now.to_string();
-            Series { name, role, values: level.values, last, about: pods.clone() }
+            let unit = if level.now == 1 { W::AboutOnePod } else { W::AboutPods };
+            Series { name, role, values: level.values, last, about: about(unit) }
         };
         let named = |key: W, name: &ObjectKey| key.fill(lang, &[("name", shown(name))]);
         let ready = std::mem::take(&mut self.ready);
@@ -222,7 +222,7 @@ impl History {
                 role: Role::Bad,
                 values: self.lost,
                 last: number_format::count(lang, lost),
-                about: requests,
+                about: about(W::AboutRequests),
             });
         }
         series

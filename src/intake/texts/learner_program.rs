@@ -11,7 +11,7 @@ crate::texts! {
         },
         Silent {
             tr: "program {seconds} saniyedir yanıt vermiyor; bitmeyen bir döngü olabilir. Son soru:\n{question}",
-            en: "the program has not answered for {seconds} seconds; there may be a loop without end. The last question:\n{question}",
+            en: "the program has not answered for {seconds} second(s); there may be a loop without end. The last question:\n{question}",
         },
         Ended { tr: "program yanıt vermeden bitti. Son soru:\n{question}", en: "the program ended without an answer. The last question:\n{question}" },
         NotAnAnswer {

@@ -1,6 +1,7 @@
-//! All user-facing texts, in Turkish and in English, in one table.
+//! The table of user-facing texts in Turkish and English: its mechanism, and the texts that the
+//! packages below the front ends use. The package `prova` adds those of its front ends.
 //!
-//! Code keeps keys, this module keeps the texts, so that a native reader can review a whole
+//! Code keeps keys and the table keeps the texts, so that a native reader can review a whole
 //! language in one place and no message is built by gluing half-sentences together. A sentence is a
 //! template with named holes (`{pod} adlı pod silindi`); a value that fills a hole is never
 //! inflected.
@@ -11,28 +12,16 @@
 //! Imports: nothing
 //! Layer: 0
 
-pub mod book;
-pub mod cli;
-#[doc(hidden)]
-pub mod commands;
 #[doc(hidden)]
 pub mod compatibility;
 pub mod course;
-pub mod dashboard;
 pub mod diagnostics;
 #[doc(hidden)]
 pub mod escape;
-pub mod learn;
 pub mod learner_program;
 pub mod narration;
-#[doc(hidden)]
-pub mod output;
-#[doc(hidden)]
-pub mod panics;
 mod plural;
 pub mod request_path;
-#[doc(hidden)]
-pub mod settings;
 pub mod verdict;
 
 #[doc(hidden)]

@@ -165,7 +165,7 @@ crate::texts! {
         NewTemplate { tr: "{object}: yeni pod şablonu ({images})", en: "{object}: new pod template ({images})" },
         Rollout {
             tr: "{object}: {wanted} kopyadan {updated} yeni, {available} kullanılabilir",
-            en: "{object}: of {wanted} replicas {updated} updated, {available} available",
+            en: "{object}: of {wanted} replica(s) {updated} updated, {available} available",
         },
         EndpointsChanged {
             tr: "{service} servisinin hazır uçları {from} → {to}",
@@ -186,7 +186,7 @@ crate::texts! {
         },
         RequestsStillLost {
             tr: "{service} servisi koşunun sonunda hâlâ istek kaybediyor; {count} istek kayboldu ({from} anından beri)",
-            en: "service {service} still loses requests at the end of the run; {count} were lost (since {from})",
+            en: "service {service} still loses requests at the end of the run; {count} (was|were) lost (since {from})",
         },
         Evicted {
             tr: "tolerans süresi doldu, podlar tahliye ediliyor (TaintManagerEviction): {workloads}",
@@ -194,7 +194,7 @@ crate::texts! {
         },
         RequestsServed {
             tr: "{service} servisi yine eksiksiz yanıt veriyor; {count} istek kayboldu ({from} ile {to} arası)",
-            en: "service {service} answers every request again; {count} were lost (between {from} and {to})",
+            en: "service {service} answers every request again; {count} (was|were) lost (between {from} and {to})",
         },
         EventTold { tr: "{object}: {reason}: {message}", en: "{object}: {reason}: {message}" },
         EventMany {
@@ -265,7 +265,7 @@ crate::texts! {
         },
         DeniedRights {
             tr: "{user} için {rules} kurala bakıldı, hiçbiri buna izin vermiyor. Yetecek en küçük rol: {enough}",
-            en: "{rules} rules of {user} were searched, and none allows it. The smallest role that would do: {enough}",
+            en: "{rules} rule(s) of {user} (was|were) searched, and none allows it. The smallest role that would do: {enough}",
         },
         BudgetCounted {
             tr: "{object}: {healthy} sağlıklı pod var, en az {desired} gerekli; {allowed} pod tahliye edilebilir",
@@ -284,7 +284,7 @@ crate::texts! {
         LeaseHolder { tr: "{object}: kirayı {holder} tutuyor", en: "{object}: held by {holder}" },
         Decided {
             tr: "zamanlayıcı: {object} için {node} seçildi ({scored} düğüm puanlandı, {filtered} elendi)",
-            en: "scheduler: {node} chosen for {object} ({scored} nodes scored, {filtered} filtered)",
+            en: "scheduler: {node} chosen for {object} ({scored} node(s) scored, {filtered} filtered)",
         },
         Undecided { tr: "zamanlayıcı: {object} için düğüm yok: {message}", en: "scheduler: no node for {object}: {message}" },
         Rules {

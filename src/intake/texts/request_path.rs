@@ -6,7 +6,7 @@ crate::texts! {
         Served { tr: "Son yanıtlanan istek ({at})", en: "The last request that was served ({at})" },
         Lost { tr: "Son kaybolan istek ({at})", en: "The last request that was lost ({at})" },
         Pods { tr: "Hangi pod yanıt verdi?", en: "Which pod answered?" },
-        Others { tr: "öteki {count} pod", en: "{count} other pods" },
+        Others { tr: "öteki {count} pod", en: "{count} other pod(s)" },
         NoRequests {
             tr: "{client} adlı istemcinin biten isteği yok.",
             en: "No request of the client {client} has ended.",

@@ -12,8 +12,8 @@ crate::texts! {
             tr: "Kubernetes {version} · {planes} kontrol düzlemi düğümü · {etcd} etcd üyesi · {nodes} işçi düğüm · tohum {seed}",
             en: "Kubernetes {version} · {planes} control plane machine(s) · {etcd} etcd member(s) · {nodes} worker node(s) · seed {seed}",
         },
-        Passed { tr: "Sonuç: {held}/{all} beklenti tuttu", en: "Verdict: {held}/{all} expectations held" },
-        Failed { tr: "Sonuç: {held}/{all} beklenti tuttu, {broken} tutmadı", en: "Verdict: {held}/{all} expectations held, {broken} did not" },
+        Passed { tr: "Sonuç: {held}/{all} beklenti tuttu", en: "Verdict: {held}/{all} expectation(s) held" },
+        Failed { tr: "Sonuç: {held}/{all} beklenti tuttu, {broken} tutmadı", en: "Verdict: {held}/{all} expectation(s) held, {broken} did not" },
         Nothing {
             tr: "Sonuç: koşu bittiğinde her şey ayakta (beklenti yazılmamış)",
             en: "Verdict: everything that was applied is up at the end (no expectations were written)",
@@ -136,7 +136,7 @@ crate::texts! {
             en: "{created} created, {deleted} deleted, {ready}/{now} ready at the end",
         },
         SystemPods { tr: "kube-system", en: "kube-system" },
-        SystemPodsText { tr: "sonda {ready}/{now} pod hazır", en: "{ready}/{now} pods ready at the end" },
+        SystemPodsText { tr: "sonda {ready}/{now} pod hazır", en: "{ready}/{now} pod(s) ready at the end" },
         Writes { tr: "etcd", en: "etcd" },
         WritesText {
             tr: "{revisions} yazma, {elections} seçim, lidersiz geçen süre {leaderless}",
@@ -247,8 +247,8 @@ crate::texts! {
         AtLeast { tr: "en az {count}", en: "at least {count}" },
         AtMost { tr: "en çok {count}", en: "at most {count}" },
         Exactly { tr: "tam {count}", en: "exactly {count}" },
-        ActionsAtMost { tr: "insan eliyle en çok {count} işlem", en: "at most {count} human actions" },
-        ActionsAtLeast { tr: "insan eliyle en az {count} işlem", en: "at least {count} human actions" },
+        ActionsAtMost { tr: "insan eliyle en çok {count} işlem", en: "at most {count} human action(s)" },
+        ActionsAtLeast { tr: "insan eliyle en az {count} işlem", en: "at least {count} human action(s)" },
         DowntimeAtMost { tr: "toplam kesinti en çok {span}", en: "down for at most {span} in all" },
         DowntimeAtLeast { tr: "toplam kesinti en az {span}", en: "down for at least {span} in all" },
         Databases { tr: "siparişlerin bulunduğu veritabanı sayısı: {count}", en: "databases that hold orders: {count}" },
@@ -284,7 +284,7 @@ crate::texts! {
         NeverCame { tr: "hiç olmadı", en: "never" },
         Requests {
             tr: "{served} istek yanıtlandı, {lost} istek kayboldu; yanıtların yüzde 99'u en geç {latency}",
-            en: "{served} requests served, {lost} lost; 99 of 100 answers within {latency}",
+            en: "{served} request(s) served, {lost} lost; 99 of 100 answers within {latency}",
         },
         Answered { tr: "; yanıt veren pod: {count}", en: "; pods that answered: {count}" },
         Near { tr: "; aynı düğümden gelen yanıt: {count}", en: "; answers from the client's own node: {count}" },
@@ -305,7 +305,7 @@ crate::texts! {
         },
         Recorded { tr: "kayıtta", en: "recorded" },
         Found { tr: "şimdi", en: "now" },
-        Checkpoint { tr: "{digest}, {delivered} olay", en: "{digest}, {delivered} events" },
+        Checkpoint { tr: "{digest}, {delivered} olay", en: "{digest}, {delivered} event(s)" },
         FirstLine { tr: "ayrılan ilk olay", en: "first event that differs" },
         Missing { tr: "(yok)", en: "(nothing)" },
         OtherVersion {
@@ -327,7 +327,7 @@ crate::texts! {
         Look { tr: "birine bakın: {command}", en: "look at one: {command}" },
         Shrunk {
             tr: "en kısa karşı örnek (tohum {seed}): {all} adımın {count} tanesi yetiyor; hangisi silinirse silinsin hata kayboluyor",
-            en: "the smallest counterexample (seed {seed}): {count} of {all} steps are enough; without any one of them the failure is gone",
+            en: "the smallest counterexample (seed {seed}): {count} of {all} step(s) (is|are) enough; without any one of them the failure is gone",
         },
         ShrunkToNothing {
             tr: "tohum {seed} hiçbir adım olmadan da tutmuyor: neden, adımlarda değil",

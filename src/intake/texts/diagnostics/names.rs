@@ -212,7 +212,7 @@ super::codes! {
     }
     GROUP_SIZES = "P0475" {
         "en az {min}, en çok {max} düğümlük bir grup {count} düğümle başlayamaz",
-        "a group of at least {min} and at most {max} nodes cannot begin with {count}";
+        "a group of at least {min} and at most {max} node(s) cannot begin with {count}";
         help: "`min` ≤ `count` ≤ `max` olmalı", "`min` ≤ `count` ≤ `max` must hold";
         page: "`autoscale` bir düğüm grubunun kaç düğüme inip çıkabileceğini söyler; `count` koşunun başında kaç \
                düğüm olduğudur. Yazılmazsa grup `min` düğümle başlar.",

@@ -87,7 +87,7 @@ crate::texts! {
         Majority { tr: "yeter çoğunluk", en: "quorum" },
         MajorityText {
             tr: "gereken: {majority} / {voters} üye; çalışan: {alive}",
-            en: "needed: {majority} of {voters} members; up: {alive}",
+            en: "needed: {majority} of {voters} member(s); up: {alive}",
         },
         MajorityLost { tr: "{text}: çoğunluk yok, yazma olmaz", en: "{text}: no quorum, no writes" },
     }

@@ -20,7 +20,7 @@ crate::texts! {
             tr: "API sunucusuna gelen her istek aynı yolu izler: kim? izinli mi? sırası geldi mi? kurallara uygun mu? nesne geçerli mi? Ancak sonra etcd'ye ulaşır. Enter bir isteğin aşamalarını açar.",
             en: "Every request to the API server goes the same way: who? allowed? its turn? within the rules? a valid object? Only then does it reach etcd. Enter opens the stages of a request.",
         },
-        Shown { tr: "{shown} istek gösteriliyor", en: "{shown} requests shown" },
+        Shown { tr: "{shown} istek gösteriliyor", en: "{shown} request(s) shown" },
         Folded { tr: "{count} kira isteği gizli (/Lease)", en: "{count} for Leases hidden (/Lease)" },
         Time { tr: "Zaman", en: "Time" },
         User { tr: "Kullanıcı", en: "User" },

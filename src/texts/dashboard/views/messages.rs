@@ -22,7 +22,7 @@ crate::texts! {
         },
         Shown {
             tr: "son {count} ileti, {lost} tanesi kayıp",
-            en: "the last {count} messages, {lost} of them lost",
+            en: "the last {count} message(s), {lost} of them lost",
         },
         Hidden {
             tr: "Aynı sürede burada sütunu olmayan süreçler arasında {count} ileti daha var; süzgece (/) bir süreç adı ya da kayıp yazınca yalnızca onlar gelir.",
@@ -35,7 +35,7 @@ crate::texts! {
         },
         NothingFits { tr: "Şu süzgece uyan ileti yok: {filter}", en: "No message fits the filter: {filter}" },
         LocalOne { tr: "yerel olay ({word})", en: "local event ({word})" },
-        Locals { tr: "{count} yerel olay", en: "{count} local events" },
+        Locals { tr: "{count} yerel olay", en: "{count} local event(s)" },
         Message { tr: "ileti", en: "message" },
         Lost { tr: "kayıp", en: "lost" },
         From { tr: "gönderen", en: "from" },

@@ -61,5 +61,6 @@ crate::texts! {
         LostRequests { tr: "kaybolan istek", en: "lost requests" },
         AboutPods { tr: "pod, 0 s – {now}", en: "pods, 0 s – {now}" },
         AboutRequests { tr: "toplam, 0 s – {now}", en: "in all, 0 s – {now}" },
+        AboutOnePod { tr: "pod, 0 s – {now}", en: "pod, 0 s – {now}" },
     }
 }

@@ -9,7 +9,7 @@ crate::texts! {
         },
         Checked {
             tr: "{chapters} bölüm okundu, {claims} iddia kanıtlandı, {faults} hata bulundu",
-            en: "{chapters} chapters read, {claims} claims proven, {faults} faults found",
+            en: "{chapters} chapter(s) read, {claims} claim(s) proven, {faults} fault(s) found",
         },
         Taught {
             tr: "bitmiş bölüm {finished} · notlarda geçip anlatılan {named} · düzeltilen {wrong}",
@@ -17,7 +17,7 @@ crate::texts! {
         },
         Shown {
             tr: "notlardaki {shown} ad bir koşuda görülür; yalnızca anlatılanlar: {told}",
-            en: "{shown} things of the notes are shown by a run; told in prose only: {told}",
+            en: "{shown} thing(s) of the notes (is|are) shown by a run; told in prose only: {told}",
         },
         Uncovered {
             tr: "henüz hiçbir bölümün ele almadığı satırlar: {rows}",

@@ -18,7 +18,7 @@ crate::texts! {
     pub enum HandWords {
         Summary {
             tr: "Kubernetes yok · insan eliyle {actions} işlem · {minutes} dk kesinti · sipariş alan veritabanı: {databases}",
-            en: "no Kubernetes · {actions} human actions · down for {minutes} min · databases with orders: {databases}",
+            en: "no Kubernetes · {actions} human action(s) · down for {minutes} min · databases with orders: {databases}",
         },
         Machine { tr: "makine", en: "machine" },
         Runs { tr: "çalışan", en: "running" },
@@ -42,7 +42,7 @@ crate::texts! {
     pub enum MapWords {
         Summary {
             tr: "düğüm {ready}/{nodes} Ready · pod {running}/{pods} Running",
-            en: "{ready} of {nodes} nodes Ready · {running} of {pods} pods Running",
+            en: "{ready} of {nodes} node(s) Ready · {running} of {pods} pod(s) Running",
         },
         ControlPlane { tr: "Kontrol düzlemi", en: "Control plane" },
         Nodes { tr: "Düğümler", en: "Nodes" },
