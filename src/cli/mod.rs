@@ -6,8 +6,9 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `command` `args` `options` | the commands and options, argument parsing, the parsed options |
-//! | `commands` | one module for each command |
+//! | `commands` | one file for each command: its definition, its arguments and its `run` |
+//! | `command` `options` | the clap tree and its builders; the options that commands share |
+//! | `args` | finds the language, the command and the global options |
 //! | `exercises` | `prova learn` |
 //! | `tui` | `prova dashboard` |
 //! | `output` | stdout, stderr and files |
@@ -40,8 +41,8 @@ use std::process::ExitCode;
 use crate::tell::{expectations, number_format, object_state, observed_values};
 use crate::texts::Lang;
 
+use args::Words;
 use exit::Exit;
-use options::{Command, Words};
 use output::console::Screen;
 
 /// Where bugs are reported.
@@ -58,7 +59,7 @@ pub fn main() -> ExitCode {
 }
 
 fn begin(words: &[String], lang: Lang) -> Exit {
-    let Words { command, look, course } = match args::read(words, lang) {
+    let Words { verb, matches, look, course } = match args::read(words, lang) {
         Ok(read) => read,
         Err(exit) => return exit,
     };
@@ -68,21 +69,6 @@ fn begin(words: &[String], lang: Lang) -> Exit {
     {
         return exit;
     }
-    let exit = match command {
-        Command::Run(wishes) => commands::run::run(&wishes, &mut screen),
-        Command::Replay(wishes) => commands::replay::replay(&wishes, &mut screen),
-        Command::Sweep(wishes) => commands::sweep::sweep(&wishes, &mut screen),
-        Command::Compare(wishes) => commands::compare::compare(&wishes, &mut screen),
-        Command::Explain(wishes) => commands::explain::explain(&wishes, &mut screen),
-        Command::Dashboard(wishes) => tui::dashboard::dashboard(&wishes, &mut screen),
-        Command::Frame(wishes) => commands::frame::frame(&wishes, &mut screen),
-        Command::New(wishes) => commands::new::new(&wishes, &mut screen),
-        Command::Learn(wishes) => exercises::learn::learn(&wishes, &mut screen),
-        Command::Quiz(wishes) => commands::quiz::quiz(&wishes, &mut screen),
-        Command::Check(wishes) => commands::check::check(&wishes, &mut screen),
-        Command::Settings(wishes) => commands::settings::settings(&wishes, &mut screen),
-        Command::Book(wishes) => commands::book::book(&wishes, &mut screen),
-        Command::Verb(verb, matches) => (verb.run)(&matches, &mut screen),
-    };
+    let exit = (verb.run)(&matches, &mut screen);
     screen.finish(exit)
 }

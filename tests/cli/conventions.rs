@@ -54,6 +54,19 @@ fn only_the_turkish_help_names_turkish_aliases() {
 }
 
 #[test]
+fn only_turkish_completions_offer_turkish_values() {
+    let place = folder("conventions");
+    for shell in ["bash", "zsh", "fish"] {
+        let script = out(&english(&format!("completions {shell}"), &place));
+        assert_has(&script, &["always", "svg"]);
+        for word in ["otomatik", "kapali", "metin", "denetle", "calistir", "tohum"] {
+            assert!(!script.contains(word), "{shell}: {word}");
+        }
+        assert_has(&out(&prova(&["completions", shell], &place)), &["otomatik", "metin"]);
+    }
+}
+
+#[test]
 fn the_list_has_every_title_in_the_language_of_the_reader() {
     let place = folder("conventions");
     let entries = |output: Output| {

@@ -2,19 +2,51 @@
 
 use std::path::Path;
 
+use clap::{Arg, ArgMatches};
+
 use crate::book::coverage::{ROWS, carried};
 use crate::book::sources::{Findings, Shelf};
 use crate::texts::Key as _;
+use crate::texts::Lang;
 use crate::texts::book::BookTalk;
 
+use super::Verb;
+use crate::cli::command::{choices, sub};
 use crate::cli::exit::Exit;
 use crate::cli::number_format;
-use crate::cli::options::BookArgs;
+use crate::cli::options;
 use crate::cli::output::console::{Paint, Screen};
+
+pub(super) const VERB: Verb = Verb { name: "book", alias: "kitap", define, run };
+
+/// The arguments of `book`.
+struct BookArgs {
+    task: Task,
+    /// Where `serve` listens.
+    port: u16,
+}
+
+fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
+    let task = Arg::new("task").value_name("check|build|serve").help(BookTalk::Task.text(lang));
+    let tasks = choices(lang, &["check", "build", "serve"], &["denetle", "kur", "sun"]);
+    let port = Arg::new("port").long("port").value_name("N");
+    sub(lang, names, BookTalk::Help, "check|build|serve")
+        .arg(task.value_parser(tasks).hide_possible_values(true))
+        .arg(port.value_parser(clap::value_parser!(u16)).help(BookTalk::Port.text(lang)))
+}
+
+fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+    let task = match options::text(matches, "task").as_deref() {
+        Some("build" | "kur") => Task::Build,
+        Some("serve" | "sun") => Task::Serve,
+        _ => Task::Check,
+    };
+    book(&BookArgs { task, port: matches.get_one::<u16>("port").copied().unwrap_or(3000) }, screen)
+}
 
 /// What is to be done with the book.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::cli) enum Task {
+enum Task {
     /// Prove every claim, check every name.
     Check,
     /// And build the pages.
@@ -28,7 +60,7 @@ pub(in crate::cli) enum Task {
 const OUT: &str = "target/book";
 
 /// Carries out `prova book`.
-pub(in crate::cli) fn book(wishes: &BookArgs, screen: &mut Screen) -> Exit {
+fn book(wishes: &BookArgs, screen: &mut Screen) -> Exit {
     let root = Path::new(".");
     if !root.join("book/src/SUMMARY.md").exists() {
         screen.complain(BookTalk::NoBook.text(screen.lang));

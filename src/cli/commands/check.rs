@@ -1,17 +1,44 @@
 //! `prova check`: loads and validates files without running them.
 
+use clap::ArgMatches;
 use serde_json::json;
 
 use crate::texts::Key as _;
-use crate::texts::cli::Talk;
+use crate::texts::Lang;
+use crate::texts::cli::{Help, Talk};
 
+use super::Verb;
+use crate::cli::command::{flag, positional, sub};
 use crate::cli::exit::Exit;
-use crate::cli::options::CheckArgs;
+use crate::cli::options;
 use crate::cli::output::console::Screen;
 use crate::cli::prepare::{Prepared, load_given};
 
+pub(super) const VERB: Verb = Verb { name: "check", alias: "denetle", define, run };
+
+/// The arguments of `check`.
+struct CheckArgs {
+    files: Vec<String>,
+    json: bool,
+}
+
+fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
+    sub(lang, names, Help::Check, "DOSYA…")
+        .arg(
+            positional(lang, "files", "DOSYA", Help::Files)
+                .num_args(1..)
+                .required_unless_present("kustomize"),
+        )
+        .arg(options::kustomize_arg(lang))
+        .arg(flag(lang, "json", None, Help::Json))
+}
+
+fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+    check(&CheckArgs { files: options::files(matches), json: matches.get_flag("json") }, screen)
+}
+
 /// Checks what a person named: scenarios one by one, manifests together.
-pub(in crate::cli) fn check(wishes: &CheckArgs, screen: &mut Screen) -> Exit {
+fn check(wishes: &CheckArgs, screen: &mut Screen) -> Exit {
     let is_scenario = |name: &&String| name.ends_with(".ron");
     let scenarios: Vec<Vec<String>> =
         wishes.files.iter().filter(is_scenario).map(|name| vec![name.clone()]).collect();

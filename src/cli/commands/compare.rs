@@ -2,22 +2,53 @@
 
 use std::sync::Arc;
 
+use clap::ArgMatches;
 use serde_json::{Value, json};
 
 use crate::kernel::{OrderedSet, Span};
 use crate::lab::{OperatingCost, Run, Verdict};
+use crate::scenario::Overrides;
 use crate::scenario::Plan;
 use crate::scenario::plan::PlannedStep;
 use crate::tell::verdict as words;
 use crate::texts::Key as _;
 use crate::texts::Lang;
+use crate::texts::cli::Help;
 use crate::texts::verdict::{Compares, Results};
 
+use super::Verb;
+use crate::cli::command::{flag, positional, sub};
 use crate::cli::exit::Exit;
-use crate::cli::options::CompareArgs;
+use crate::cli::options;
 use crate::cli::output::console::{Paint, Screen};
 use crate::cli::prepare::{Prepared, begin, load_given};
 use crate::cli::{number_format, output::report};
+
+pub(super) const VERB: Verb = Verb { name: "compare", alias: "karsilastir", define, run };
+
+/// The arguments of `compare`.
+struct CompareArgs {
+    /// Exactly two.
+    files: Vec<String>,
+    overrides: Overrides,
+    json: bool,
+}
+
+fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
+    sub(lang, names, Help::Compare, "DOSYA DOSYA")
+        .arg(positional(lang, "files", "DOSYA", Help::Files).num_args(2).required(true))
+        .args(options::override_args(lang))
+        .arg(flag(lang, "json", None, Help::Json))
+}
+
+fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+    let args = CompareArgs {
+        files: options::texts(matches, "files"),
+        overrides: options::overrides(matches),
+        json: matches.get_flag("json"),
+    };
+    compare(&args, screen)
+}
 
 /// A scenario that has been played to its end.
 struct Side {
@@ -29,7 +60,7 @@ struct Side {
 }
 
 /// Plays both and shows what each took.
-pub(in crate::cli) fn compare(wishes: &CompareArgs, screen: &mut Screen) -> Exit {
+fn compare(wishes: &CompareArgs, screen: &mut Screen) -> Exit {
     let mut sides = Vec::new();
     for file in &wishes.files {
         match side(file, wishes, screen) {

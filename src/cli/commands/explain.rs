@@ -1,6 +1,7 @@
 //! `prova explain`: shows an object's state at a given time and its causal chain, the value of an
 //! etcd key, permissions, the audit log, or the path of a request.
 
+use clap::ArgMatches;
 use serde_json::{Value, json};
 
 use crate::api::Kind;
@@ -9,30 +10,66 @@ use crate::api::Resource as _;
 use crate::kernel::SimTime;
 use crate::lab::Run;
 use crate::observe::{Observation, Reason, explain_held, tell};
+use crate::scenario::Overrides;
 use crate::scenario::suggest::nearest;
 use crate::scenario::values::{Duration, ObjectRef};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Talk;
+use crate::texts::cli::{Help, Talk};
 use crate::texts::diagnostics;
 use crate::texts::verdict::Explains;
 
+use super::Verb;
+use crate::cli::command::{flag, option, positional, sub};
 use crate::cli::commands::audit::Audit;
 use crate::cli::commands::etcd;
 use crate::cli::commands::network::Network;
 use crate::cli::commands::who_can::WhoCan;
 use crate::cli::exit::Exit;
-use crate::cli::options::ExplainArgs;
+use crate::cli::options;
 use crate::cli::output::console::{Paint, Screen};
 use crate::cli::playback::play;
 use crate::cli::prepare::{begin, load_given};
 use crate::cli::{number_format, object_state, output::report};
 
+pub(super) const VERB: Verb = Verb { name: "explain", alias: "acikla", define, run };
+
+/// The arguments of `explain`.
+struct ExplainArgs {
+    /// A file or a diagnostic code.
+    what: String,
+    object: Option<String>,
+    /// The time, as written.
+    at: Option<String>,
+    overrides: Overrides,
+    json: bool,
+}
+
+fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
+    sub(lang, names, Help::Explain, "DOSYA --at 2m NESNE | P0201")
+        .arg(positional(lang, "what", "DOSYA", Help::ExplainWhat).required(true))
+        .arg(positional(lang, "object", "NESNE", Help::ExplainObject))
+        .arg(option(lang, ("at", "an"), "2m30s", Help::At))
+        .args(options::override_args(lang))
+        .arg(flag(lang, "json", None, Help::Json))
+}
+
+fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+    let args = ExplainArgs {
+        what: options::text(matches, "what").unwrap_or_default(),
+        object: options::text(matches, "object"),
+        at: options::text(matches, "at"),
+        overrides: options::overrides(matches),
+        json: matches.get_flag("json"),
+    };
+    explain(&args, screen)
+}
+
 /// Columns of the labels.
 const LABEL: usize = 14;
 
 /// Explains a code or an object.
-pub(in crate::cli) fn explain(wishes: &ExplainArgs, screen: &mut Screen) -> Exit {
+fn explain(wishes: &ExplainArgs, screen: &mut Screen) -> Exit {
     if is_code(&wishes.what) && wishes.object.is_none() {
         return page(&wishes.what, screen);
     }

@@ -1,24 +1,26 @@
 //! One module for each command, and the questions of `prova explain`.
 
 pub(super) mod audit;
-pub(super) mod book;
+mod book;
 pub(super) mod bugs;
-pub(super) mod check;
-pub(super) mod compare;
+mod check;
+mod compare;
 mod completions;
+pub(super) mod dashboard;
 pub(super) mod etcd;
-pub(super) mod explain;
-pub(super) mod frame;
+mod explain;
+mod frame;
 mod help;
+pub(super) mod learn;
 mod list;
 mod man;
 pub(super) mod network;
 pub(super) mod new;
-pub(super) mod quiz;
-pub(super) mod replay;
+mod quiz;
+mod replay;
 pub(super) mod run;
-pub(super) mod settings;
-pub(super) mod sweep;
+mod settings;
+mod sweep;
 mod version;
 pub(super) mod who_can;
 
@@ -29,9 +31,27 @@ use crate::texts::Lang;
 use crate::cli::exit::Exit;
 use crate::cli::output::console::Screen;
 
-/// The commands that one file defines, parses and runs, in the order of the help.
-pub(super) const VERBS: &[Verb] =
-    &[list::VERB, completions::VERB, man::VERB, version::VERB, help::VERB];
+/// All commands, in the order of the help.
+pub(super) const VERBS: &[Verb] = &[
+    run::VERB,
+    replay::VERB,
+    sweep::VERB,
+    compare::VERB,
+    explain::VERB,
+    dashboard::VERB,
+    frame::VERB,
+    new::VERB,
+    learn::VERB,
+    quiz::VERB,
+    check::VERB,
+    settings::VERB,
+    book::VERB,
+    list::VERB,
+    completions::VERB,
+    man::VERB,
+    version::VERB,
+    help::VERB,
+];
 
 /// A command. The parser, the help, the man page and the completions all come from it.
 #[derive(Debug)]

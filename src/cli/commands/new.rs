@@ -4,6 +4,8 @@
 use std::io::ErrorKind;
 use std::path::Path;
 
+use clap::ArgMatches;
+
 use crate::course::assets;
 use crate::kernel::OrderedMap;
 use crate::scenario::generate::written;
@@ -13,21 +15,57 @@ use crate::scenario::plan::ClusterPlan;
 use crate::scenario::{Overrides, template};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Talk;
+use crate::texts::cli::{Help, Talk};
 use crate::texts::output::Output;
 
+use super::Verb;
+use crate::cli::command::{flag, option, positional, sub};
 use crate::cli::exercises::workspace::trouble;
 use crate::cli::exit::Exit;
-use crate::cli::options::NewArgs;
+use crate::cli::options;
 use crate::cli::output::atomic;
 use crate::cli::output::console::Screen;
 use crate::cli::prepare::load_given;
 use crate::cli::sources::{not_found, short};
 use crate::cli::tui::session::{self, SESSION};
 
+pub(super) const VERB: Verb = Verb { name: "new", alias: "yeni", define, run };
+
+/// The arguments of `new`.
+struct NewArgs {
+    /// The file to write.
+    file: String,
+    /// Copy this built-in scenario.
+    from: Option<String>,
+    /// Copy the last session.
+    from_session: bool,
+    /// Convert this cluster dump.
+    from_cluster: Option<String>,
+}
+
+fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
+    sub(lang, names, Help::New, "DOSYA")
+        .arg(positional(lang, "file", "DOSYA", Help::NewFile).required(true))
+        .arg(
+            option(lang, ("from", "senaryodan"), "node-failure", Help::FromScenario)
+                .conflicts_with_all(["from-session", "from-cluster"]),
+        )
+        .arg(flag(lang, "from-session", Some("oturumdan"), Help::FromSession))
+        .arg(
+            option(lang, ("from-cluster", "kumeden"), "DOSYA", Help::FromCluster)
+                .conflicts_with("from-session"),
+        )
+}
+
 /// Writes a scenario; a file that is there is never written over.
-pub(in crate::cli) fn new(wishes: &NewArgs, screen: &mut Screen) -> Exit {
-    create(wishes, screen).err().unwrap_or(Exit::Fine)
+fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+    let args = NewArgs {
+        file: options::text(matches, "file").unwrap_or_default(),
+        from: options::text(matches, "from"),
+        from_session: matches.get_flag("from-session"),
+        from_cluster: options::text(matches, "from-cluster"),
+    };
+    create(&args, screen).err().unwrap_or(Exit::Fine)
 }
 
 fn create(wishes: &NewArgs, screen: &mut Screen) -> Result<(), Exit> {

@@ -5,21 +5,35 @@
 
 use std::io::{BufRead as _, IsTerminal as _};
 
+use clap::ArgMatches;
+
 use crate::course::quiz::{Quiz, QuizKind, of_chapter, spoken};
 use crate::course::{assets, chapter, deserialize};
 use crate::scenario::suggest::nearest;
 use crate::texts::Key as _;
-use crate::texts::cli::Talk;
+use crate::texts::Lang;
+use crate::texts::cli::{Help, Talk};
 use crate::texts::course::Course;
 use crate::texts::{decimal, fold};
 
+use super::Verb;
+use crate::cli::command::{positional, sub};
 use crate::cli::exit::Exit;
-use crate::cli::options::QuizArgs;
 use crate::cli::output::console::{Paint, Screen};
 
-/// Does what the command line wants.
-pub(in crate::cli) fn quiz(wishes: &QuizArgs, screen: &mut Screen) -> Exit {
-    let Some(named) = wishes.chapter.as_deref() else {
+pub(super) const VERB: Verb = Verb { name: "quiz", alias: "sinama", define, run };
+
+fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
+    sub(lang, names, Help::Quiz, "[BÖLÜM]").arg(positional(
+        lang,
+        "chapter",
+        "BÖLÜM",
+        Help::QuizChapter,
+    ))
+}
+
+fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+    let Some(named) = matches.get_one::<String>("chapter").map(String::as_str) else {
         list(screen);
         return Exit::Fine;
     };

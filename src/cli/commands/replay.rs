@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use clap::ArgMatches;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -11,20 +12,42 @@ use crate::lab::{Checkpoint, Difference, Run, first_difference};
 use crate::observe::{FactId, Observation, TRACE_SCHEMA, trace_lines};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Talk;
+use crate::texts::cli::{Help, Talk};
 use crate::texts::compatibility::Compatibility;
 use crate::texts::verdict::Replays;
 
+use super::Verb;
+use crate::cli::command::{flag, positional, sub};
 use crate::cli::engine_version::Build;
 use crate::cli::exit::Exit;
 use crate::cli::number_format;
-use crate::cli::options::ReplayArgs;
+use crate::cli::options;
 use crate::cli::output::console::{Paint, Screen};
 use crate::cli::output::io_errors::reason;
 use crate::cli::output::recording::Recording;
 use crate::cli::playback::{Reader, play};
 use crate::cli::prepare::{begin, load_named};
 use crate::cli::sources::Shelf;
+
+pub(super) const VERB: Verb = Verb { name: "replay", alias: "oynat", define, run };
+
+/// The arguments of `replay`.
+struct ReplayArgs {
+    /// The recording.
+    file: String,
+    json: bool,
+}
+
+fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
+    sub(lang, names, Help::Replay, "DOSYA")
+        .arg(positional(lang, "file", "DOSYA", Help::Recording).required(true))
+        .arg(flag(lang, "json", None, Help::Json))
+}
+
+fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+    let file = options::text(matches, "file").unwrap_or_default();
+    replay(&ReplayArgs { file, json: matches.get_flag("json") }, screen)
+}
 
 /// Reads along: compares every event and keeps every digest.
 struct Comparer {
@@ -55,7 +78,7 @@ impl Reader for Comparer {
 }
 
 /// Plays again and compares.
-pub(in crate::cli) fn replay(wishes: &ReplayArgs, screen: &mut Screen) -> Exit {
+fn replay(wishes: &ReplayArgs, screen: &mut Screen) -> Exit {
     let lang = screen.lang;
     let recording = match read(&wishes.file, lang) {
         Ok(recording) => recording,

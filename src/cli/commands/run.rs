@@ -8,14 +8,21 @@
 use std::io::{ErrorKind, Write as _};
 use std::time::Instant;
 
+use clap::{Arg, ArgMatches};
+
 use crate::kernel::SimTime;
 use crate::kernel::Span;
 use crate::lab::Run;
+use crate::scenario::Overrides;
 use crate::texts::Key as _;
-use crate::texts::cli::Talk;
+use crate::texts::Lang;
+use crate::texts::cli::{Help, Talk};
+use crate::texts::commands::Commands;
 
+use super::Verb;
+use crate::cli::command::{flag, option, place, positional, sub};
 use crate::cli::exit::Exit;
-use crate::cli::options::RunArgs;
+use crate::cli::options;
 use crate::cli::output::console::Screen;
 use crate::cli::output::io_errors::reason;
 use crate::cli::output::narrate::Narrator;
@@ -26,8 +33,47 @@ use crate::cli::{
     number_format, output::destination, output::junit, output::report, output::verdict,
 };
 
-/// Plays, tells, judges.
-pub(in crate::cli) fn run(wishes: &RunArgs, screen: &mut Screen) -> Exit {
+pub(super) const VERB: Verb = Verb { name: "run", alias: "calistir", define, run };
+
+/// The arguments of `run`.
+#[derive(Debug)]
+pub(in crate::cli) struct RunArgs {
+    pub(in crate::cli) files: Vec<String>,
+    overrides: Overrides,
+    /// Where to write the trace.
+    pub(in crate::cli) trace: Option<String>,
+    /// Where to write the recording.
+    pub(in crate::cli) record: Option<String>,
+    /// Where to write the JUnit report.
+    junit: Option<String>,
+    json: bool,
+}
+
+fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
+    let junit = Arg::new("junit").long("junit").value_name(place(lang, "DOSYA"));
+    sub(lang, names, Help::Run, "DOSYA…")
+        .arg(positional(lang, "files", "DOSYA", Help::Files).num_args(1..))
+        .arg(options::kustomize_arg(lang))
+        .args(options::override_args(lang))
+        .arg(option(lang, ("trace", "iz"), "DOSYA", Help::Trace))
+        .arg(option(lang, ("record", "kayit"), "DOSYA", Help::Record))
+        .arg(junit.help(Commands::Junit.text(lang)))
+        .arg(flag(lang, "json", None, Help::Json))
+}
+
+fn parse(matches: &ArgMatches) -> RunArgs {
+    RunArgs {
+        files: options::files_or_default(matches),
+        overrides: options::overrides(matches),
+        trace: options::text(matches, "trace"),
+        record: options::text(matches, "record"),
+        junit: options::text(matches, "junit"),
+        json: options::is_set(matches, "json"),
+    }
+}
+
+fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+    let wishes = &parse(matches);
     let ended = match &wishes.junit {
         Some(name) => with_junit(name, wishes, screen),
         None => load(wishes, screen)
@@ -141,4 +187,37 @@ fn unwritable(path: &str, why: &std::io::Error, screen: &mut Screen) -> Exit {
     let text = Talk::FileUnwritable.fill(screen.lang, &args);
     screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
     Exit::Files
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cli::args::read;
+
+    fn parsed(line: &str) -> RunArgs {
+        let words: Vec<String> = line.split(' ').map(str::to_owned).collect();
+        let read = read(&words, Lang::Tr).expect(line);
+        assert_eq!(read.verb.name, "run");
+        parse(&read.matches)
+    }
+
+    #[test]
+    fn turkish_and_english_words_mean_the_same() {
+        let english = parsed("prova run a.ron --seed 7 --until 3m --set x=1 --plain");
+        let turkish = parsed("prova calistir a.ron --tohum 7 --bitis 3m --ayar x=1 --duz");
+        assert_eq!(format!("{english:?}"), format!("{turkish:?}"));
+        assert_eq!(english.overrides.seed, Some(7));
+    }
+
+    #[test]
+    fn folders_for_kustomize_are_files_of_their_own() {
+        let args = parsed("prova run a.yaml -k shop/prod --create-namespace");
+        assert_eq!(args.files, ["a.yaml", "kustomize://shop/prod"]);
+        assert!(args.overrides.namespaces);
+    }
+
+    #[test]
+    fn no_command_plays_the_default_scenario() {
+        assert_eq!(parsed("prova --plain").files, ["node-failure"]);
+    }
 }

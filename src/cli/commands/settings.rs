@@ -1,20 +1,43 @@
 //! `prova settings`: lists the simulated settings, and the real ones that are not simulated.
 
+use clap::ArgMatches;
 use serde_json::{Value, json};
 
 use crate::scenario::settings::catalog::{self, RealName};
 use crate::scenario::settings::{Setting, SettingError, find};
-use crate::texts::cli::Talk;
+use crate::texts::cli::{Help, Talk};
 use crate::texts::diagnostics::settings::Origin;
 use crate::texts::settings::Listing;
 use crate::texts::{Key as _, Lang};
 
+use super::Verb;
+use crate::cli::command::{flag, positional, sub};
 use crate::cli::exit::Exit;
-use crate::cli::options::SettingsArgs;
+use crate::cli::options;
 use crate::cli::output::console::{Paint, Screen};
 
+pub(super) const VERB: Verb = Verb { name: "settings", alias: "ayarlar", define, run };
+
+/// The arguments of `settings`.
+struct SettingsArgs {
+    /// Part of a name.
+    filter: Option<String>,
+    json: bool,
+}
+
+fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
+    sub(lang, names, Listing::About, "[SÜZGEÇ]")
+        .arg(positional(lang, "filter", "SÜZGEÇ", Listing::Filter))
+        .arg(flag(lang, "json", None, Help::Json))
+}
+
+fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+    let filter = options::text(matches, "filter");
+    settings(&SettingsArgs { filter, json: matches.get_flag("json") }, screen)
+}
+
 /// Lists what matches the filter. Without a filter, only JSON has the many names that are not simulated.
-pub(in crate::cli) fn settings(wishes: &SettingsArgs, screen: &mut Screen) -> Exit {
+fn settings(wishes: &SettingsArgs, screen: &mut Screen) -> Exit {
     let filter = wishes.filter.as_deref().unwrap_or_default();
     let simulated = catalog::simulated(filter);
     let with_others = wishes.json || wishes.filter.is_some();

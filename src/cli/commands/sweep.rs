@@ -1,29 +1,98 @@
 //! `prova sweep`: runs many seeds and reports the distribution of the results.
 
+mod export;
+
 use std::io::IsTerminal as _;
 use std::mem::discriminant;
 use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use clap::ArgMatches;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
-use serde_json::{Value, json};
 
 use crate::kernel::SimTime;
 use crate::lab::{
     Assumption, Distribution, MEASURES, Measure, Options, Report, Run, Sample, Status, Sweep,
     measure, quantiles, shrink,
 };
+use crate::scenario::Overrides;
 use crate::scenario::suggest::nearest;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Talk;
+use crate::texts::cli::{Help, Talk};
 use crate::texts::verdict::{Results, Sweeps, Verdict};
 
+use super::Verb;
+use crate::cli::command::{flag, many, number, option, positional, sub};
 use crate::cli::exit::Exit;
-use crate::cli::options::{Form, SweepArgs};
+use crate::cli::options;
 use crate::cli::output::console::{Paint, Screen};
 use crate::cli::prepare::{Prepared, again, load_given};
 use crate::cli::{expectations, number_format, output::report, output::verdict, panics};
+
+pub(super) const VERB: Verb = Verb { name: "sweep", alias: "tara", define, run };
+
+/// The arguments of `sweep`.
+struct SweepArgs {
+    files: Vec<String>,
+    overrides: Overrides,
+    /// `1..1000`, as written.
+    seeds: String,
+    /// The names of the measures.
+    measures: Vec<String>,
+    /// None means all cores.
+    threads: Option<usize>,
+    /// Find the fewest steps of the first failure.
+    shrink: bool,
+    form: Form,
+}
+
+/// The output format.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Form {
+    Text,
+    Json,
+    Csv,
+}
+
+fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
+    let measures: Vec<&str> = MEASURES.iter().map(|measure| measure.name).collect();
+    sub(lang, names, Help::Sweep, "DOSYA")
+        .after_help(Help::Measures.fill(lang, &[("names", measures.join(", "))]))
+        .arg(
+            positional(lang, "files", "DOSYA", Help::Files)
+                .num_args(1..)
+                .required_unless_present("kustomize"),
+        )
+        .arg(option(lang, ("seeds", "tohumlar"), "1..1000", Help::Seeds))
+        .arg(many(lang, ("measure", "olcu"), "AD", Help::Measure))
+        .arg(options::kustomize_arg(lang))
+        .args(options::override_args(lang))
+        .arg(number(lang, ("threads", "iplik"), Help::Threads))
+        .arg(flag(lang, "json", None, Help::Json))
+        .arg(flag(lang, "shrink", Some("kucult"), Help::Shrink).conflicts_with("csv"))
+        .arg(flag(lang, "csv", None, Help::Csv).conflicts_with("json"))
+}
+
+fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+    let form = if matches.get_flag("csv") {
+        Form::Csv
+    } else if matches.get_flag("json") {
+        Form::Json
+    } else {
+        Form::Text
+    };
+    let args = SweepArgs {
+        files: options::files(matches),
+        overrides: options::overrides(matches),
+        seeds: options::text(matches, "seeds").unwrap_or_else(|| "1..20".to_owned()),
+        measures: options::texts(matches, "measure"),
+        threads: options::integer(matches, "threads").and_then(|count| usize::try_from(count).ok()),
+        shrink: matches.get_flag("shrink"),
+        form,
+    };
+    sweep(&args, screen)
+}
 
 /// Most seeds of one sweep.
 const SEEDS_MAX: u64 = crate::scenario::limits::SEEDS;
@@ -33,7 +102,7 @@ const SHOWN_MAX: usize = 12;
 const USUAL: &[&str] = &["recovery-time", "requests-lost", "leaderless-time", "write-gap"];
 
 /// Plays every seed and shows the distributions.
-pub(in crate::cli) fn sweep(wishes: &SweepArgs, screen: &mut Screen) -> Exit {
+fn sweep(wishes: &SweepArgs, screen: &mut Screen) -> Exit {
     let lang = screen.lang;
     let asked =
         seeds(&wishes.seeds, lang).and_then(|seeds| Ok((seeds, measures(&wishes.measures, lang)?)));
@@ -80,9 +149,9 @@ pub(in crate::cli) fn sweep(wishes: &SweepArgs, screen: &mut Screen) -> Exit {
         }
         Form::Json => {
             let told = (&result, shrunk, objected.as_ref());
-            screen.line(&to_json(&staged, told, &measures, lang).to_string());
+            screen.line(&export::to_json(&staged, told, &measures, lang).to_string());
         }
-        Form::Csv => to_csv(&result, &measures, screen),
+        Form::Csv => export::to_csv(&result, &measures, screen),
     }
     let verdicts = result.samples.iter().map(|sample| &sample.verdict);
     let worst = verdicts.max_by_key(|verdict| (verdict.found_a_bug(), verdict.status));
@@ -357,82 +426,6 @@ fn about(measure: &Measure, lang: Lang) -> String {
         _ => return measure.about.to_owned(),
     };
     key.text(lang).to_owned()
-}
-
-/// All seeds, the steps that the first failure needs, and the run that was [`objected`] to.
-type Found<'a> = (&'a Sweep, Option<(&'a Sample, &'a [usize])>, Option<&'a (Run, Report)>);
-
-/// One object for one measure, a list of them for several.
-fn to_json(
-    staged: &Prepared,
-    (result, shrunk, objected): Found<'_>,
-    measures: &[&Measure],
-    lang: Lang,
-) -> Value {
-    let shrunk = shrunk.map(|(sample, kept)| {
-        let steps = kept.iter().map(|number| written(staged, *number));
-        json!({"seed": sample.seed, "steps": steps.collect::<Vec<_>>()})
-    });
-    let failed: Vec<Value> = result
-        .failed()
-        .map(|sample| {
-            let broken = sample.broken.iter().filter_map(|number| staged.plan.expect.get(*number));
-            let broken: Vec<String> = broken.map(|one| expectations::title(&one.value, lang)).collect();
-            json!({"seed": sample.seed, "broken": broken, "down": sample.down, "violations": sample.violations})
-        })
-        .collect();
-    let assumes = result.samples.iter().any(|sample| sample.assumes_dns);
-    let assumed = assumes.then(|| Verdict::DnsAssumed.text(lang));
-    let one = |(place, measure): (usize, &&Measure)| {
-        let values = result.values(place);
-        let mut one = json!({
-            "schema": "prova.sweep/1",
-            "measure": measure.name, "unit": measure.unit, "n": values.len(),
-            "quantiles": quantiles(&values).map(|shape| shape_json(&shape)),
-            "samples": values,
-            "seeds": result.samples.len(),
-            "status": result.status().word(),
-            "failed": failed,
-            "inconclusive": inconclusive(result),
-            "assumptions": assumptions(result, lang),
-            "remarks": assumed.as_slice(),
-        });
-        if let Some((run, end)) = objected {
-            one["objected"] = report::to_json(staged, run, end, lang);
-        }
-        if let Some(shrunk) = &shrunk {
-            one["shrunk"] = shrunk.clone();
-        }
-        one
-    };
-    let mut all: Vec<Value> = measures.iter().enumerate().map(one).collect();
-    if all.len() == 1 { all.remove(0) } else { Value::Array(all) }
-}
-
-fn shape_json(shape: &Distribution) -> Value {
-    json!({
-        "min": shape.min, "p10": shape.p10, "p25": shape.p25, "median": shape.median,
-        "p75": shape.p75, "p90": shape.p90, "p99": shape.p99, "max": shape.max, "mean": shape.mean,
-    })
-}
-
-/// One line per value, and one for a seed without values.
-fn to_csv(result: &Sweep, measures: &[&Measure], screen: &mut Screen) {
-    screen.line("seed,measure,unit,value,expectations_broken,digest");
-    for sample in &result.samples {
-        for (place, measure) in measures.iter().enumerate() {
-            for value in sample.values.get(place).into_iter().flatten() {
-                screen.line(&format!(
-                    "{},{},{},{value},{},{}",
-                    sample.seed,
-                    measure.name,
-                    measure.unit,
-                    sample.broken.len(),
-                    sample.digest
-                ));
-            }
-        }
-    }
 }
 
 #[cfg(test)]

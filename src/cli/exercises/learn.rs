@@ -20,8 +20,8 @@ use crate::texts::course::Course;
 use crate::texts::dashboard::task::Task;
 use crate::texts::learn::Learn;
 
+use crate::cli::commands::learn::LearnArgs;
 use crate::cli::exit::Exit;
-use crate::cli::options::LearnArgs;
 use crate::cli::output::console::{Paint, Screen};
 use crate::cli::sources::Shelf;
 use crate::cli::{

@@ -15,9 +15,9 @@ use crate::texts::cli::Talk;
 use crate::texts::commands::Commands;
 use crate::texts::output::Output;
 
+use crate::cli::commands::run::RunArgs;
 use crate::cli::exercises::workspace::trouble;
 use crate::cli::exit::Exit;
-use crate::cli::options::RunArgs;
 use crate::cli::output::atomic;
 use crate::cli::output::console::Screen;
 use crate::cli::output::junit;

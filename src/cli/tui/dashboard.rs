@@ -1,4 +1,4 @@
-//! `prova dashboard`, and `prova` alone on a terminal: the dashboard and its loop.
+//! The event loop of the dashboard on a terminal.
 //!
 //! Real time, the terminal and files live here; the dashboard gets keys and spans of time, and says
 //! what shall be written. A frame is drawn only when something changed, at most thirty times a
@@ -25,11 +25,11 @@ use crate::scenario::generate::written;
 use crate::texts::Key as _;
 use crate::texts::cli::Talk;
 
+use crate::cli::commands::dashboard::DashboardArgs;
 use crate::cli::exercises::editor::edit;
 use crate::cli::exercises::watch::Watch;
 use crate::cli::exercises::workspace;
 use crate::cli::exit::Exit;
-use crate::cli::options::DashboardArgs;
 use crate::cli::output::console::{Colour, Screen, no_colour};
 use crate::cli::output::io_errors::reason;
 use crate::cli::prepare::{Prepared, load_given};

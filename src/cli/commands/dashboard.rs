@@ -1,0 +1,58 @@
+//! `prova dashboard`, and `prova` alone on a terminal: opens the dashboard, which `tui` runs.
+
+use clap::ArgMatches;
+
+use crate::scenario::Overrides;
+use crate::texts::Lang;
+use crate::texts::cli::Help;
+
+use super::Verb;
+use crate::cli::command::{positional, sub};
+use crate::cli::exit::Exit;
+use crate::cli::options;
+use crate::cli::output::console::Screen;
+use crate::cli::tui;
+
+pub(super) const VERB: Verb = Verb { name: "dashboard", alias: "pano", define, run };
+
+/// The arguments of `dashboard`, which `frame` and `learn` share.
+pub(in crate::cli) struct DashboardArgs {
+    /// None opens the list of lessons.
+    pub(in crate::cli) files: Vec<String>,
+    pub(in crate::cli) overrides: Overrides,
+    /// The time to begin at, as written.
+    pub(in crate::cli) at: Option<String>,
+    pub(in crate::cli) theme: Option<String>,
+    pub(in crate::cli) ascii: bool,
+    pub(in crate::cli) mouse: bool,
+    /// The chapter to show beside the run.
+    pub(in crate::cli) lesson: Option<String>,
+    /// Columns and rows, where there is no terminal to ask.
+    pub(in crate::cli) size: Option<(u16, u16)>,
+}
+
+fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
+    sub(lang, names, Help::Dashboard, "[DOSYA…]")
+        .arg(positional(lang, "files", "DOSYA", Help::DashboardFiles).num_args(1..))
+        .arg(options::kustomize_arg(lang))
+        .args(options::override_args(lang))
+        .args(options::display_args(lang))
+        .arg(options::mouse_arg(lang))
+}
+
+pub(super) fn parse(matches: &ArgMatches) -> DashboardArgs {
+    DashboardArgs {
+        files: options::files(matches),
+        overrides: options::overrides(matches),
+        at: options::text(matches, "at"),
+        theme: options::text(matches, "theme"),
+        ascii: options::is_set(matches, "ascii"),
+        mouse: !matches!(options::text(matches, "mouse").as_deref(), Some("off" | "kapali")),
+        lesson: options::text(matches, "lesson"),
+        size: None,
+    }
+}
+
+fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+    tui::dashboard::dashboard(&parse(matches), screen)
+}
