@@ -56,7 +56,7 @@ mod tests {
 
     #[test]
     fn each_decoder_is_as_strict_as_it_says() {
-        let decoders: [fn(&str) -> Option<Vec<u8>>; 3] = [decode, decode_wrapped, decode_lenient];
+        let decoders = [decode, decode_wrapped, decode_lenient];
         for (text, plain, accepted) in [
             ("YR==", "a", [true, true, true]),
             ("YW\r\nJj\n", "abc", [false, true, true]),
