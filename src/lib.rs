@@ -47,11 +47,6 @@ pub use prova_run::{
     metrics, proxy, runtime, scheduler, tell, texts, traffic, wire,
 };
 
-/// Compiles and runs the examples of the manual.
-#[cfg(doctest)]
-#[doc = include_str!("../book/manual/library.md")]
-struct LibraryPage;
-
 /// The former name of [`kubectl`].
 #[doc(hidden)]
 pub mod operator {

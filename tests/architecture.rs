@@ -180,7 +180,7 @@ fn every_module_is_listed_and_says_what_it_imports() {
         modules.remove(source.module.as_str());
     }
     for (module, uses) in used {
-        if ["lib", "main", "aliases"].contains(&module) {
+        if ["lib", "main", "aliases", "unit-tests"].contains(&module) {
             continue;
         }
         let Some(layer) = layer_of(module) else {

@@ -20,6 +20,7 @@ mod judged;
 mod manual;
 #[cfg(target_os = "linux")]
 mod output;
+mod packaging;
 
 /// Two pods of one Deployment, ready within seconds.
 const MANIFEST: &str = r#"

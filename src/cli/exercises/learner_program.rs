@@ -23,8 +23,9 @@ use crate::cli::output::console::{Screen, whisper};
 
 /// How long a program may think.
 const PATIENCE: Duration = Duration::from_secs(10);
-/// The crate that programs are written with, as it travels with Prova.
-const KIT: [&str; 2] = ["Cargo.toml", "src/lib.rs"];
+/// The crate that programs are written with, as it travels with Prova: each file's embedded name
+/// and its name in the learner's folder.
+const KIT: [(&str, &str); 2] = [("Cargo.toml.in", "Cargo.toml"), ("src/lib.rs", "src/lib.rs")];
 
 /// Compiles the learner's program, lets it take part in the exercise's run, and writes what it did
 /// where the learner's scenario is looked for.
@@ -90,8 +91,8 @@ pub(in crate::cli) fn reset(exercise: &Exercise) -> Result<Option<String>, works
 fn lay_out(exercise: &Exercise) -> Result<(), workspace::Trouble> {
     let write =
         |name: &str, text: &str| workspace::put(name, text).map_err(workspace::trouble(name));
-    for file in KIT {
-        let text = assets::text(&format!("scenarios/kit/{file}")).unwrap_or_default();
+    for (embedded, file) in KIT {
+        let text = assets::text(&format!("scenarios/kit/{embedded}")).unwrap_or_default();
         let name = format!("{}/kit/{file}", assets::DESK);
         // Written anew only where it is another: its time tells cargo whether to compile it again.
         if std::fs::read_to_string(&name).ok().as_deref() != Some(text) {

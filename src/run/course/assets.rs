@@ -4,14 +4,12 @@
 
 use std::sync::OnceLock;
 
-use include_dir::{Dir, File, include_dir};
+use include_dir::{Dir, File};
+use prova_book::{CHAPTERS, QUIZZES};
+use prova_scenarios::SCENARIOS;
 
 use crate::kernel::OrderedMap;
 use crate::scenario::source::{ReadError, Sources};
-
-static CHAPTERS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/../../book/src");
-static QUIZZES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/../../book/quizzes");
-static SCENARIOS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/../../scenarios");
 
 /// Where the learner's copies lie, seen from the folder in which `prova learn` runs.
 pub const DESK: &str = "alistirmalar";

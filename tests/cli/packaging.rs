@@ -1,0 +1,144 @@
+//! The packages and the profiles, checked on the manifests.
+
+use std::path::{Path, PathBuf};
+
+use toml::{Table, Value};
+
+const LICENCES: [&str; 2] = ["LICENSE-APACHE", "LICENSE-MIT"];
+
+fn root() -> PathBuf {
+    PathBuf::from(env!("CARGO_MANIFEST_DIR"))
+}
+
+fn read(file: &Path) -> String {
+    std::fs::read_to_string(file).unwrap_or_else(|why| panic!("{}: {why}", file.display()))
+}
+
+fn manifest(folder: &Path) -> Table {
+    read(&folder.join("Cargo.toml")).parse().unwrap()
+}
+
+/// The folder and the `[package]` table of every package that can be published.
+fn publishable() -> Vec<(PathBuf, Value)> {
+    let workspace = &manifest(&root())["workspace"];
+    let members = workspace["members"].as_array().unwrap().iter();
+    // A path dependency is a member even where it is not listed.
+    let dependencies = workspace["dependencies"].as_table().unwrap().values();
+    let paths = members.chain(dependencies.filter_map(|one| one.get("path")));
+    let mut folders: Vec<PathBuf> = paths.map(|it| root().join(it.as_str().unwrap())).collect();
+    folders.push(root());
+    folders.sort();
+    folders.dedup();
+    let all = folders.into_iter().map(|it| (it.clone(), manifest(&it)["package"].clone()));
+    let found: Vec<_> = all.filter(|(_, it)| it.get("publish") != Some(&false.into())).collect();
+    assert!(found.len() > 1, "the workspace has lost its members");
+    found
+}
+
+/// The Rust files of a package, without those of the packages inside it.
+fn rust_files(folder: &Path) -> Vec<PathBuf> {
+    let paths = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    let files = paths.flat_map(|path| match (path.is_dir(), path.join("Cargo.toml").exists()) {
+        (true, true) => Vec::new(),
+        (true, false) => rust_files(&path),
+        (false, _) => vec![path],
+    });
+    files.filter(|file| file.extension().is_some_and(|it| it == "rs")).collect()
+}
+
+/// A profile as cargo sees it: with all that it inherits, overrides of packages included.
+fn profile(profiles: &Value, name: &str) -> Table {
+    fn merge(base: &mut Table, own: &Table) {
+        for (key, value) in own {
+            match (base.get_mut(key), value) {
+                (Some(Value::Table(inner)), Value::Table(own)) => merge(inner, own),
+                _ => drop(base.insert(key.clone(), value.clone())),
+            }
+        }
+    }
+    let own = profiles[name].as_table().unwrap();
+    let parent = own.get("inherits").and_then(Value::as_str);
+    let mut all = parent.map_or_else(Table::new, |parent| profile(profiles, parent));
+    merge(&mut all, own);
+    all
+}
+
+#[test]
+fn every_publishable_package_has_the_licences_and_its_metadata() {
+    for (folder, package) in publishable() {
+        let name = &package["name"];
+        for licence in LICENCES {
+            let copy = folder.join(licence);
+            let remedy = format!("cp LICENSE-* {}", folder.display());
+            // A checkout on Windows turns a link into a file that holds the link's target.
+            assert!(copy.is_file() && !copy.is_symlink(), "{name} lacks {licence}: {remedy}");
+            assert!(read(&copy) == read(&root().join(licence)), "{licence} differs: {remedy}");
+        }
+        for key in ["version", "edition", "rust-version", "license"] {
+            let is_inherited = package.get(key).and_then(|it| it.get("workspace")).is_some();
+            assert!(is_inherited, "{name} lacks `{key}.workspace = true`");
+        }
+        assert!(package.get("description").is_some(), "{name} lacks a description");
+    }
+}
+
+#[test]
+fn a_package_embeds_only_its_own_files() {
+    let mut count = 0;
+    for (folder, package) in publishable() {
+        let sources = if folder == root() { folder.join("src") } else { folder.clone() };
+        let folder = folder.canonicalize().unwrap();
+        for file in rust_files(&sources) {
+            let text = read(&file);
+            let macros = ["include_str!(", "include_bytes!(", "include_dir!("];
+            let calls = macros.iter().flat_map(|name| text.split(name).skip(1));
+            for name in calls.filter_map(|it| it.trim_start().strip_prefix('"')?.split('"').next())
+            {
+                let embedded = match name.strip_prefix("$CARGO_MANIFEST_DIR") {
+                    Some(rest) => folder.join(rest.trim_start_matches('/')),
+                    None => file.with_file_name(name),
+                };
+                let embedded = embedded.canonicalize().unwrap();
+                let owner = embedded.ancestors().find(|it| it.join("Cargo.toml").exists());
+                assert_eq!(owner, Some(folder.as_path()), "{} embeds {name}", file.display());
+                let listed = |it: &Value| {
+                    embedded.starts_with(folder.join(it.as_str().unwrap().trim_start_matches('/')))
+                };
+                let include = package.get("include").and_then(Value::as_array);
+                assert!(include.is_none_or(|it| it.iter().any(listed)), "`include` lacks {name}");
+                count += 1;
+            }
+        }
+    }
+    assert!(count > 0, "no embedded file was found");
+}
+
+/// To a program that is installed from a registry, our other packages are dependencies like any
+/// other, and `"*"` would leave them unoptimised.
+#[test]
+fn the_release_profile_names_the_level_of_every_package() {
+    let release = profile(&manifest(&root())["profile"], "release");
+    for (_, package) in publishable() {
+        let name = package["name"].as_str().unwrap();
+        let level = release["package"].get(name).and_then(|it| it.get("opt-level"));
+        assert!(level.is_some(), "[profile.release.package.{name}] lacks `opt-level`");
+    }
+}
+
+#[test]
+fn archives_and_benchmarks_leave_no_package_below_full_optimisation() {
+    let wanted: Table = "opt-level = 3\ncodegen-units = 1\nlto = 'fat'\ndebug = false\n\
+        debug-assertions = false\noverflow-checks = false\nincremental = false"
+        .parse()
+        .unwrap();
+    for name in ["dist", "bench"] {
+        let profile = profile(&manifest(&root())["profile"], name);
+        for (key, value) in &wanted {
+            assert_eq!(profile.get(key), Some(value), "`{key}` of {name}");
+            for (package, own) in profile["package"].as_table().unwrap() {
+                let remedy = format!("set `{package}.{key} = {value}` in [profile.dist.package]");
+                assert!(own.get(key).is_none_or(|own| own == value), "{name}: {remedy}");
+            }
+        }
+    }
+}
