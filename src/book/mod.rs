@@ -20,7 +20,7 @@
 //! | `quiz_html` | interactive quiz questions |
 //! | `postprocess` `minify` | headings and language markup for screen readers; minification |
 //! | `page` | expands directives to HTML with a text fallback |
-//! | `sources` | the book's source directory, read once |
+//! | `sources` `embedded` | the book's source directory, read once; the built-in book, for use outside a checkout |
 //! | `search` | the index for Turkish search |
 //! | `build` `serve` | the mdBook build; a localhost server (feature `book`) |
 //!
@@ -38,6 +38,7 @@ pub mod claim;
 pub mod coverage;
 pub mod directive;
 pub mod drawing;
+pub(crate) mod embedded;
 pub mod hardcoded_numbers;
 mod lane_state;
 pub mod measurements;

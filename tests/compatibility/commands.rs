@@ -84,6 +84,10 @@ fn differences(group: &str, folder: &Folder, aliases: &Aliases) -> Vec<String> {
                 folder.replace(name, old, new);
                 Vec::new()
             }
+            ["write", name, text] => {
+                folder.write(name, text);
+                Vec::new()
+            }
             _ => panic!("not understood: {line}"),
         };
         all.extend(wrong.iter().map(|text| format!("prova {command}: {text}")));

@@ -1,12 +1,14 @@
-//! `prova book`: checks, builds and serves the book in the project's directory.
+//! `prova book`: checks, builds and serves the book of a checkout, or else the built-in one.
 
 use std::path::Path;
 
 use crate::book::coverage::{ROWS, carried};
+use crate::book::embedded::Unpacked;
 use crate::book::sources::{Findings, Shelf};
 use crate::texts::Key as _;
 use crate::texts::book::BookTalk;
 
+use crate::cli::exercises::workspace::trouble;
 use crate::cli::exit::Exit;
 use crate::cli::number_format;
 use crate::cli::options::BookArgs;
@@ -29,18 +31,32 @@ const OUT: &str = "target/book";
 
 /// Carries out `prova book`.
 pub(in crate::cli) fn book(wishes: &BookArgs, screen: &mut Screen) -> Exit {
-    let root = Path::new(".");
-    if !root.join("book/src/SUMMARY.md").exists() {
-        screen.complain(BookTalk::NoBook.text(screen.lang));
-        return Exit::Files;
-    }
     #[cfg(feature = "book")]
-    if wishes.task != Task::Check && !is_replaceable(&root.join(OUT)) {
+    if wishes.task != Task::Check && !is_replaceable(Path::new(OUT)) {
         use crate::texts::{cli::Talk, output::Output};
         let text = Output::NoBook.fill(screen.lang, &[("folder", OUT)]);
         screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
         return Exit::Files;
     }
+    // The unpacked book is gone by the time of serving, which only a signal ends.
+    match (check_and_build(wishes.task, screen), wishes.task) {
+        (Exit::Fine, Task::Serve) => serve(wishes.port, screen),
+        (exit, _) => exit,
+    }
+}
+
+fn check_and_build(task: Task, screen: &mut Screen) -> Exit {
+    let unpacked = if Path::new("book/src/SUMMARY.md").exists() {
+        None
+    } else {
+        screen.talk(BookTalk::NoBook.text(screen.lang));
+        let parent = std::env::temp_dir();
+        match Unpacked::inside(&parent) {
+            Ok(unpacked) => Some(unpacked),
+            Err(why) => return trouble(&parent.display().to_string())(why).told(screen),
+        }
+    };
+    let root = unpacked.as_ref().map_or(Path::new("."), Unpacked::root);
     let mut shelf = Shelf::read(root);
     shelf.play();
     let found = shelf.check();
@@ -48,13 +64,9 @@ pub(in crate::cli) fn book(wishes: &BookArgs, screen: &mut Screen) -> Exit {
     if !found.faults.is_empty() || !found.uncovered.is_empty() {
         return Exit::Failed;
     }
-    match wishes.task {
+    match task {
         Task::Check => Exit::Fine,
-        Task::Build => build(root, &shelf, screen),
-        Task::Serve => {
-            let built = build(root, &shelf, screen);
-            if built == Exit::Fine { serve(wishes.port, screen) } else { built }
-        }
+        Task::Build | Task::Serve => build(root, &shelf, screen),
     }
 }
 
@@ -103,7 +115,7 @@ fn build(root: &Path, shelf: &Shelf, screen: &mut Screen) -> Exit {
     use crate::cli::output::atomic;
 
     // mdBook wants a place that does not depend on where the book stands.
-    let out = std::path::absolute(root.join(OUT)).unwrap_or_else(|_| OUT.into());
+    let out = std::path::absolute(OUT).unwrap_or_else(|_| OUT.into());
     let out = atomic::resolved(&out);
     // mdBook empties its folder first, so a failed build would cost the former book.
     let (new, old) = (atomic::temporary_name(&out), atomic::temporary_name(&out));
@@ -114,7 +126,7 @@ fn build(root: &Path, shelf: &Shelf, screen: &mut Screen) -> Exit {
         built
     });
     if let Err(why) = built {
-        return crate::cli::exercises::workspace::trouble(OUT)(why).told(screen);
+        return trouble(OUT)(why).told(screen);
     }
     screen.line(&BookTalk::Built.fill(screen.lang, &[("folder", OUT)]));
     Exit::Fine

@@ -4,8 +4,8 @@ crate::texts! {
     /// The talk of the book's maker.
     pub enum BookTalk {
         NoBook {
-            tr: "burada kitap yok: komutu projenin klasöründe çalıştırın (book/src/SUMMARY.md aranıyor)",
-            en: "there is no book here: run this in the project's folder (looking for book/src/SUMMARY.md)",
+            tr: "bu klasörde book/src/SUMMARY.md yok; programla birlikte gelen kitap kullanılıyor",
+            en: "there is no book/src/SUMMARY.md here; using the built-in book",
         },
         Checked {
             tr: "{chapters} bölüm okundu, {claims} iddia kanıtlandı, {faults} hata bulundu",

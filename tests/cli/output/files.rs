@@ -157,6 +157,12 @@ fn a_dashboard_that_could_not_keep_its_session_says_so() {
     assert!(err(&ends(6, typed, &here)).contains("the session is not kept"));
 }
 
+#[test]
+fn outside_a_checkout_the_built_in_book_needs_a_temporary_folder() {
+    let said = err(&ends(6, "TMPDIR=no-such-folder prova book check", &place("built-in-book")));
+    assert!(said.contains("using the built-in book") && said.contains("no-such-folder"), "{said}");
+}
+
 #[cfg(feature = "book")]
 #[test]
 fn the_book_replaces_only_a_book() {

@@ -1,0 +1,116 @@
+//! The book that is embedded in the program, unpacked for use outside a checkout.
+//!
+//! mdBook reads its sources and its theme from disk only.
+
+use std::fs::{self, DirBuilder};
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+
+/// A temporary folder that is laid out like a checkout; it is removed when dropped.
+#[derive(Debug)]
+pub(crate) struct Unpacked(PathBuf);
+
+impl Unpacked {
+    /// Unpacks the book and its scenarios into a new folder inside `parent`.
+    ///
+    /// Errors: the system's reason.
+    pub(crate) fn inside(parent: &Path) -> io::Result<Unpacked> {
+        let unpacked = Unpacked(new_folder(parent)?);
+        let root = unpacked.root();
+        for (name, files) in [
+            ("scenarios", &prova_scenarios::SCENARIOS),
+            ("book/src", &prova_book::CHAPTERS),
+            ("book/quizzes", &prova_book::QUIZZES),
+            ("book/stages", &prova_book::STAGES),
+            ("book/theme", &prova_book::THEME),
+        ] {
+            fs::create_dir_all(root.join(name))?;
+            files.extract(root.join(name))?;
+        }
+        fs::write(root.join("book/corrections.ron"), prova_book::CORRECTIONS)?;
+        fs::write(root.join("book/rows.ron"), prova_book::ROWS)?;
+        Ok(unpacked)
+    }
+
+    /// The folder that holds `book` and `scenarios`.
+    pub(crate) fn root(&self) -> &Path {
+        &self.0
+    }
+}
+
+impl Drop for Unpacked {
+    fn drop(&mut self) {
+        let _ = fs::remove_dir_all(&self.0);
+    }
+}
+
+/// Creates a folder that did not exist before: other users may write to `parent` too.
+fn new_folder(parent: &Path) -> io::Result<PathBuf> {
+    let builder = &mut DirBuilder::new();
+    #[cfg(unix)]
+    std::os::unix::fs::DirBuilderExt::mode(builder, 0o700);
+    let mut number = 0_u64;
+    loop {
+        let folder = parent.join(format!("prova-book-{}-{number}", std::process::id()));
+        match builder.create(&folder) {
+            Err(why) if why.kind() == ErrorKind::AlreadyExists => number += 1,
+            created => return created.map(|()| folder),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use super::*;
+
+    /// What lies in `book` and is no source of the pages.
+    const NO_SOURCES: [&str; 8] = [
+        "Cargo.toml",
+        "LICENSE-APACHE",
+        "LICENSE-MIT",
+        "README.md",
+        "lib.rs",
+        "manual",
+        "own-course",
+        "pictures",
+    ];
+
+    fn sources(root: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
+        let (mut found, mut open) =
+            (BTreeMap::new(), vec![root.join("book"), root.join("scenarios")]);
+        while let Some(path) = open.pop() {
+            if NO_SOURCES.iter().any(|name| path == root.join("book").join(name)) {
+                continue;
+            }
+            if path.is_dir() {
+                open.extend(fs::read_dir(&path).unwrap().map(|entry| entry.unwrap().path()));
+            } else {
+                found.insert(path.strip_prefix(root).unwrap().to_owned(), fs::read(&path).unwrap());
+            }
+        }
+        found
+    }
+
+    #[test]
+    fn the_unpacked_book_has_every_source_of_the_checkout() {
+        let unpacked = Unpacked::inside(&std::env::temp_dir()).unwrap();
+        let embedded = sources(unpacked.root());
+        let checkout = sources(Path::new(env!("CARGO_MANIFEST_DIR")));
+        assert!(checkout.contains_key(Path::new("book/src/SUMMARY.md")));
+        for (name, bytes) in &checkout {
+            // Cargo does not notice a new file in an embedded folder.
+            let remedy = "touch book/lib.rs scenarios/lib.rs";
+            assert!(embedded.get(name) == Some(bytes), "{name:?} is not embedded; try: {remedy}");
+        }
+    }
+
+    #[test]
+    fn each_copy_has_its_own_folder_and_removes_it() {
+        let [one, other] = [(); 2].map(|()| Unpacked::inside(&std::env::temp_dir()).unwrap());
+        assert_ne!(one.root(), other.root());
+        let folder = Unpacked::inside(one.root()).unwrap().root().to_owned();
+        assert!(!folder.exists() && one.root().join("book/rows.ron").is_file());
+    }
+}
