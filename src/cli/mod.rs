@@ -15,6 +15,7 @@
 //! | `prepare` `playback` | loading a plan and beginning its run; playing it for readers |
 //! | `engine_version` `later_formats` | recordings and stored files of other versions |
 //! | `exit` `panics` | the exit codes; the panic hook |
+//! | `windows` | wildcards, consoles and commands on Windows |
 //!
 //! Layer: 7
 //! Imports: kernel, book, api, wire, scenario, observe, lab, tell, course, texts, dashboard
@@ -34,6 +35,7 @@ mod prepare;
 mod sources;
 mod text_file;
 mod tui;
+mod windows;
 
 use std::process::ExitCode;
 
@@ -54,7 +56,7 @@ pub fn main() -> ExitCode {
     let lang = args::language(&words);
     panics::install_hook(lang);
     tui::signals::survive_file_size_limit();
-    begin(&words, lang).into()
+    windows::with_usual_stack(|| begin(&words, lang)).into()
 }
 
 fn begin(words: &[String], lang: Lang) -> Exit {

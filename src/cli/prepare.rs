@@ -49,6 +49,7 @@ pub(super) fn load_given(
     json: bool,
     screen: &mut Screen,
 ) -> Result<Prepared, Exit> {
+    let given = &super::windows::input_files(given);
     let mut shelf = Shelf::new(screen.lang);
     let names = match shelf.resolve(given, screen.lang) {
         Ok(names) => names,

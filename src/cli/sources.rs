@@ -15,6 +15,7 @@ use std::process::Command;
 use crate::course::assets;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::encoding::{Decoded, decode};
+use crate::scenario::file_names::portable;
 use crate::scenario::load::{KUSTOMIZED, is_like_a_scenario, is_manifest};
 use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::suggest::nearest;
@@ -280,7 +281,7 @@ fn folder(name: &str, lang: Lang) -> Result<Vec<String>, Unusable> {
 fn inside(folder: &str) -> std::io::Result<Vec<String>> {
     let entries = std::fs::read_dir(folder)?;
     let mut paths: Vec<String> =
-        entries.filter_map(|entry| Some(entry.ok()?.path().to_str()?.to_owned())).collect();
+        entries.filter_map(|entry| Some(portable(entry.ok()?.path().to_str()?))).collect();
     paths.sort_unstable();
     Ok(paths)
 }

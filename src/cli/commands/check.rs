@@ -12,11 +12,11 @@ use crate::cli::prepare::{Prepared, load_given};
 
 /// Checks what a person named: scenarios one by one, manifests together.
 pub(in crate::cli) fn check(wishes: &CheckArgs, screen: &mut Screen) -> Exit {
+    let given = crate::cli::windows::input_files(&wishes.files);
     let is_scenario = |name: &&String| name.ends_with(".ron");
     let scenarios: Vec<Vec<String>> =
-        wishes.files.iter().filter(is_scenario).map(|name| vec![name.clone()]).collect();
-    let rest: Vec<String> =
-        wishes.files.iter().filter(|name| !is_scenario(name)).cloned().collect();
+        given.iter().filter(is_scenario).map(|name| vec![name.clone()]).collect();
+    let rest: Vec<String> = given.iter().filter(|name| !is_scenario(name)).cloned().collect();
     let mut worst = Exit::Fine;
     for files in scenarios.into_iter().chain((!rest.is_empty()).then_some(rest)) {
         match load_given(&files, &crate::scenario::Overrides::default(), wishes.json, screen) {

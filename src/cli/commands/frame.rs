@@ -11,7 +11,8 @@ use crate::cli::exercises::workspace::keys;
 use crate::cli::exit::Exit;
 use crate::cli::options::{FrameArgs, Picture};
 use crate::cli::output::console::{Colour, Screen};
-use crate::cli::tui::dashboard::{Depth, begin, depth};
+use crate::cli::tui::colour_depth::{Depth, depth};
+use crate::cli::tui::dashboard::begin;
 
 /// Draws one frame.
 pub(in crate::cli) fn frame(wishes: &FrameArgs, screen: &mut Screen) -> Exit {

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use crate::course::assets;
 use crate::kernel::OrderedMap;
+use crate::scenario::file_names::portable;
 use crate::scenario::generate::written;
 use crate::scenario::insert_entry::{moved, with_entry, with_field};
 use crate::scenario::load::{is_manifest, load};
@@ -31,7 +32,8 @@ pub(in crate::cli) fn new(wishes: &NewArgs, screen: &mut Screen) -> Exit {
 }
 
 fn create(wishes: &NewArgs, screen: &mut Screen) -> Result<(), Exit> {
-    let (lang, file) = (screen.lang, wishes.file.as_str());
+    let file = portable(&wishes.file);
+    let (lang, file) = (screen.lang, file.as_str());
     if let Some(why) = wrong_ending(file, lang) {
         return Err(refused(&why, Exit::Usage, screen));
     }

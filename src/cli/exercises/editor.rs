@@ -1,6 +1,6 @@
 //! Opens an exercise file in the learner's editor.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::dashboard::app::App;
@@ -11,6 +11,7 @@ use crate::texts::dashboard::task::Task;
 
 use crate::cli::output::io_errors::reason;
 use crate::cli::tui::terminal::Held;
+use crate::cli::windows;
 
 /// What a shell answers when it does not find a program, or may not start it.
 const NOT_STARTED: [(i32, Refusal); 2] = [(127, Refusal::NotFound), (126, Refusal::Denied)];
@@ -54,12 +55,17 @@ pub(in crate::cli) fn edit(app: &mut App, file: &str, held: &Held) -> std::io::R
 /// for git: `code --wait`, `'/opt/my editor' -n`.
 fn command(editor: &str, file: &str) -> Command {
     let (program, words) = if Path::new(editor).is_file() {
-        (editor, Vec::new())
+        (PathBuf::from(editor), Vec::new())
     } else if cfg!(unix) {
-        ("sh", vec!["-c".to_owned(), format!("{editor} \"$@\""), editor.to_owned()])
+        ("sh".into(), vec!["-c".to_owned(), format!("{editor} \"$@\""), editor.to_owned()])
     } else {
-        let mut words = editor.split_whitespace();
-        (words.next().unwrap_or_default(), words.map(str::to_owned).collect())
+        let mut words = windows::words(editor).into_iter();
+        let name = words.next().unwrap_or_default();
+        let [path, extensions] =
+            ["PATH", "PATHEXT"].map(|it| std::env::var_os(it).unwrap_or_default());
+        let folders: Vec<PathBuf> = std::env::split_paths(&path).collect();
+        let found = windows::program(&name, &folders, &extensions.to_string_lossy());
+        (found.unwrap_or_else(|| name.into()), words.collect())
     };
     let mut command = Command::new(program);
     command.args(words).arg(file);

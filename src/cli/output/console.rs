@@ -248,10 +248,12 @@ fn rendered(text: &str) -> String {
 }
 
 fn has_colour(look: OutputOptions, out: &impl IsTerminal) -> bool {
+    // Asked in any case: until then a console of Windows shows escape sequences as text.
+    let is_able = crate::cli::windows::has_colour_console() || !cfg!(windows);
     let wanted = match look.colour {
         Colour::Always => true,
         Colour::Never => false,
-        Colour::Auto => out.is_terminal() && !no_colour(),
+        Colour::Auto => is_able && out.is_terminal() && !no_colour(),
     };
     wanted && !look.plain
 }

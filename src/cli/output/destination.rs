@@ -5,7 +5,7 @@
 
 use std::fs::{self, File, Metadata, OpenOptions};
 use std::io::{self, BufReader, ErrorKind, IsTerminal as _, Read as _, Seek as _, Write};
-use std::path::{Path, PathBuf};
+use std::path::{Path, PathBuf, is_separator};
 
 use serde::Deserialize;
 
@@ -53,7 +53,7 @@ impl Destination {
         }
         let about = match fs::metadata(name) {
             Ok(about) => Some(about),
-            Err(why) if why.kind() == ErrorKind::NotFound && !name.ends_with('/') => None,
+            Err(why) if why.kind() == ErrorKind::NotFound && !name.ends_with(is_separator) => None,
             Err(why) => return Err(why),
         };
         if let Some(about) = about {

@@ -111,7 +111,7 @@ fn hints(error: &clap::Error, lang: Lang) -> Vec<String> {
     if let Some(word) = one(error, ContextKind::InvalidSubcommand)
         && (built_in_names().any(|name| name == word)
             || word.contains('.')
-            || word.contains('/')
+            || word.contains(std::path::is_separator)
             || std::path::Path::new(&word).exists())
     {
         hints.push(format!("  {}", Talk::RunFile.fill(lang, &[("word", word)])));

@@ -30,9 +30,10 @@ use crate::cli::exercises::watch::Watch;
 use crate::cli::exercises::workspace;
 use crate::cli::exit::Exit;
 use crate::cli::options::DashboardArgs;
-use crate::cli::output::console::{Colour, Screen, no_colour};
+use crate::cli::output::console::Screen;
 use crate::cli::output::io_errors::reason;
 use crate::cli::prepare::{Prepared, load_given};
+use crate::cli::tui::colour_depth::{Depth, depth};
 use crate::cli::tui::effects::{Host, Next};
 use crate::cli::tui::plain_dashboard;
 use crate::cli::tui::signals::Ending;
@@ -161,47 +162,6 @@ fn opened(staged: &Prepared, wishes: &DashboardArgs) -> Opened {
     let first = || staged.names.first().cloned().unwrap_or_default();
     let (name, text) = written.map_or_else(|| (first(), None), |it| (it.name, Some(it.text)));
     Opened { name, text, plan: staged.plan.clone(), lesson: wishes.lesson.clone() }
-}
-
-/// How many colours a terminal has.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::cli) enum Depth {
-    /// None, or none are wanted.
-    None,
-    /// Sixteen.
-    Basic,
-    /// The palette of 256.
-    Palette,
-    /// All.
-    True,
-}
-
-/// How many colours may be used.
-pub(in crate::cli) fn depth(screen: &Screen) -> Depth {
-    let known = |name: &str, words: &[&str]| {
-        let value = std::env::var_os(name).and_then(|value| value.into_string().ok());
-        value.is_some_and(|value| words.iter().any(|word| value.contains(word)))
-    };
-    match screen.look.colour {
-        Colour::Always => Depth::True,
-        Colour::Never => Depth::None,
-        Colour::Auto if no_colour() => Depth::None,
-        Colour::Auto => {
-            let all = known("COLORTERM", &["truecolor", "24bit"])
-                || known("TERM", &["direct", "kitty", "alacritty"])
-                || std::env::var_os("WT_SESSION").is_some();
-            match (
-                all,
-                known("TERM", &["256"]),
-                known("TERM", &["xterm", "linux", "ansi", "screen"]),
-            ) {
-                (true, ..) => Depth::True,
-                (false, true, _) => Depth::Palette,
-                (false, false, true) => Depth::Basic,
-                (false, false, false) => Depth::None,
-            }
-        }
-    }
 }
 
 /// The loop on a terminal.

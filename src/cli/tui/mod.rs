@@ -1,5 +1,6 @@
 //! `prova dashboard`: the event loop, the terminal, signals and sessions.
 
+pub(super) mod colour_depth;
 pub(super) mod dashboard;
 pub(super) mod effects;
 pub(super) mod plain_dashboard;

@@ -41,7 +41,9 @@ impl Held {
         enable_raw_mode()?;
         OURS.store(true, Ordering::SeqCst);
         let mut out: Stdout = stdout();
-        execute!(out, EnterAlternateScreen, EnableBracketedPaste, cursor::Hide)?;
+        execute!(out, EnterAlternateScreen, cursor::Hide)?;
+        // The legacy console of Windows has no such mode; pasted text arrives as keys there.
+        let _ = execute!(out, EnableBracketedPaste);
         if self.mouse {
             execute!(out, EnableMouseCapture)?;
         }
@@ -93,13 +95,9 @@ pub(in crate::cli) fn give_back() {
         return;
     }
     let mut out = stdout();
-    let _ = execute!(
-        out,
-        DisableMouseCapture,
-        DisableBracketedPaste,
-        LeaveAlternateScreen,
-        cursor::Show
-    );
+    // On its own: on Windows it fails where the mouse was never captured, and the rest must follow.
+    let _ = execute!(out, DisableMouseCapture);
+    let _ = execute!(out, DisableBracketedPaste, LeaveAlternateScreen, cursor::Show);
     let _ = disable_raw_mode();
     let _ = out.flush();
 }

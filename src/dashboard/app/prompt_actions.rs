@@ -5,6 +5,7 @@ use crate::dashboard::key_bindings::Command;
 use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Change, RunsBySeed, SeedLine, UserAction};
+use crate::scenario::file_names::portable;
 use crate::scenario::insert_entry::has_comment;
 use crate::scenario::settings;
 use crate::scenario::source::Sources;
@@ -160,7 +161,7 @@ impl App {
                 if !stage.is_changed() {
                     return Err(self.words().text(Say::NothingToSave));
                 }
-                if typed.split('/').any(|part| part == "..") {
+                if portable(typed).split('/').any(|part| part == "..") {
                     return Err(Say::NoFolderAbove.text(lang).to_owned());
                 }
                 let text = self.session(typed);

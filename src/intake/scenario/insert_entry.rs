@@ -6,6 +6,7 @@
 
 use super::diagnostic::Diagnostics;
 use super::file::Scenario;
+use super::file_names::{is_absolute, portable};
 use super::ron;
 use super::settings;
 use super::source::{Files, Span, join};
@@ -199,12 +200,12 @@ pub fn moved(text: &str, old: &str, new: &str) -> Option<String> {
     let mut places = Vec::new();
     manifests(&root, false, &mut places);
     places.sort_by_key(|(span, _)| std::cmp::Reverse(span.start));
+    let new = portable(new);
     let depth = new.split('/').filter(|part| !part.is_empty() && *part != ".").count();
-    let up =
-        if new.starts_with('/') { String::new() } else { "../".repeat(depth.saturating_sub(1)) };
+    let up = if is_absolute(&new) { String::new() } else { "../".repeat(depth.saturating_sub(1)) };
     places.into_iter().try_fold(text.to_owned(), |text, (span, mentioned)| {
         let seen = join(old, &mentioned);
-        let name = if seen.starts_with('/') { seen } else { format!("{up}{seen}") };
+        let name = if is_absolute(&seen) { seen } else { format!("{up}{seen}") };
         replaced(&text, span, &format!("{name:?}"))
     })
 }

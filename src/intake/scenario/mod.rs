@@ -22,6 +22,7 @@
 //! | `encoding` `lookalike` `limits` | bytes become text; characters that look like others; all limits on input |
 //! | `insert_entry` `remove_entry` | one more entry in a text, and one less |
 //! | `generate` | the text of a scenario that plays what the command line named |
+//! | `file_names` | file names of Windows |
 //! | `source` `diagnostic` `suggest` `render_diagnostics` | places, findings, did-you-mean, how they are shown |
 //!
 //! Imports: api, cluster, controllers, hosts, kernel, runtime, texts, wire
@@ -37,6 +38,8 @@ pub mod encoding;
 pub mod expect;
 pub mod faults;
 pub mod file;
+#[doc(hidden)]
+pub mod file_names;
 #[doc(hidden)]
 pub mod format;
 pub mod generate;

@@ -5,6 +5,8 @@
 
 use std::sync::Arc;
 
+use super::file_names::{is_absolute, portable};
+
 /// Where texts come from: a name goes in, its text comes out.
 ///
 /// The command line reads the disk, tests use a list, the web face asks the browser. Closures of
@@ -73,16 +75,19 @@ impl Sources for Texts {
 /// `join("scenarios/a.ron", "manifests/shop.yaml")` is `scenarios/manifests/shop.yaml`;
 /// an absolute name stays as it is; `..` steps are resolved.
 pub fn join(from: &str, mentioned: &str) -> String {
-    let absolute = mentioned.starts_with('/') || mentioned.contains("://");
+    let (from, mentioned) = (portable(from), portable(mentioned));
+    let absolute = is_absolute(&mentioned) || mentioned.contains("://");
     let folder = from.rsplit_once('/').map_or("", |(folder, _)| folder);
     if absolute || folder.is_empty() && !from.starts_with('/') {
-        return mentioned.to_owned();
+        return mentioned;
     }
+    let is_folder_name =
+        |part: &&str| !matches!(*part, "." | "..") && !is_absolute(&format!("{part}/"));
     let mut parts: Vec<&str> = folder.split('/').collect();
     for part in mentioned.split('/') {
         match part {
             "." | "" => {}
-            ".." if parts.last().is_some_and(|last| !last.is_empty() && *last != "..") => {
+            ".." if parts.last().is_some_and(is_folder_name) => {
                 parts.pop();
             }
             other => parts.push(other),

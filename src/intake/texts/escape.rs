@@ -60,9 +60,38 @@ pub fn restored_json(text: &str) -> String {
     out + rest
 }
 
+/// The word as the shells of this platform must read it.
+pub fn shell_word(word: &str) -> String {
+    if cfg!(windows) { windows_word(word) } else { posix_word(word) }
+}
+
+/// The word bare or in double quotes, which PowerShell, cmd and Git Bash read alike. Where they
+/// differ, it is written for PowerShell.
+fn windows_word(word: &str) -> String {
+    let bare = |letter: char| letter.is_alphanumeric() || "-_./=:+".contains(letter);
+    let hidden = |letter: char| letter.is_control() || is_unprintable(letter);
+    if word.chars().all(bare) && !word.is_empty() {
+        return word.to_owned();
+    }
+    let mut out = '"'.to_string();
+    for letter in word.chars() {
+        if hidden(letter) {
+            // Writing to a String cannot fail.
+            let _ = write!(out, "$([char]{})", u32::from(letter));
+            continue;
+        }
+        // PowerShell takes typographic quotes for quotes.
+        if "$`\"“”„".contains(letter) {
+            out.push('`');
+        }
+        out.push(letter);
+    }
+    out + "\""
+}
+
 /// The word as a POSIX shell must read it: bare, in single quotes, or as `$'…'` where it holds
 /// characters that cannot be shown.
-pub fn shell_word(word: &str) -> String {
+fn posix_word(word: &str) -> String {
     let bare = |letter: char| letter.is_alphanumeric() || "-_./=:,+".contains(letter);
     let hidden = |letter: char| letter.is_control() || is_unprintable(letter);
     if word.chars().all(bare) && !word.is_empty() {
@@ -83,4 +112,25 @@ pub fn shell_word(word: &str) -> String {
         }
     }
     out + "'"
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn words_for_windows_stand_in_double_quotes_and_expand_nothing() {
+        for (word, quoted) in [
+            ("C:/ödev/a.ron", "C:/ödev/a.ron"),
+            ("", r#""""#),
+            ("a b;c&d.ron", r#""a b;c&d.ron""#),
+            ("Ali'nin.ron", r#""Ali'nin.ron""#),
+            ("a=1,b=2", r#""a=1,b=2""#),
+            (r"a\b.ron", r#""a\b.ron""#),
+            ("$(x)`\"”", r#""`$(x)```"`”""#),
+            ("a\u{1b}b", r#""a$([char]27)b""#),
+        ] {
+            assert_eq!(windows_word(word), quoted);
+        }
+    }
 }
