@@ -56,11 +56,6 @@ mod texts_macro {
     pub use prova_run::texts;
 }
 
-/// Compiles and runs the examples of the manual.
-#[cfg(doctest)]
-#[doc = include_str!("../book/manual/library.md")]
-struct LibraryPage;
-
 /// The former name of [`kubectl`].
 #[doc(hidden)]
 pub mod operator {

@@ -20,7 +20,8 @@ use crate::cli::exercises::workspace::keys;
 use crate::cli::exit::Exit;
 use crate::cli::options;
 use crate::cli::output::console::{Colour, Screen};
-use crate::cli::tui::dashboard::{Depth, begin, depth};
+use crate::cli::tui::colour_depth::{Depth, depth};
+use crate::cli::tui::dashboard::begin;
 
 pub(super) const VERB: Verb = Verb { name: "frame", alias: "kare", define, run };
 

@@ -8,6 +8,7 @@ use clap::ArgMatches;
 
 use crate::course::assets;
 use crate::kernel::OrderedMap;
+use crate::scenario::file_names::portable;
 use crate::scenario::generate::written;
 use crate::scenario::insert_entry::{moved, with_entry, with_field};
 use crate::scenario::load::{is_manifest, load};
@@ -69,7 +70,8 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
 }
 
 fn create(wishes: &NewArgs, screen: &mut Screen) -> Result<(), Exit> {
-    let (lang, file) = (screen.lang, wishes.file.as_str());
+    let file = portable(&wishes.file);
+    let (lang, file) = (screen.lang, file.as_str());
     if let Some(why) = wrong_ending(file, lang) {
         return Err(refused(&why, Exit::Usage, screen));
     }
