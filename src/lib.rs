@@ -44,7 +44,7 @@ pub use prova_run::{api, kernel, lab, observe, raft, scenario};
 #[doc(hidden)]
 pub use prova_run::{
     apiserver, autoscaler, client, cluster, controllers, course, etcd, hosts, kubectl, kubelet,
-    metrics, proxy, runtime, scheduler, tell, texts, traffic, wire,
+    metrics, programs, proxy, runtime, scheduler, tell, texts, traffic, wire,
 };
 
 /// Compiles and runs the examples of the manual.

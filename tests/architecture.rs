@@ -15,6 +15,7 @@ const LAYERS: &[(&str, u32)] = &[
     ("raft", 0),
     ("texts", 0),
     ("api", 1),
+    ("programs", 1),
     ("wire", 1),
     ("client", 2),
     ("apiserver", 3),
@@ -42,7 +43,9 @@ const LAYERS: &[(&str, u32)] = &[
 
 /// Imports between neighbours of one layer that the architecture allows: (who, whom).
 const NEIGHBOURS: &[(&str, &str)] = &[
+    ("programs", "api"),
     ("wire", "api"),
+    ("wire", "programs"),
     // As upstream's, it asks the scheduler's own code where pods would fit.
     ("autoscaler", "scheduler"),
     ("tell", "lab"),
@@ -266,4 +269,68 @@ fn bans_are_lifted_only_where_it_is_allowed() {
         }
     }
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
+
+/// The names in `src/programs/catalog`, sorted, with their texts.
+fn catalog() -> BTreeMap<String, String> {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/programs/catalog");
+    let entry = |path: PathBuf| {
+        let name = path.file_name().unwrap().to_string_lossy().into_owned();
+        (name, std::fs::read_to_string(path).unwrap())
+    };
+    std::fs::read_dir(folder).unwrap().map(|file| entry(file.unwrap().path())).collect()
+}
+
+#[test]
+fn the_list_of_built_in_entries_equals_the_folder() {
+    let list = sources().into_iter().find(|source| source.path == "programs/built_in.rs").unwrap();
+    let names =
+        list.text.lines().filter_map(|line| line.trim().strip_prefix('"')?.strip_suffix('"'));
+    let mut listed: Vec<String> = names.map(|name| format!("{name}.ron")).collect();
+    listed.sort();
+    assert_eq!(listed, catalog().into_keys().collect::<Vec<_>>());
+}
+
+/// Files that simulate an add-on as a component, and so recognize its image.
+const ADD_ONS: &[&str] = &[
+    "cluster/kubeadm/objects.rs",
+    "controllers/prometheus_operator/stateful_set.rs",
+    "runtime/required_watches.rs",
+    "wire/gateway.rs",
+    "wire/ingress.rs",
+];
+
+/// Repositories whose names are also those of Kubernetes' own parts, or of a shell.
+const COMMON_WORDS: &[&str] = &["bash", "coredns", "etcd", "kubectl", "node", "pause"];
+
+#[test]
+fn the_engine_and_the_caveats_name_no_third_party_image() {
+    let entries = catalog();
+    let lists =
+        entries.values().filter_map(|text| text.split_once("repositories: [")?.1.split_once(']'));
+    let names = lists.flat_map(|(list, _)| list.split('"').skip(1).step_by(2));
+    let names: BTreeSet<&str> = names.filter(|name| !COMMON_WORDS.contains(name)).collect();
+    assert!(names.contains("postgres") && names.contains("prom/prometheus"));
+    let is_name = |letter: char| letter.is_ascii_alphanumeric() || "-_./".contains(letter);
+    let is_image = |word: &&str| {
+        let mut paths = word.match_indices('/').map(|(at, _)| &word[at + 1..]);
+        names.contains(word) || paths.any(|rest| names.contains(rest))
+    };
+    let mut wrong = Vec::new();
+    for Source { module, path, text } in sources() {
+        let is_engine = layer_of(&module).is_some_and(|layer| layer < 5)
+            && !["api", "programs", "texts"].contains(&module.as_str());
+        let is_exempt = path.contains("tests") || ADD_ONS.contains(&path.as_str());
+        if is_exempt || !is_engine && !path.starts_with("scenario/caveats") {
+            continue;
+        }
+        // Manifests in raw strings would end the test module early for `code_lines`.
+        let text = text.split("#[cfg(test)]\nmod tests {").next().unwrap();
+        for (number, line) in code_lines(text) {
+            let mut words =
+                line.split('"').skip(1).step_by(2).flat_map(|text| text.split(|c| !is_name(c)));
+            wrong.extend(words.find(is_image).map(|image| format!("src/{path}:{number}: {image}")));
+        }
+    }
+    assert!(wrong.is_empty(), "move these to src/programs:\n{}", wrong.join("\n"));
 }

@@ -95,7 +95,12 @@ pub(super) fn read(words: &[String], lang: Lang) -> Result<Words, Exit> {
         }
     };
     let course = text(own, "course").or_else(|| text(&matches, "course"));
-    Ok(Words { command, look: look(own), course: course.or_else(|| variable("PROVA_COURSE")) })
+    Ok(Words {
+        command,
+        look: look(own),
+        catalog: super::catalog::folders(&matches),
+        course: course.or_else(|| variable("PROVA_COURSE")),
+    })
 }
 
 /// Whether a person sits before it: then `prova` alone opens the dashboard.

@@ -152,7 +152,7 @@ pub(super) fn positional(
 }
 
 /// What every command understands.
-fn common(lang: Lang) -> [Arg; 7] {
+fn common(lang: Lang) -> [Arg; 8] {
     let colours = ["otomatik", "auto", "her-zaman", "always", "asla", "never"];
     [
         option(lang, ("lang", "dil"), "tr|en", Help::Lang)
@@ -162,6 +162,7 @@ fn common(lang: Lang) -> [Arg; 7] {
             .value_parser(colours)
             .hide_possible_values(true),
         option(lang, ("course", "kurs"), "KLASÖR", Help::Course),
+        super::catalog::option(lang),
         flag(lang, "quiet", Some("sessiz"), Help::Quiet).short('q'),
         flag(lang, "verbose", Some("ayrinti"), Help::Verbose).short('v'),
         flag(lang, "plain", Some("duz"), Help::Plain),

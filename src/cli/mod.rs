@@ -14,12 +14,14 @@
 //! | `sources` `text_file` | files, stdin, folders and the built-in scenarios; encodings |
 //! | `prepare` `playback` | loading a plan and beginning its run; playing it for readers |
 //! | `engine_version` `later_formats` | recordings and stored files of other versions |
+//! | `catalog` | the option `--catalog` |
 //! | `exit` `panics` | the exit codes; the panic hook |
 //!
 //! Layer: 7
 //! Imports: kernel, book, api, wire, scenario, observe, lab, tell, course, texts, dashboard
 
 mod args;
+mod catalog;
 mod command;
 mod commands;
 mod engine_version;
@@ -58,11 +60,12 @@ pub fn main() -> ExitCode {
 }
 
 fn begin(words: &[String], lang: Lang) -> Exit {
-    let Words { command, look, course } = match args::read(words, lang) {
+    let Words { command, look, course, catalog } = match args::read(words, lang) {
         Ok(read) => read,
         Err(exit) => return exit,
     };
     let mut screen = Screen::new(lang, look);
+    screen.catalog = catalog;
     if let Some(Err(exit)) =
         course.map(|folder| exercises::custom_course::open(&folder, &mut screen))
     {

@@ -10,6 +10,8 @@ use super::output::console::OutputOptions;
 /// What the command line wants.
 #[derive(Debug)]
 pub(super) struct Words {
+    /// The folders of `--catalog`.
+    pub(super) catalog: Vec<String>,
     /// What to do.
     pub(super) command: Command,
     /// How it shall look.

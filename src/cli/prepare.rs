@@ -20,6 +20,7 @@ use crate::texts::commands::Commands;
 use crate::texts::diagnostics::files as file_texts;
 use crate::texts::escape::shell_word as quoted;
 
+use super::catalog;
 use super::exit::Exit;
 use super::output::console::Screen;
 use super::output::destination::is_recording;
@@ -40,6 +41,13 @@ pub(super) struct Prepared {
     pub(super) remarks: Vec<String>,
 }
 
+impl Prepared {
+    /// The command that plays the same again.
+    pub(super) fn again(&self, seed: u64) -> String {
+        again(&self.names, &self.overrides, seed) + &catalog::options(&self.shelf.catalog)
+    }
+}
+
 /// Loads what a person named; findings are shown.
 ///
 /// Errors: the exit code, after the reason was shown.
@@ -50,7 +58,11 @@ pub(super) fn load_given(
     screen: &mut Screen,
 ) -> Result<Prepared, Exit> {
     let mut shelf = Shelf::new(screen.lang);
-    let names = match shelf.resolve(given, screen.lang) {
+    let resolved = catalog::files(&screen.catalog, screen.lang).and_then(|files| {
+        shelf.catalog = files;
+        shelf.resolve(given, screen.lang)
+    });
+    let names = match resolved {
         Ok(names) => names,
         Err(unusable) => {
             screen.complain(&format!("{}: {}", Talk::Error.text(screen.lang), unusable.0));

@@ -44,6 +44,8 @@ pub(super) struct Shelf {
     texts: OrderedMap<String, String>,
     /// Whether only those count.
     sealed: bool,
+    /// The names of the entries that `--catalog` adds.
+    pub(super) catalog: Vec<String>,
     lang: Lang,
     read: RefCell<OrderedMap<String, String>>,
     /// Texts without the secrets that stood in them.
@@ -170,6 +172,10 @@ impl Sources for Shelf {
         Ok(text)
     }
 
+    fn catalog_files(&self) -> Vec<String> {
+        self.catalog.clone()
+    }
+
     fn guessed_encoding(&self, name: &str) -> Option<&'static str> {
         self.guessed.borrow().get(name).copied()
     }
@@ -277,7 +283,7 @@ fn folder(name: &str, lang: Lang) -> Result<Vec<String>, Unusable> {
 /// The paths of what lies in a folder, sorted.
 ///
 /// Errors: the system's reason.
-fn inside(folder: &str) -> std::io::Result<Vec<String>> {
+pub(super) fn inside(folder: &str) -> std::io::Result<Vec<String>> {
     let entries = std::fs::read_dir(folder)?;
     let mut paths: Vec<String> =
         entries.filter_map(|entry| Some(entry.ok()?.path().to_str()?.to_owned())).collect();

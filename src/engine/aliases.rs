@@ -75,6 +75,8 @@ pub(crate) mod scheduler {
 }
 
 pub(crate) mod wire {
+    pub use crate::programs::aliases::{image_facts, image_options, image_user};
+    pub use crate::programs::reference as image_name;
     pub use crate::wire::credentials as login;
     pub use crate::wire::etcd_restore as restored;
     pub use crate::wire::observer_notes as note;
@@ -113,6 +115,7 @@ pub(crate) mod controllers_node_lifecycle {
 }
 
 pub(crate) mod runtime {
+    pub use crate::programs::aliases::{listens, shell};
     pub use crate::runtime::NodeUsage as Stock;
 }
 
@@ -126,11 +129,6 @@ pub(crate) mod controllers_reconcile {
 
 pub(crate) mod controllers_job_plan {
     pub use crate::controllers::job::plan::SyncPlan as Course;
-}
-
-pub(crate) mod runtime_shell {
-    pub use crate::runtime::shell::Behavior as Course;
-    pub use crate::runtime::shell::ServiceLookup as Sight;
 }
 
 pub(crate) mod wire_runtime {

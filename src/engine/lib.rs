@@ -23,3 +23,4 @@ pub mod wire;
 
 pub use prova_api as api;
 pub use prova_kernel as kernel;
+pub use prova_programs as programs;

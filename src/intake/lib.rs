@@ -10,5 +10,5 @@ pub mod texts;
 // The lower layers, so that every module has the same path wherever it is used.
 pub use prova_engine::{
     api, apiserver, autoscaler, client, cluster, controllers, etcd, hosts, kernel, kubectl,
-    kubelet, metrics, proxy, raft, runtime, scheduler, traffic, wire,
+    kubelet, metrics, programs, proxy, raft, runtime, scheduler, traffic, wire,
 };

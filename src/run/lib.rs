@@ -13,5 +13,5 @@ pub use prova_observe as observe;
 // The lower layers, so that every module has the same path wherever it is used.
 pub use prova_intake::{
     api, apiserver, autoscaler, client, cluster, controllers, etcd, hosts, kernel, kubectl,
-    kubelet, metrics, proxy, raft, runtime, scenario, scheduler, texts, traffic, wire,
+    kubelet, metrics, programs, proxy, raft, runtime, scenario, scheduler, texts, traffic, wire,
 };

@@ -10,6 +10,7 @@ use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
 
+mod catalog;
 mod control_plane;
 mod conventions;
 mod dashboard_command;

@@ -100,6 +100,8 @@ fn every_code_stands_in_a_golden_file() {
         .map(|entry| entry.code)
         .filter(|code| !golden.contains(&format!("[{code}]")) && !FILE_CODES.contains(code))
         .filter(|code| !INPUT_CODES.contains(code))
+        // `tests/cli/catalog.rs` shows those of catalogue entries, in both languages.
+        .filter(|code| !code.starts_with("P07"))
         .collect();
     assert!(missing.is_empty(), "no broken text shows {missing:?}");
 }

@@ -67,7 +67,8 @@ pub(in crate::cli) fn replay(wishes: &ReplayArgs, screen: &mut Screen) -> Exit {
     let header = &recording.header;
     let recorded = Build { version: header.version.clone(), engine: header.engine.clone() };
     let caveat = recorded.caveat(lang);
-    let shelf = Shelf::sealed(header.texts.clone());
+    let mut shelf = Shelf::sealed(header.texts.clone());
+    shelf.catalog.clone_from(&header.catalog);
     let loaded = load_named(header.files.clone(), &header.overrides(), shelf, wishes.json, screen);
     let mut run = match loaded.and_then(|staged| begin(&staged, screen)) {
         Ok(run) => run,

@@ -22,7 +22,7 @@ use crate::texts::verdict::{Results, Sweeps, Verdict};
 use crate::cli::exit::Exit;
 use crate::cli::options::{Form, SweepArgs};
 use crate::cli::output::console::{Paint, Screen};
-use crate::cli::prepare::{Prepared, again, load_given};
+use crate::cli::prepare::{Prepared, load_given};
 use crate::cli::{expectations, number_format, output::report, output::verdict, panics};
 
 /// Most seeds of one sweep.
@@ -296,7 +296,7 @@ fn failures(staged: &Prepared, result: &Sweep, screen: &mut Screen) {
         let args = [("count", bugs.len().to_string()), ("seeds", list(&bugs))];
         screen.wrapped("  ", &Sweeps::Violations.fill(lang, &args), Paint::Bad, 4);
     }
-    let command = again(&staged.names, &staged.overrides, failed[0].seed);
+    let command = staged.again(failed[0].seed);
     screen.wrapped("  ", &Sweeps::Look.fill(lang, &[("command", command)]), Paint::Plain, 4);
 }
 

@@ -96,6 +96,8 @@ pub(in crate::cli) struct Screen {
     pub(in crate::cli) look: OutputOptions,
     /// The errors reported so far, for a report file that must repeat them.
     pub(in crate::cli) errors: Vec<String>,
+    /// The folders of `--catalog`, which like the language hold for every verb.
+    pub(in crate::cli) catalog: Vec<String>,
     out: BufWriter<Stdout>,
     colour: bool,
     width: Option<usize>,
@@ -116,6 +118,7 @@ impl Screen {
             lang,
             look,
             errors: Vec::new(),
+            catalog: Vec::new(),
             out,
             colour,
             width,

@@ -9,7 +9,7 @@ use crate::texts::Lang;
 use crate::texts::escape::printable;
 
 use crate::cli::exit::Exit;
-use crate::cli::prepare::{Prepared, again};
+use crate::cli::prepare::Prepared;
 
 /// How every report begins. Only a file that begins like this is overwritten.
 pub(super) const SIGNATURE: &str =
@@ -55,7 +55,7 @@ pub(in crate::cli) fn of_run(staged: &Prepared, run: &Run, report: &Report, lang
         ("status".to_owned(), verdict.status.word().to_owned()),
         ("seed".to_owned(), report.seed.to_string()),
         ("digest".to_owned(), report.digest.to_string()),
-        ("command".to_owned(), again(&staged.names, &staged.overrides, report.seed)),
+        ("command".to_owned(), staged.again(report.seed)),
     ];
     for (number, assumption) in verdict.assumptions.iter().enumerate() {
         properties

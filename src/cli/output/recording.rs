@@ -62,6 +62,9 @@ pub(in crate::cli) struct Header {
     /// Folders of which all manifests were named.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(in crate::cli) folders: Vec<String>,
+    /// The entries of `--catalog`; they are among the texts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(in crate::cli) catalog: Vec<String>,
     /// Whether lines of events follow.
     #[serde(default)]
     pub(in crate::cli) events: bool,
@@ -85,6 +88,7 @@ impl Header {
             set: staged.overrides.settings.clone(),
             create_namespace: staged.overrides.namespaces,
             folders: staged.overrides.folders.clone(),
+            catalog: staged.shelf.catalog.clone(),
             events,
             texts: staged.shelf.read_so_far(),
         }

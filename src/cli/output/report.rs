@@ -14,7 +14,7 @@ use crate::texts::verdict::Verdict;
 
 use crate::cli::exit::Exit;
 use crate::cli::expectations;
-use crate::cli::prepare::{Prepared, again};
+use crate::cli::prepare::Prepared;
 pub(in crate::cli) use crate::tell::cause::{nearest_cause, sentence};
 use crate::tell::{drain, verdict as words};
 
@@ -95,7 +95,7 @@ pub(in crate::cli) fn to_json(staged: &Prepared, run: &Run, report: &Report, lan
         "bookmarks": bookmarks,
         "drains": drains(report),
         "remarks": remarks(staged, run, report, lang),
-        "again": again(&staged.names, &staged.overrides, report.seed),
+        "again": staged.again( report.seed),
     });
     if let Some(seen) = run.seen() {
         let remarks = report.verdict.remarks.iter();

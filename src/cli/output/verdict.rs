@@ -15,7 +15,7 @@ use crate::texts::cli::Talk;
 use crate::texts::verdict::{Compares, Results, Verdict};
 
 use crate::cli::output::console::{Paint, Screen};
-use crate::cli::prepare::{Prepared, again};
+use crate::cli::prepare::Prepared;
 use crate::cli::{expectations, number_format, observed_values, output::report};
 
 /// Columns of the labels.
@@ -68,7 +68,7 @@ pub(in crate::cli) fn closing(staged: &Prepared, run: &Run, end: &Report, screen
         counts(plan, seen, end, screen);
     }
     bookmarks(plan, end, screen);
-    let command = again(&staged.names, &staged.overrides, end.seed);
+    let command = staged.again(end.seed);
     screen.line("");
     row(screen, Verdict::Digest.text(screen.lang), &end.digest.to_string());
     row(screen, Verdict::Again.text(screen.lang), &command);

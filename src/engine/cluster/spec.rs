@@ -44,6 +44,8 @@ pub struct ClusterSpec {
     pub links: Vec<ZoneLink>,
     /// What is known of images.
     pub images: OrderedMap<Str, ImageSpec>,
+    /// What is known of their programs. Default: the built-in entries.
+    pub catalog: crate::programs::Catalog,
     /// Clients of Services.
     pub traffic: Vec<TrafficSpec>,
     /// Changed defaults, by the names of the real flags.
@@ -246,6 +248,7 @@ impl Default for ClusterSpec {
             node_groups: Vec::new(),
             links: Vec::new(),
             images: OrderedMap::new(),
+            catalog: crate::programs::Catalog::default(),
             traffic: Vec::new(),
             settings: Vec::new(),
             by_hand: None,

@@ -10,8 +10,8 @@
 
 use crate::api::service_account::user_of_pods;
 use crate::api::{DaemonSet, Kind, Labels, Object, ObjectKey, Pod, Str};
+use crate::programs::reference::repository;
 use crate::wire::api::{ApiCall, Patch, Spelling};
-use crate::wire::image_name::repository;
 
 use super::config::Config;
 use super::informers::Change;

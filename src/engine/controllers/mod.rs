@@ -20,7 +20,7 @@
 //! | `prometheus_operator` `longhorn_manager` | programs that people install, and whose manifests alone do not tell which pods there will be |
 //!
 //! Layer: 3
-//! Imports: kernel, api, wire, client
+//! Imports: kernel, api, programs, wire, client
 
 mod api_service;
 pub mod attach_detach;

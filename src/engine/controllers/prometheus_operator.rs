@@ -17,8 +17,8 @@ use crate::api::prometheus_operator::{self, ALERTMANAGER, PROMETHEUS};
 use crate::api::service_account::user_of_pods;
 use crate::api::{Container, Deployment, Kind, Object, ObjectKey, StatefulSet, Str};
 use crate::kernel::OrderedSet;
+use crate::programs::reference::repository;
 use crate::wire::api::{ApiCall, DeleteOptions, Part, StatusReason};
-use crate::wire::image_name::repository;
 
 use super::config::Config;
 use super::informers::Change;

@@ -13,6 +13,8 @@ use super::kube_reserved;
 /// The configuration of all kubelets.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
+    /// What is known of images: their users, and which of them are network agents.
+    pub catalog: crate::programs::Catalog,
     /// How often the node's status is looked at. Default: 10 s.
     pub node_status_update_frequency: Span,
     /// How often it is posted when nothing changed. Default: 5 min, spread by a half either way.
@@ -89,6 +91,7 @@ pub struct Config {
 impl Default for Config {
     fn default() -> Self {
         Config {
+            catalog: crate::programs::Catalog::default(),
             node_status_update_frequency: Span::secs(10),
             node_status_report_frequency: Span::mins(5),
             node_lease_duration: Span::secs(40),

@@ -58,7 +58,7 @@ impl Hub {
         index: ContainerIndex,
     ) {
         let reads = index.of(&worker.pod.spec).is_some_and(Container::reads_sources);
-        if !reads && run_as_non_root::check(&worker.pod, index).is_ok() {
+        if !reads && run_as_non_root::check(&self.config.catalog, &worker.pod, index).is_ok() {
             return self.create(cx, worker, (index, None));
         }
         worker.extra_mut().asked_at = cx.now();
@@ -77,7 +77,9 @@ impl Hub {
         let Some(container) = index.of(&pod.spec) else { return };
         loop {
             let view = View { sources: &self.sources, namespace: &pod.metadata.namespace, since };
-            let user = || run_as_non_root::check(&pod, index).map_err(Obstacle::Wrong);
+            let user = || {
+                run_as_non_root::check(&self.config.catalog, &pod, index).map_err(Obstacle::Wrong)
+            };
             match check(view, container).and_then(|()| user()) {
                 Ok(()) => {
                     let find = |kind, name: &Str| view.object((kind, name), Some(true)).ok()?;

@@ -18,7 +18,7 @@
 //! | `sync_pod` | what to do next for a pod |
 //! | `volumes` `volume_refresh` | ConfigMaps and Secrets as files: FailedMount; files that follow them |
 //! | `start_container` | the steps of starting a container |
-//! | `image_name` `image_puller` | image references; serial image pulls |
+//! | `image_puller` | serial image pulls |
 //! | `environment` `run_as_non_root` | environment variables, `runAsNonRoot`: CreateContainerConfigError |
 //! | `config_cache` | the ConfigMaps and Secrets that pods refer to |
 //! | `post_start` | postStart |
@@ -38,7 +38,7 @@
 //! | `node` `node_status` | the Node object and its Lease; node status updates |
 //!
 //! Layer: 3
-//! Imports: kernel, api, wire, client
+//! Imports: kernel, api, programs, wire, client
 
 mod admission;
 mod certificate;
@@ -49,7 +49,7 @@ mod context;
 mod environment;
 mod eviction;
 mod go_format;
-mod image_name;
+
 mod image_puller;
 mod initial_state;
 mod kube_reserved;

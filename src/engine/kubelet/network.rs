@@ -11,7 +11,6 @@ use crate::api::Str;
 use crate::client::Told;
 use crate::wire::Cx;
 use crate::wire::cri::ContainerIndex;
-use crate::wire::image_name::repository;
 
 use super::Kubelet;
 use super::context::Hub;
@@ -22,19 +21,6 @@ pub(super) const NOT_READY: Str = arcstr::literal!(
     "container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady \
      message:Network plugin returns error: cni plugin not initialized"
 );
-
-/// Images of network agents.
-const AGENTS: [&str; 9] = [
-    "amazon-k8s-cni",
-    "antrea/antrea-agent-ubuntu",
-    "calico/node",
-    "cilium/cilium",
-    "cloudnativelabs/kube-router",
-    "flannel/flannel",
-    "flannel-io/flannel",
-    "kindest/kindnetd",
-    "weaveworks/weave-kube",
-];
 
 impl Hub {
     /// Whether pods with addresses of their own can start here.
@@ -62,8 +48,8 @@ impl Hub {
         if self.has_network() {
             return;
         }
-        let image = index.of(&worker.pod.spec).map(|own| repository(&own.image));
-        if image.is_some_and(|own| AGENTS.contains(&own)) {
+        let container = index.of(&worker.pod.spec);
+        if container.is_some_and(|own| self.config.catalog.program(&own.image).network_agent) {
             self.network_is_set_up = true;
             self.network_came = true;
             self.post_now(cx);

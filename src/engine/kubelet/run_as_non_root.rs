@@ -4,23 +4,24 @@
 //! `verifyRunAsNonRoot`.
 
 use crate::api::Pod;
+use crate::programs::rules::user_of;
+use crate::programs::{Catalog, User};
 use crate::wire::cri::ContainerIndex;
-use crate::wire::image_user::{ImageUser, user_of};
 
 /// Whether a container may run as the user that it would run as. An image that nobody knows here
 /// names a user that may.
 ///
 /// Errors: the kubelet's sentence about what is wrong.
-pub(super) fn check(pod: &Pod, index: ContainerIndex) -> Result<(), String> {
+pub(super) fn check(catalog: &Catalog, pod: &Pod, index: ContainerIndex) -> Result<(), String> {
     let Some(user) = index.must_not_be_root(&pod.spec) else { return Ok(()) };
     let Some(container) = index.of(&pod.spec) else { return Ok(()) };
-    let why = match (user, user_of(&container.image)) {
+    let why = match (user, user_of(catalog, &container.image)) {
         (Some(0), _) => "container's runAsUser breaks non-root policy".to_owned(),
-        (Some(_), _) | (None, None | Some(ImageUser::Number(_))) => return Ok(()),
-        (None, Some(ImageUser::Root)) => {
+        (Some(_), _) | (None, None | Some(User::Uid(1..))) => return Ok(()),
+        (None, Some(User::Root | User::Uid(0))) => {
             "container has runAsNonRoot and image will run as root".to_owned()
         }
-        (None, Some(ImageUser::Named(name))) => format!(
+        (None, Some(User::Name(name))) => format!(
             "container has runAsNonRoot and image has non-numeric user ({name}), cannot verify user is non-root"
         ),
     };
@@ -59,7 +60,7 @@ mod tests {
             let spec = serde_json::json!({"containers": [container], "securityContext": context});
             let object = Object::from_json(Kind::Pod, serde_json::json!({"spec": spec}));
             let Ok(Object::Pod(pod)) = object else { panic!("a pod") };
-            let found = check(&pod, ContainerIndex(0)).err();
+            let found = check(Catalog::built_in(), &pod, ContainerIndex(0)).err();
             let fits = match (&found, why) {
                 (Some(found), Some(why)) => found.contains(why),
                 (None, None) => true,

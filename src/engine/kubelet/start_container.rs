@@ -14,9 +14,9 @@ use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, PulledImage, RunSta
 
 use super::context::Hub;
 use super::go_format::go_duration;
-use super::image_name;
 use super::pod_worker::{Step, Worker};
 use super::sync_pod::name_of;
+use crate::programs::reference;
 
 /// What a container's image asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,7 +64,7 @@ impl Hub {
     ) {
         let Some(container) = index.of(&worker.pod.spec) else { return };
         let image = container.image.clone();
-        if let Err(why) = image_name::check(&image) {
+        if let Err(why) = reference::check(&image) {
             let why = format!(
                 "Failed to apply default image tag \"{image}\": couldn't parse image name \"{image}\": {why}"
             );

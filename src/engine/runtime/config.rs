@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use crate::api::{Str, Uid};
 use crate::kernel::{OrderedMap, Span};
-use crate::runtime::shell::TERMINATED;
+use crate::programs::Catalog;
+use crate::programs::shell::TERMINATED;
 use crate::setting;
 use crate::wire::proxy::Balancing;
 use crate::wire::runtime::{AppModel, AppSaid};
@@ -43,6 +44,8 @@ pub struct Config {
     pub images: ImageModel,
     /// Behaviour of applications.
     pub apps: AppModels,
+    /// What is known of the programs of images.
+    pub catalog: Catalog,
 }
 
 /// Sizes of images and the time to fetch them.
@@ -106,6 +109,7 @@ impl Default for Config {
             asks_dns: false,
             images: ImageModel::default(),
             apps: AppModels::default(),
+            catalog: Catalog::default(),
         }
     }
 }

@@ -16,7 +16,7 @@ use crate::wire::traffic::TrafficIn;
 
 use super::Runtime;
 use super::process::{End, Process};
-use super::shell;
+use crate::programs::shell;
 
 /// Exit code of a process that SIGKILL ended: 128 + 9.
 pub(super) const SIGKILLED: i32 = 137;
@@ -115,15 +115,22 @@ impl Runtime {
         let Some(pod) = self.sandboxes.get(&id).map(|sandbox| sandbox.pod.clone()) else { return };
         let Some(spec) = index.of(&pod.spec) else { return };
         let is_proven = self.proven.has(&pod, index);
-        let (model, played) = if is_proven && super::proven::is_guessed_to_fail(&pod, index) {
-            (self.plain_model(&pod, index), None)
-        } else {
-            self.model_of(&pod, index, &spec.image)
-        };
+        let (model, played) =
+            if is_proven && super::proven::is_guessed_to_fail(&self.config.catalog, &pod, index) {
+                (self.plain_model(&pod, index), None)
+            } else {
+                self.model_of(&pod, index, &spec.image)
+            };
         let container = ContainerId(self.next_id());
         let place = (pod.metadata.uid, id, index);
         let bounded = spec.bounded_by(&pod.spec);
-        let mut process = Process::new(place, attempt, model, (&bounded, self.machine.cpu_milli));
+        let mut process = Process::new(
+            place,
+            attempt,
+            model,
+            (&bounded, self.machine.cpu_milli),
+            &self.config.catalog,
+        );
         if is_proven {
             process.prove();
         }
@@ -174,7 +181,9 @@ impl Runtime {
         let own = pod.and_then(|spec| process.index.of(spec));
         let words = own.map(|own| own.command.iter().chain(&own.args));
         let program = words.and_then(|mut words| words.next()).cloned().unwrap_or_default();
-        let is_barred = pod.is_some_and(|spec| shell::is_barred((spec, process.index), &program));
+        let is_barred = pod.is_some_and(|spec| {
+            shell::is_barred(&self.config.catalog, (spec, process.index), &program)
+        });
         let why = if is_barred {
             "permission denied".to_owned()
         } else if program.contains('/') {

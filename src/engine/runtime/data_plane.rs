@@ -13,8 +13,8 @@ use crate::wire::traffic::TrafficIn;
 use crate::wire::{Cx, Note};
 
 use super::ingress::Lead;
+use super::probe_specs;
 use super::process::Process;
-use super::program_defaults;
 use super::routing::{self, Way};
 use super::sandbox::Sandbox;
 use super::{Lookups, Runtime};
@@ -170,11 +170,12 @@ impl Runtime {
             let known = known.filter_map(|id| Some((id, self.containers.get(&id)?)));
             known.filter(|(_, process)| process.is_running())
         };
-        let opens =
-            |process: &Process| process.index.of(spec).is_some_and(|own| process.opens(own, port));
+        let opens = |process: &Process| {
+            process.index.of(spec).is_some_and(|own| process.opens(&self.config.catalog, own, port))
+        };
         let named = running().find(|(_, process)| opens(process));
         let first = || {
-            let silent = program_defaults::names_no_ports(spec);
+            let silent = probe_specs::names_no_ports(spec);
             let mut silent = running().filter(|(_, own)| silent && own.model.ports.is_none());
             silent.find(|(_, process)| !process.index.is_init(spec))
         };

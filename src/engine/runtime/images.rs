@@ -2,9 +2,9 @@
 
 use crate::api::{Str, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
+use crate::programs::reference::{absent, unfetchable};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerIndex, PulledImage, RuntimeReply};
-use crate::wire::image_name::{absent, unfetchable};
 use crate::wire::runtime::{RuntimeIn, RuntimeTimer};
 
 use super::Runtime;

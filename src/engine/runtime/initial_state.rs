@@ -92,7 +92,13 @@ impl Runtime {
         }
         let model = Arc::new(model);
         let attempt = u32::try_from(status.restart_count).unwrap_or(0);
-        let mut process = Process::new(place, attempt, model, (spec, self.machine.cpu_milli));
+        let mut process = Process::new(
+            place,
+            attempt,
+            model,
+            (spec, self.machine.cpu_milli),
+            &self.config.catalog,
+        );
         if status.ready {
             process.prove();
         }

@@ -16,8 +16,8 @@
 //! | `config` | latencies, images, behaviour of applications |
 //! | `images` | the image store and pulls |
 //! | `process` | one container: lifecycle, work, CPU, queue |
-//! | `program_defaults` | default assumptions about a program: memory, ports, hooks |
-//! | `program_model` `shell` | a program's behavior; the analysis of its command |
+//! | `probe_specs` | a container's probes and hooks, as its manifest states them |
+//! | `program_model` | a program's behavior, by its command, its catalogue entry and its role |
 //! | `sandbox` | one pod's sandbox, addresses |
 //! | `initial_state` `proven` | pods that ran here before the run began; containers like theirs |
 //! | `usage` `oom_score` `tmpfs` | memory and disk that run short |
@@ -34,7 +34,7 @@
 //! | `faults` | faults |
 //!
 //! Layer: 3
-//! Imports: kernel, api, wire
+//! Imports: kernel, api, programs, wire
 
 mod config;
 mod cri_calls;
@@ -51,16 +51,16 @@ mod kube_proxy;
 mod model_cache;
 mod network_policy;
 mod oom_score;
+mod probe_specs;
 mod probes;
 mod process;
-mod program_defaults;
 mod program_model;
 mod proven;
 mod required_watches;
 mod resize;
 mod routing;
 mod sandbox;
-pub mod shell;
+
 mod tmpfs;
 mod usage;
 mod webhook;
@@ -83,7 +83,7 @@ pub use images::matches_image;
 pub use inspect::Life;
 pub use kube_proxy::is_kube_proxy;
 use process::Process;
-pub use program_defaults::listens;
+
 pub(crate) use proven::Proven;
 use sandbox::Sandbox;
 pub use usage::NodeUsage;

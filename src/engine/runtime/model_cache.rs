@@ -11,7 +11,7 @@ use crate::kernel::Shared;
 use crate::wire::cri::ContainerIndex;
 use crate::wire::runtime::AppModel;
 
-use super::shell::Behavior;
+use crate::programs::shell::Behavior;
 
 /// How the program of a container behaves, and what its command says of it.
 pub(super) type Program = (Arc<AppModel>, Option<Box<Behavior>>);

@@ -14,9 +14,10 @@ use crate::wire::cri::{ContainerIndex, ProbeKind, ProbeOutcome, RunState, Sandbo
 use crate::wire::runtime::{AppModel, Rules};
 
 use super::informers::{Informers, Knows};
-use super::program_defaults;
+
 use super::required_watches::Unsynced;
-use super::shell::Behavior;
+use crate::programs::shell::Behavior;
+use crate::programs::{Catalog, rules};
 
 /// A container.
 #[derive(Clone, Debug)]
@@ -103,8 +104,9 @@ impl Process {
         attempt: u32,
         model: Arc<AppModel>,
         (spec, machine_milli): (&Container, u64),
+        catalog: &Catalog,
     ) -> Self {
-        let memory = model.memory.unwrap_or_else(|| program_defaults::memory(spec));
+        let memory = model.memory.unwrap_or_else(|| rules::memory(catalog, spec));
         let besides = model.idle_cpu_milli;
         Process {
             pod,
@@ -211,10 +213,10 @@ impl Process {
 
     /// Whether its program listens on `port`, by what is said of its image or by its manifest. Where that is
     /// unknown it does, and the notes on the manifests say that this is a guess.
-    pub(super) fn opens(&self, container: &Container, port: i32) -> bool {
+    pub(super) fn opens(&self, catalog: &Catalog, container: &Container, port: i32) -> bool {
         match &self.model.ports {
             Some(ports) => ports.contains(&port),
-            None => program_defaults::listens(container, port).unwrap_or(true),
+            None => rules::listens(catalog, container, port).unwrap_or(true),
         }
     }
 
@@ -343,7 +345,8 @@ mod tests {
             ..AppModel::default()
         };
         let place = (Uid::new(1), SandboxId(1), ContainerIndex(0));
-        let mut process = Process::new(place, 0, Arc::new(model), (&spec, 4000));
+        let mut process =
+            Process::new(place, 0, Arc::new(model), (&spec, 4000), Catalog::built_in());
         process.run(SimTime::ZERO);
         process
     }

@@ -23,9 +23,9 @@ use super::dns_resolver::{LAME_DUCK, is_cluster_dns};
 use super::endpoints::Ends;
 use super::model_cache::{Program, Questions};
 use super::process::End;
-use super::program_defaults::warms_up;
 use super::sandbox::Sandbox;
-use super::shell::{self, Behavior, Need, Term};
+use crate::programs::rules::warms_up;
+use crate::programs::shell::{self, Behavior, Need, Term};
 
 /// A model with what a command says of its program, which began `late` after the container.
 fn over(course: &Behavior, usual: &AppModel, late: Span) -> AppModel {
@@ -139,12 +139,13 @@ impl Runtime {
         let own = index.of(&pod.spec);
         let ports = own
             .filter(|_| course.is_none_or(|course| course.serves.is_some()))
-            .and_then(shell::ports);
+            .and_then(|own| shell::ports(&self.config.catalog, own));
         let model = match ports {
             Some(ports) => Arc::new(AppModel { ports: Some(ports.into()), ..(*model).clone() }),
             None => model,
         };
-        let late = own.map(warms_up).filter(|late| *late > Span::ZERO);
+        let late =
+            own.map(|own| warms_up(&self.config.catalog, own)).filter(|late| *late > Span::ZERO);
         let model = match late {
             Some(late) => Arc::new(AppModel {
                 listens_after: model.listens_after + late,
@@ -183,7 +184,8 @@ impl Runtime {
 
     /// The model of a container that has long been at work: it has found whom it needs.
     pub(super) fn settled_model(&self, pod: &Pod, index: ContainerIndex) -> AppModel {
-        let course = shell::course((&pod.spec, index), &pod.metadata, &|_| Some(true));
+        let course =
+            shell::course(&self.config.catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true));
         (*self.played(pod, index, (course.as_ref(), Span::ZERO))).clone()
     }
 
@@ -193,12 +195,12 @@ impl Runtime {
         let own = index.of(&pod.spec);
         let is_sidecar = own.is_some_and(|own| own.restart_policy.is_some());
         // A server never ends, wherever it stands.
-        let ends = !own.is_some_and(shell::is_server);
+        let ends = !own.is_some_and(|own| shell::is_server(&self.config.catalog, own));
         if index.is_init(&pod.spec) && !is_sidecar && ends {
             &apps.init
         } else if pod.spec.restart_policy == RestartPolicy::Always
             || is_sidecar
-            || own.is_some_and(shell::serves)
+            || own.is_some_and(|own| shell::serves(&self.config.catalog, own))
         {
             &apps.server
         } else {
@@ -237,7 +239,8 @@ impl Runtime {
             heard.set(known);
             found
         };
-        let mut course = shell::course_among(place, &pod.metadata, (&sight, links))?;
+        let mut course =
+            shell::course_among(&self.config.catalog, place, &pod.metadata, (&sight, links))?;
         if course.in_vain.is_some() {
             course.heard = heard.into_inner();
         }

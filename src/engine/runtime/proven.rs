@@ -7,7 +7,7 @@ use crate::api::{Container, Kind, Pod, Str, Uid};
 use crate::kernel::OrderedMap;
 use crate::wire::cri::ContainerIndex;
 
-use super::shell;
+use crate::programs::{Catalog, shell};
 
 /// The ready containers of a dump, by the UID of their controller, or of their pod, and by name.
 #[derive(Clone, Debug, Default)]
@@ -26,8 +26,8 @@ fn containers(pod: &Pod) -> impl Iterator<Item = &Container> {
 }
 
 /// Whether the image or the command suggests that a container fails, even with every Service there.
-pub(super) fn is_guessed_to_fail(pod: &Pod, index: ContainerIndex) -> bool {
-    let course = shell::course((&pod.spec, index), &pod.metadata, &|_| Some(true));
+pub(super) fn is_guessed_to_fail(catalog: &Catalog, pod: &Pod, index: ContainerIndex) -> bool {
+    let course = shell::course(catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true));
     course.is_some_and(|course| matches!(course.end, shell::End::Exits(_, code) if code != 0))
 }
 

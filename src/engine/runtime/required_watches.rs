@@ -8,7 +8,7 @@
 
 use crate::api::gateway::{GATEWAY, GATEWAY_CLASS, HTTP_ROUTE, REFERENCE_GRANT};
 use crate::api::{Container, Kind, Pod, Str};
-use crate::wire::image_name::{repository, tag, version};
+use crate::programs::reference::{repository, tag, version};
 use crate::wire::pod_api_calls::Duty;
 
 use super::dns_resolver::is_cluster_dns;

@@ -9,8 +9,8 @@ use crate::api::gateway::{
 use crate::api::{Kind, Labels, Namespace, ObjectKey, PodSpec, Service, Stored, Str, Time};
 use crate::kernel::OrderedMap;
 
-use super::image_name::repository;
 use super::ingress::{Led, Url};
+use crate::programs::reference::repository;
 
 /// The `spec.controllerName` of the classes on which Traefik acts.
 ///

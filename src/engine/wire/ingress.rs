@@ -6,7 +6,7 @@ use crate::api::ingress::{Backend, IngressRules, rule_for};
 use crate::api::{Kind, ObjectKey, Stored, Str, Time};
 use crate::kernel::OrderedMap;
 
-use super::image_name::repository;
+use crate::programs::reference::repository;
 
 /// The annotation of the class that Ingresses without one belong to.
 const DEFAULT_CLASS: &str = "ingressclass.kubernetes.io/is-default-class";

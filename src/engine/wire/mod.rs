@@ -18,10 +18,6 @@
 //! | `gateway` | Gateway API routing |
 //! | `request_hop` | one machine's routing of a connection: name, rule, pod |
 //! | `hosts` | inboxes without Kubernetes: an administrator, and Docker on each machine |
-//! | `image_facts` | the table of well-known images' programs |
-//! | `image_name` | parsing of image references |
-//! | `image_options` | the options of well-known servers |
-//! | `image_user` | the default users of well-known images |
 //! | `ingress` | Ingress routing |
 //! | `credentials` | credentials and impersonation |
 //! | `stats_summary` | the stats summary of a node and its pods |
@@ -33,7 +29,7 @@
 //! | `webhook` | admission webhook calls and responses |
 //!
 //! Layer: 1
-//! Imports: kernel, raft, api
+//! Imports: kernel, raft, api, programs
 
 pub mod api;
 pub mod apiserver;
@@ -51,10 +47,6 @@ pub mod etcd_restore;
 pub mod etcdctl;
 pub mod gateway;
 pub mod hosts;
-pub mod image_facts;
-pub mod image_name;
-pub mod image_options;
-pub mod image_user;
 pub mod ingress;
 pub mod kubectl;
 pub mod kubelet;

@@ -17,7 +17,7 @@ mod missing_files;
 mod mounts;
 pub(super) mod network_policies;
 mod nginx;
-mod nginx_contexts;
+
 pub(super) mod object_index;
 pub(super) mod operators;
 mod peer_dns;
@@ -39,6 +39,7 @@ use crate::api::service::ServiceType;
 use crate::api::storage_capacity::{Capacity, is_tracked};
 use crate::api::{Kind, Object, PersistentVolumeClaim, Resource as _, StorageClass};
 use crate::kernel::OrderedSet;
+use crate::programs::Catalog;
 use crate::scenario::manifest::Manifest;
 use crate::scenario::syntax_tree::{Node, Value};
 use object_index::Objects;
@@ -98,11 +99,11 @@ pub struct Caveat {
 const EXTERNAL_NAME: &str = "spec.externalName";
 
 /// Everything in the manifests that could turn the answer about them.
-pub(super) fn find(manifests: &[&Manifest]) -> Vec<Caveat> {
+pub(super) fn find(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Caveat> {
     let written = || manifests.iter().flat_map(|manifest| &manifest.objects).map(|it| &it.object);
     let made = operators::made(&written().collect::<Vec<_>>());
     let objects = || written().chain(&made);
-    let all = Objects::of(objects().collect());
+    let all = Objects::of(objects().collect()).knowing(catalog);
     let bound = host_volumes::bound(&all);
     let mut doubts = Vec::new();
     for object in objects() {
@@ -111,7 +112,7 @@ pub(super) fn find(manifests: &[&Manifest]) -> Vec<Caveat> {
             for (field, turn) in prerequisites::undecided(spec, &all) {
                 doubt(field, turn);
             }
-            if prerequisites::has_unknown_user(spec) {
+            if prerequisites::has_unknown_user(catalog, spec) {
                 doubt("spec.containers[].securityContext.runAsNonRoot", Turn::Waits);
             }
         }
@@ -119,7 +120,7 @@ pub(super) fn find(manifests: &[&Manifest]) -> Vec<Caveat> {
         if let Some(spec) = object.pod_spec() {
             doubts.extend(host_volumes::volumes(object, spec, (&all, &bound)));
             doubts.extend(commands::ends(object, spec, &all));
-            doubts.extend(program_requirements::lacks(object, spec));
+            doubts.extend(program_requirements::lacks(catalog, object, spec));
             doubts.extend(ports::closed(object, spec, &all));
             doubts.extend(probes::failing(object, spec, &all));
             doubts.extend(peer_dns::unknown(object, spec, &all));
@@ -423,7 +424,7 @@ mod tests {
     pub(super) fn doubts(text: String) -> Vec<Caveat> {
         let sources = Texts::new().with("a.yaml", text);
         let read = manifests(&["a.yaml"], &sources).value.expect("manifests");
-        find(&read.iter().collect::<Vec<_>>())
+        find(Catalog::built_in(), &read.iter().collect::<Vec<_>>())
     }
 
     #[test]

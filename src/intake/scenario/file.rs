@@ -55,6 +55,9 @@ pub struct Scenario {
     /// The machines and what runs on them.
     #[serde(default)]
     pub cluster: Cluster,
+    /// Entries for the catalogue of programs: files, or `inline` texts.
+    #[serde(default)]
+    pub programs: Vec<Spanned<Apply>>,
     /// Containers that a person runs by hand on the machines, in place of Kubernetes.
     #[serde(default)]
     pub before_kubernetes: Option<Spanned<BeforeKubernetes>>,

@@ -44,7 +44,13 @@ pub fn written(
         [..] => return None,
     };
     let text = if overrides.namespaces { with_namespaces(&text, plan)? } else { text };
-    let untouched = manifests.is_empty() && *overrides == Overrides::default();
+    // The texts themselves, so that the session plays without the option and its folder.
+    let entries = sources.catalog_files();
+    let text = entries.iter().try_fold(text, |text, entry| {
+        with_entry(&text, "programs", &inline(&sources.read(entry).ok()?))
+    })?;
+    let untouched =
+        manifests.is_empty() && entries.is_empty() && *overrides == Overrides::default();
     let (dumps, manifests): (Vec<&str>, Vec<&str>) = manifests
         .iter()
         .partition(|manifest| plan.cluster.dumps.iter().any(|dump| dump == *manifest));
@@ -124,15 +130,19 @@ fn with_namespaces(text: &str, plan: &Plan) -> Option<String> {
 /// itself where there is no file (it came through a pipe).
 fn mentioned(name: &str, manifest: &str, sources: &dyn Sources) -> Option<String> {
     if manifest.starts_with("stdin.") || manifest.starts_with(KUSTOMIZED) {
-        let text = sources.read(manifest).ok()?;
-        let longest = text.split('"').map(|rest| rest.len() - rest.trim_start_matches('#').len());
-        let hashes = "#".repeat(longest.max().unwrap_or(0) + 1);
-        return Some(format!("inline(r{hashes}\"{text}\"{hashes})"));
+        return Some(inline(&sources.read(manifest).ok()?));
     }
     let folders = name.split('/').count() - 1;
     let seen = format!("{}{manifest}", "../".repeat(folders));
     let seen = [manifest.to_owned(), seen].into_iter().find(|seen| join(name, seen) == manifest)?;
     Some(format!("{seen:?}"))
+}
+
+/// A text as a scenario holds it.
+fn inline(text: &str) -> String {
+    let longest = text.split('"').map(|rest| rest.len() - rest.trim_start_matches('#').len());
+    let hashes = "#".repeat(longest.max().unwrap_or(0) + 1);
+    format!("inline(r{hashes}\"{text}\"{hashes})")
 }
 
 /// The text with the words of the command line in it.
@@ -169,7 +179,8 @@ fn plays(written: &Written, plan: &Plan, sources: &dyn Sources) -> bool {
     let programs = one.kubernetes == two.kubernetes
         && one.settings == two.settings
         && one.addons == two.addons
-        && one.images == two.images;
+        && one.images == two.images
+        && one.catalog == two.catalog;
     // Steps beyond the end never happen.
     let moments = |plan: &Plan| {
         let moments = plan.steps.iter().map(|step| step.at);

@@ -7,7 +7,8 @@ use crate::api::pod_probes::Probe;
 use crate::api::{ConditionStatus, Job, Kind, Object, ObjectMeta, PodPhase};
 use crate::kernel::OrderedSet;
 use crate::kernel::Span as TimeSpan;
-use crate::runtime::shell;
+use crate::programs::reference::absent;
+use crate::programs::{Catalog, shell};
 use crate::scenario::caveats::commands::is_always_there;
 use crate::scenario::caveats::object_index::Objects;
 use crate::scenario::check::{Check, World, set_options};
@@ -28,7 +29,6 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::{Duration, ObjectRef};
 use crate::texts::diagnostics::ron as ron_texts;
 use crate::wire::cri::ContainerIndex;
-use crate::wire::image_name::absent;
 
 /// A bare manifest is rehearsed for this long \[virtual\], or longer if it says itself that it takes
 /// longer.
@@ -54,9 +54,9 @@ fn tried_at(manifests: &[Manifest], place: usize) -> TimeSpan {
 const LATEST: TimeSpan = TimeSpan::mins(24 * 60);
 
 /// The scenario of manifests without one: a default cluster on which everything must become ready.
-pub(crate) fn scenario(names: &[&str], manifests: &[Manifest]) -> Scenario {
+pub(crate) fn scenario(catalog: &Catalog, names: &[&str], manifests: &[Manifest]) -> Scenario {
     let objects = manifests.iter().flat_map(|manifest| &manifest.objects);
-    let foretold = objects.clone().filter_map(|item| foretold(&item.object)).max();
+    let foretold = objects.clone().filter_map(|item| foretold(catalog, &item.object)).max();
     let late = foretold.map(|span| span + AFTER);
     let until = Spanned::bare(Duration(UNTIL.max(late.unwrap_or_default())));
     // An object that is written twice is one object.
@@ -70,7 +70,7 @@ pub(crate) fn scenario(names: &[&str], manifests: &[Manifest]) -> Scenario {
     let expect = known
         .iter()
         .filter(|item| !idle(&item.object))
-        .filter_map(|item| demand(&item.object, Some(&all)));
+        .filter_map(|item| demand(catalog, &item.object, Some(&all)));
     let expect = expect.map(Spanned::bare).collect();
     Scenario {
         title: title(names),
@@ -79,6 +79,7 @@ pub(crate) fn scenario(names: &[&str], manifests: &[Manifest]) -> Scenario {
         seed: 1,
         until,
         cluster: cluster(manifests),
+        programs: Vec::new(),
         before_kubernetes: None,
         apply: Vec::new(),
         traffic: Vec::new(),
@@ -141,7 +142,7 @@ pub(crate) fn brought((text, namespace): (String, &str), manifests: &[Manifest])
 
 /// When the last thing happens to a pod that its manifest tells by itself and that is waited for: a
 /// probe that gives up late, a command that fails after a while, a deadline.
-fn foretold(object: &Object) -> Option<TimeSpan> {
+fn foretold(catalog: &Catalog, object: &Object) -> Option<TimeSpan> {
     let spec = object.pod_spec()?;
     let seconds = |count: i32| TimeSpan::secs(u64::try_from(count).unwrap_or_default());
     // When a probe gives up that never succeeds.
@@ -153,7 +154,7 @@ fn foretold(object: &Object) -> Option<TimeSpan> {
     };
     let meta = ObjectMeta::default();
     let end_of = |place: u16| {
-        let course = shell::course((spec, ContainerIndex(place)), &meta, &|_| Some(true));
+        let course = shell::course(catalog, (spec, ContainerIndex(place)), &meta, &|_| Some(true));
         match course.map(|course| course.end) {
             Some(shell::End::Exits(after, code)) => Some((after, code)),
             Some(shell::End::Never | shell::End::Unknown(_)) | None => None,
@@ -198,7 +199,7 @@ fn title(names: &[&str]) -> String {
 }
 
 /// Pods become ready, Services get endpoints.
-fn demand(object: &Object, all: Option<&Objects<'_>>) -> Option<Expectation> {
+fn demand(catalog: &Catalog, object: &Object, all: Option<&Objects<'_>>) -> Option<Expectation> {
     let meta = object.meta();
     let (namespace, name) = (meta.namespace.to_string(), meta.name.to_string());
     let that = if let Object::Service(service) = object {
@@ -216,7 +217,7 @@ fn demand(object: &Object, all: Option<&Objects<'_>>) -> Option<Expectation> {
     } else if let Object::Job(job) = object {
         let leaves = job.spec.ttl_seconds_after_finished.is_some();
         let of = Spanned::bare(ObjectRef { kind: Kind::Job, namespace, name });
-        done_or_at_work(of, leaves, ends(job, all))
+        done_or_at_work(of, leaves, ends(catalog, job, all))
     } else {
         let of = ObjectRef { kind: object.kind(), namespace, name };
         Predicate::Ready(Replicas { of: Spanned::bare(of), replicas: None })
@@ -227,7 +228,11 @@ fn demand(object: &Object, all: Option<&Objects<'_>>) -> Option<Expectation> {
 }
 
 /// What was there before and well stays so, unless a manifest changes it.
-pub(crate) fn stays(standing: &Standing, manifests: &[Manifest]) -> Vec<Spanned<Expectation>> {
+pub(crate) fn stays(
+    catalog: &Catalog,
+    standing: &Standing,
+    manifests: &[Manifest],
+) -> Vec<Spanned<Expectation>> {
     let objects = &standing.snapshot.objects;
     let theirs = Objects::in_all(manifests);
     let closing = objects.iter().filter(|own| own.kind() == Kind::Namespace).map(Object::meta);
@@ -241,7 +246,7 @@ pub(crate) fn stays(standing: &Standing, manifests: &[Manifest]) -> Vec<Spanned<
     let was_well = |own: &&Object| {
         is_well(own) && own.meta().controller().is_none() && !changed(own) && !leaves(own)
     };
-    let demands = objects.iter().filter(was_well).filter_map(|own| demand(own, None));
+    let demands = objects.iter().filter(was_well).filter_map(|own| demand(catalog, own, None));
     demands.map(Spanned::bare).collect()
 }
 
@@ -282,7 +287,7 @@ fn has_idle_pods_only(object: &Object, all: &Objects<'_>) -> bool {
 
 /// Whether the programs of a Job can end at all: a server never does, nor who waits for a Service that
 /// nobody makes. Without the objects of `all` manifests, others know which Services there are.
-fn ends(job: &Job, all: Option<&Objects<'_>>) -> bool {
+fn ends(catalog: &Catalog, job: &Job, all: Option<&Objects<'_>>) -> bool {
     let spec = &job.spec.template.spec;
     let meta = &job.metadata;
     let is_there = |need: &shell::Need| {
@@ -295,9 +300,9 @@ fn ends(job: &Job, all: Option<&Objects<'_>>) -> bool {
     let first = spec.init_containers.len();
     spec.containers.iter().zip(first..).all(|(own, place)| {
         let Ok(place) = u16::try_from(place) else { return true };
-        let course = shell::course((spec, ContainerIndex(place)), meta, &is_there);
+        let course = shell::course(catalog, (spec, ContainerIndex(place)), meta, &is_there);
         let never = course.as_ref().is_some_and(|course| course.end == shell::End::Never);
-        !never && (course.is_some() || !shell::is_server(own))
+        !never && (course.is_some() || !shell::is_server(catalog, own))
     })
 }
 

@@ -209,7 +209,7 @@ pub fn moved(text: &str, old: &str, new: &str) -> Option<String> {
     })
 }
 
-/// Where names of manifests stand: in the list `apply`, in steps of that name, and where the cluster
+/// Where names of manifests stand: in the lists `apply` and `programs`, in steps of that name, and where the cluster
 /// begins from a dump.
 fn manifests(node: &Node, named: bool, places: &mut Vec<(Span, String)>) {
     match &node.value {
@@ -233,7 +233,8 @@ fn manifests(node: &Node, named: bool, places: &mut Vec<(Span, String)>) {
         Value::Fields(name, fields) => {
             let applies = name.as_ref().is_some_and(|name| name.text == "apply");
             for field in fields {
-                let inside = field.key == "apply" || applies || named && field.key == "manifest";
+                let is_list = field.key == "apply" || field.key == "programs";
+                let inside = is_list || applies || named && field.key == "manifest";
                 manifests(&field.value, inside, places);
                 let dump = field.value.entry("from").filter(|_| field.key == "cluster");
                 dump.iter().for_each(|own| manifests(&own.value, true, places));

@@ -33,7 +33,7 @@ limits! {
     /// Words, values and punctuation marks of one RON file.
     RON_TOKENS: usize = 2_000_000;
     /// Levels of nesting in a container's shell script; what lies deeper is not interpreted.
-    SHELL_DEPTH: u32 = crate::runtime::shell::NESTING_MAX;
+    SHELL_DEPTH: u32 = crate::programs::shell::NESTING_MAX;
     /// Copies that one `many` makes.
     COPIES: u64 = 100_000;
     /// Bytes of all copies of one `many`.

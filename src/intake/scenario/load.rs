@@ -2,11 +2,13 @@
 
 mod advice;
 mod arguments;
+mod catalog;
 mod from_dump;
 mod inline;
 mod texts;
 
 use crate::kernel::OrderedMap;
+use crate::programs::Catalog;
 use crate::scenario::caveats::{Caveat, Turn};
 use crate::scenario::check::{self, Check, World};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
@@ -223,31 +225,33 @@ impl<'s> Loading<'s> {
     fn bare(&mut self, names: &[&str], overrides: &Overrides) -> Option<Plan> {
         let others = self.dump(names);
         let manifests = self.manifests(&others, overrides);
-        let mut scenario = implicit::scenario(names, &manifests);
+        let catalog = self.catalog(None);
+        let mut scenario = implicit::scenario(&catalog, names, &manifests);
         if let Some((standing, _)) = &self.standing {
-            scenario.expect.extend(implicit::stays(standing, &manifests));
+            scenario.expect.extend(implicit::stays(&catalog, standing, &manifests));
         }
         self.stand(&mut scenario.cluster);
         let file = self.overrides(&mut scenario, overrides);
-        let later = self.made(&mut scenario, &manifests);
+        let later = self.made(&catalog, &mut scenario, &manifests);
         self.check(&scenario, &manifests, &later, file.unwrap_or_default());
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
         manifest::note_stored_only(&all, &mut self.found);
-        let mut doubts = caveats::find(&all);
+        let mut doubts = caveats::find(&catalog, &all);
         doubts.retain(Caveat::holds_pods_back);
         let plan = Plan::new(scenario, &manifests, &later);
-        Some(self.plan(Plan { is_bare: true, doubts, ..plan }))
+        Some(self.plan(Plan { is_bare: true, doubts, ..plan }, catalog))
     }
 
     /// Secrets that programs of the manifests make come as steps, by their numbers.
     fn made(
         &mut self,
+        catalog: &Catalog,
         scenario: &mut Scenario,
         manifests: &[Manifest],
     ) -> OrderedMap<usize, Vec<Manifest>> {
         let all: Vec<&Manifest> = manifests.iter().collect();
         let mut later = OrderedMap::new();
-        for made in caveats::generated_secrets::secrets(&all) {
+        for made in caveats::generated_secrets::secrets(catalog, &all) {
             let text = made.manifest();
             let manifest = self.read_manifest(made.name.clone(), text.clone());
             later.insert(scenario.steps.len(), vec![manifest]);
@@ -275,6 +279,7 @@ impl<'s> Loading<'s> {
         scenario.steps.extend(self.besides.steps.iter().cloned());
         scenario.expect.extend(self.besides.expect.iter().cloned().map(Spanned::bare));
         let from = (name, id);
+        let catalog = self.catalog(Some((from, &scenario.programs)));
         let more = if scenario.cluster.from.is_some() { more.to_vec() } else { self.dump(more) };
         self.beginning(from, &scenario.cluster);
         self.stand(&mut scenario.cluster);
@@ -306,7 +311,7 @@ impl<'s> Loading<'s> {
         implicit::leave_out_what_never_comes(&mut scenario);
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
         manifest::note_stored_only(&all, &mut self.found);
-        let mut doubts = caveats::find(&all);
+        let mut doubts = caveats::find(&catalog, &all);
         let objects: Vec<_> =
             all.iter().flat_map(|manifest| &manifest.objects).map(|it| &it.object).collect();
         doubts.extend(caveats::ingress::beside(&objects, &scenario.traffic));
@@ -316,7 +321,9 @@ impl<'s> Loading<'s> {
         doubts.extend(caveats::service_accounts::deleted(&steps));
         doubts.retain(|it| if is_bare { it.holds_pods_back() } else { it.is_asked() });
         doubts.retain(|it| it.is_called(&scenario.traffic) && it.turn != Turn::Answers);
-        Some(self.plan(Plan { is_bare, doubts, ..Plan::new(scenario, &manifests, &later) }))
+        Some(
+            self.plan(Plan { is_bare, doubts, ..Plan::new(scenario, &manifests, &later) }, catalog),
+        )
     }
 
     /// Reads what one `apply` of a scenario brings.

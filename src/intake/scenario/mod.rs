@@ -24,7 +24,7 @@
 //! | `generate` | the text of a scenario that plays what the command line named |
 //! | `source` `diagnostic` `suggest` `render_diagnostics` | places, findings, did-you-mean, how they are shown |
 //!
-//! Imports: api, cluster, controllers, hosts, kernel, runtime, texts, wire
+//! Imports: api, programs, cluster, controllers, hosts, kernel, runtime, texts, wire
 //! Layer: 5
 
 pub mod caveats;

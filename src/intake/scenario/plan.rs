@@ -98,6 +98,8 @@ pub struct ClusterPlan {
     pub addons: Vec<Addon>,
     /// How the programs of images behave.
     pub images: OrderedMap<String, Image>,
+    /// The catalogue of programs, with the entries of the scenario and of the command line.
+    pub catalog: crate::programs::Catalog,
     /// What admission webhooks answer, by name.
     pub webhooks: OrderedMap<String, Webhook>,
     /// Flags that are not as in the newest version, because of the version or because they were
@@ -335,6 +337,7 @@ impl ClusterPlan {
             images: cluster.images.into_iter().map(|(name, image)| (name.value, image)).collect(),
             webhooks: cluster.webhooks.into_iter().map(|(name, own)| (name.value, own)).collect(),
             settings: changed,
+            catalog: crate::programs::Catalog::default(),
         }
     }
 }

@@ -17,6 +17,12 @@ pub trait Sources {
     /// Errors: a [`ReadError`] that says why there is no text.
     fn read(&self, name: &str) -> Result<String, ReadError>;
 
+    /// The names of texts that hold entries for the catalogue of programs, as `--catalog` finds them. They
+    /// count over the built-in entries and over those of the scenario.
+    fn catalog_files(&self) -> Vec<String> {
+        Vec::new()
+    }
+
     /// Secrets were taken out of the text called `name`: whoever keeps texts keeps this one instead.
     fn keep_instead(&self, _name: &str, _text: &str) {}
 

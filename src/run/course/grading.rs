@@ -203,7 +203,7 @@ fn same(part: Part, a: &Scenario, b: &Scenario) -> bool {
         Part::Apply => a.apply == b.apply,
         Part::Traffic => a.traffic == b.traffic,
         Part::Nodes => a.cluster.nodes == b.cluster.nodes,
-        Part::Images => a.cluster.images == b.cluster.images,
+        Part::Images => a.cluster.images == b.cluster.images && a.programs == b.programs,
         Part::Links => a.cluster.links == b.cluster.links,
         Part::Webhooks => a.cluster.webhooks == b.cluster.webhooks,
         Part::Settings => a.cluster.settings == b.cluster.settings,

@@ -49,6 +49,7 @@ pub fn stage(plan: &Plan) -> ClusterSpec {
         node_groups: cluster.groups.iter().map(group).collect(),
         links: cluster.links.iter().map(link).collect(),
         images: images.collect(),
+        catalog: cluster.catalog.clone(),
         webhooks: cluster.webhooks.iter().map(|(name, own)| (name.into(), webhook(own))).collect(),
         registrations: has(plan, is_registration),
         flow_control: has(plan, is_flow_control),

@@ -24,7 +24,8 @@ use crate::controllers::hpa::desired_replicas::{
 use crate::controllers::prometheus_operator::{operator_in, set_of, stateful_set};
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::observe::Model;
-use crate::runtime::shell;
+use crate::programs::Catalog;
+use crate::programs::shell;
 use crate::scenario::implicit::wants_pods;
 use crate::scenario::steps::Action;
 use crate::wire::cri::ContainerIndex;
@@ -176,8 +177,9 @@ pub(super) fn down_and_exempt(run: &Run) -> (OrderedMap<Place, Why>, Vec<Place>)
     for object in model.everything() {
         let place = (object.kind(), object.key());
         let counted = || is_unattended.then(|| stale_status::unattended(object, model)).flatten();
-        if let Some(why) =
-            stuck(object, now).or_else(|| whole(object, &index, now)).or_else(counted)
+        if let Some(why) = stuck(object, now)
+            .or_else(|| whole(&plan.cluster.catalog, object, &index, now))
+            .or_else(counted)
         {
             found.entry(place).or_insert(why);
         }
@@ -266,7 +268,12 @@ fn stuck(object: &Object, now: SimTime) -> Option<Why> {
 }
 
 /// What is wrong with a workload or a Service as a whole.
-fn whole<'m>(object: &'m Object, index: &Index<'m>, now: SimTime) -> Option<Why> {
+fn whole<'m>(
+    catalog: &Catalog,
+    object: &'m Object,
+    index: &Index<'m>,
+    now: SimTime,
+) -> Option<Why> {
     let model = index.model;
     // Nobody here can say how a custom resource stands, so what an operator has made speaks for it.
     let is_part =
@@ -276,7 +283,7 @@ fn whole<'m>(object: &'m Object, index: &Index<'m>, now: SimTime) -> Option<Why>
     }
     if let Object::Service(service) = object {
         let nobody = nobody(service, index).then_some(Why::Nobody);
-        return nobody.or_else(|| closed(service, index).map(Why::Closed));
+        return nobody.or_else(|| closed(catalog, service, index).map(Why::Closed));
     }
     if let Object::Job(job) = object {
         return judged(job, model, now)?.err();
@@ -367,7 +374,7 @@ fn nobody<'m>(service: &'m Service, index: &Index<'m>) -> bool {
 }
 
 /// A port of a Service's pods that none of them opens, as far as image and command tell.
-fn closed<'m>(service: &'m Service, index: &Index<'m>) -> Option<i32> {
+fn closed<'m>(catalog: &Catalog, service: &'m Service, index: &Index<'m>) -> Option<i32> {
     let pods = index.behind(service).filter_map(Pod::of).map(AsRef::as_ref);
     let mut pods = pods.filter(|pod: &&Pod| pod.is_ready());
     let first = pods.next()?;
@@ -378,18 +385,19 @@ fn closed<'m>(service: &'m Service, index: &Index<'m>) -> Option<i32> {
         Some(target) => first.spec.resolve_port(target, &own.protocol),
         None => Some(own.port),
     });
-    let opens = |port| pods.iter().any(|pod| listens(pod).is_none_or(|own| own.contains(&port)));
+    let opens =
+        |port| pods.iter().any(|pod| listens(catalog, pod).is_none_or(|own| own.contains(&port)));
     numbers.flatten().find(|port| !opens(*port))
 }
 
 /// Every port on which the programs of a pod listen; none when one of them does not tell.
-fn listens(pod: &Pod) -> Option<Vec<i32>> {
+fn listens(catalog: &Catalog, pod: &Pod) -> Option<Vec<i32>> {
     let spec = &pod.spec;
     let first = spec.init_containers.len();
     let own = |(container, place): (&Container, usize)| {
         let index = ContainerIndex(u16::try_from(place).ok()?);
-        let course = shell::course((spec, index), &pod.metadata, &|_| Some(true));
-        course.and_then(|course| course.ports).or_else(|| shell::ports(container))
+        let course = shell::course(catalog, (spec, index), &pod.metadata, &|_| Some(true));
+        course.and_then(|course| course.ports).or_else(|| shell::ports(catalog, container))
     };
     let has_sidecars = spec.init_containers.iter().any(|own| own.restart_policy.is_some());
     let ports: Option<Vec<Vec<i32>>> = spec.containers.iter().zip(first..).map(own).collect();

@@ -22,7 +22,7 @@
 //! A [`Run`] is a value: a clone is a checkpoint, and stepping a clone is a what-if.
 //!
 //! Layer: 6
-//! Imports: kernel, api, wire, runtime, controllers, cluster, scenario, observe
+//! Imports: kernel, api, programs, wire, runtime, controllers, cluster, scenario, observe
 
 mod by_seed;
 mod checkpoints;

@@ -188,3 +188,25 @@ fn a_name_that_the_reference_lacks_is_noticed() {
         assert_ne!(missing(&page.replace(name, "")), [], "{name}");
     }
 }
+
+#[test]
+fn the_catalogue_page_has_every_field_and_keyword_of_an_entry() {
+    use prova::programs::Program;
+    let page = read("book/manual/catalog.md").replace('?', "");
+    let found = Cell::new(None);
+    let _ = <Program as serde::Deserialize>::deserialize(Probe { path: &[], found: &found });
+    let Some(Shape::Struct(fields)) = found.get() else { panic!("an entry is a struct") };
+    let mut entries = Vec::new();
+    for &field in fields {
+        assert!(page.contains(&format!("\n| `{field}` |")), "{field}");
+        // A variant is an entry again.
+        if field != "variants" {
+            walk::<Program>(&[field], None, &mut entries);
+        }
+    }
+    assert!(entries.contains(&Entry::Word("pflag")));
+    entries.retain(|entry| !entry.is_on(&page));
+    assert_eq!(entries, []);
+    let example = page.split_once("```text\n").and_then(|(_, rest)| rest.split_once("```"));
+    assert!(prova::programs::Entry::parse(example.unwrap().0).is_ok());
+}

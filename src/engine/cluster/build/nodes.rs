@@ -28,6 +28,7 @@ impl Actors<'_> {
         let signed_for = self.configs.controllers.cluster_signing_duration;
         let kubelet_config = Arc::new(crate::kubelet::Config {
             certificate_life: (signed_for < SIGNING_DURATION).then_some(signed_for),
+            catalog: self.spec.catalog.clone(),
             ..self.configs.kubelet.clone()
         });
         let proxy_config = Arc::new(self.configs.proxy.clone());
@@ -109,6 +110,7 @@ impl Actors<'_> {
             config.images.by_name.insert(image.clone(), spec);
             config.apps.by_image.insert(image.clone(), said.app.clone());
         }
+        config.catalog = self.spec.catalog.clone();
         config.balancing = self.configs.proxy.balancing;
         config.asks_dns = self.system_pods();
         if let Some(snapshot) = &self.spec.snapshot {

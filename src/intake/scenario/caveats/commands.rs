@@ -12,7 +12,8 @@ use crate::api::pod::RestartPolicy;
 use crate::api::pod_env_and_volumes::EnvVar;
 use crate::api::{Container, Kind, Object, ObjectMeta, PodSpec, Service, Str};
 use crate::kernel::{OrderedSet, Span};
-use crate::runtime::shell::{self, Behavior, End, Need};
+use crate::programs::Catalog;
+use crate::programs::shell::{self, Behavior, End, Need};
 use crate::wire::cri::ContainerIndex;
 
 /// Where the pods of an Indexed Job find their number.
@@ -36,9 +37,11 @@ pub(super) fn ends(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Ve
             let index = ContainerIndex(place);
             let given = own.with_values(&find);
             let played = spec.with_container(usize::from(place), given.clone());
-            let asked: OrderedSet<String> =
-                asked(&played, index, meta).into_iter().map(|need| need.service).collect();
-            let script = with_script(&given, spec, &find);
+            let asked: OrderedSet<String> = asked(objects.catalog, &played, index, meta)
+                .into_iter()
+                .map(|need| need.service)
+                .collect();
+            let script = with_script(objects.catalog, &given, spec, &find);
             let told = script.as_ref().map_or(own, |(_, read)| read);
             let scene = Scene { object, spec, objects, bound: &Bound::new() };
             if let Some(file) = missing(scene, told) {
@@ -52,19 +55,19 @@ pub(super) fn ends(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Ve
                 // The run does not play such a script, so that it would not show a Service that is missing.
                 let sight = |need: &Need| is_found(need, &meta.namespace, objects).then_some(true);
                 for meta in with_ordinals(object, meta) {
-                    let course = shell::course((&played, index), &meta, &sight);
+                    let course = shell::course(objects.catalog, (&played, index), &meta, &sight);
                     doubts.extend(course.and_then(|it| ended(object, (own, &file), spec, &it)));
                 }
                 continue;
             }
             // Whoever waits for a Service finds it.
-            let course = shell::course((&played, index), meta, &|_| Some(true));
+            let course = shell::course(objects.catalog, (&played, index), meta, &|_| Some(true));
             let ports = course.as_ref().and_then(|course| course.ports.clone()).unwrap_or_default();
             if let Some(port) = ports.iter().find(|own| spec.host_network && NODE.contains(own)) {
                 let field = format!("spec.hostNetwork ({port})");
                 doubts.push(Caveat::new(object, &field, Turn::Ends));
             }
-            if course.is_none() && makes_jobs(object) && shell::is_server(own) {
+            if course.is_none() && makes_jobs(object) && shell::is_server(objects.catalog, own) {
                 let field = format!("spec.containers[{}].image (∞)", own.name);
                 doubts.push(Caveat::new(object, &field, Turn::Fails));
             }
@@ -86,11 +89,12 @@ pub(super) fn ends(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Ve
 /// The container with the text of its script in place of the file, and the file, if that comes from a
 /// ConfigMap or Secret of the manifests.
 pub(super) fn with_script<'o>(
+    catalog: &Catalog,
     container: &Container,
     spec: &PodSpec,
     find: &dyn Fn(Kind, &Str) -> Option<&'o Object>,
 ) -> Option<(Str, Container)> {
-    if shell::is_told_file(container) {
+    if shell::is_told_file(catalog, container) {
         return None;
     }
     let words = container.command.iter().chain(&container.args).map(Str::as_str);
@@ -312,7 +316,8 @@ mod tests {
             let read = |kind, json| Object::from_json(kind, json).expect("an object");
             let (pod, map) = (read(Kind::Pod, pod), read(Kind::ConfigMap, map));
             let spec = pod.pod_spec().expect("a pod");
-            with_script(&spec.containers[0], spec, &|_, _| Some(&map)).is_some()
+            with_script(Catalog::built_in(), &spec.containers[0], spec, &|_, _| Some(&map))
+                .is_some()
         };
         assert!(!runs(json!([]), json!(["-conf", "/s/run"])));
         assert!(!runs(json!([]), json!(["/s/run"])), "the image's program may read it");

@@ -8,23 +8,10 @@ use crate::api::rbac::{Caller, Policy, Target};
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::{Kind, Object, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
+use crate::programs::models::secret_makers::{MAKERS, VARIABLES};
+use crate::programs::{Catalog, Model};
 use crate::scenario::manifest::{Manifest, ManifestObject};
 use crate::scenario::syntax_tree::{Node, Value};
-
-/// Commands that make a Secret whose name they do not say.
-///
-/// Source: argoproj/argo-cd:cmd/argocd/commands/admin/redis_initial_password.go;
-/// projectcontour/contour:internal/certgen/certgen.go `AsSecrets`.
-const MAKERS: &[(&str, &str)] = &[
-    ("redis-initial-password", "argocd-redis"),
-    ("certgen", "contourcert"),
-    ("certgen", "envoycert"),
-];
-
-/// Variables that name a Secret which the program makes if it is not there.
-///
-/// Source: metallb/metallb:controller/main.go.
-const VARIABLES: &[&str] = &["METALLB_ML_SECRET_NAME"];
 
 /// What stands for the contents that such a program makes.
 const CONTENTS: &str = "made";
@@ -64,7 +51,7 @@ impl Made {
 /// The Secrets that pods need, no manifest has, and a container names whose account may create Secrets.
 ///
 /// Simplified: whether that container's program really gets so far is not looked at.
-pub(in crate::scenario) fn secrets(manifests: &[&Manifest]) -> Vec<Made> {
+pub(in crate::scenario) fn secrets(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Made> {
     let items = || manifests.iter().flat_map(|manifest| &manifest.objects);
     if !items().any(|item| may(&item.node, "create", Kind::Secret)) {
         return Vec::new();
@@ -73,7 +60,7 @@ pub(in crate::scenario) fn secrets(manifests: &[&Manifest]) -> Vec<Made> {
     let policy = Policy::of(objects.iter().copied());
     let may_make = |own: &&Object| speaks_of_making(own) && may_create(own, &policy, Kind::Secret);
     let makers: Vec<&Object> = objects.iter().copied().filter(may_make).collect();
-    let issued = issued(&items().collect::<Vec<_>>());
+    let issued = issued(catalog, &items().collect::<Vec<_>>());
     let mut made: Vec<Made> = Vec::new();
     let mut places: OrderedMap<(&str, &str), usize> = OrderedMap::new();
     for item in items().filter(|item| item.object.pod_spec().is_some()) {
@@ -105,10 +92,11 @@ pub(in crate::scenario) fn secrets(manifests: &[&Manifest]) -> Vec<Made> {
 ///
 /// Simplified: only issuers count that need nobody outside: `selfSigned` and `ca`.
 /// Source: cert-manager/cert-manager:pkg/apis/certmanager/v1/{types_certificate,types_issuer}.go.
-fn issued(items: &[&ManifestObject]) -> OrderedSet<(String, String)> {
+fn issued(catalog: &Catalog, items: &[&ManifestObject]) -> OrderedSet<(String, String)> {
     let specs = items.iter().filter_map(|item| item.object.pod_spec());
     let mut containers = specs.flat_map(|spec| spec.containers.iter());
-    if !containers.any(|own| own.image.contains("/cert-manager-controller")) {
+    if !containers.any(|own| catalog.with_origin(&own.image).any(|own| own.is(Model::CertManager)))
+    {
         return OrderedSet::new();
     }
     let of = |kind: &'static str| {
@@ -260,7 +248,10 @@ spec:
         let made = |account: &str| -> Vec<String> {
             let sources = Texts::new().with("a.yaml", CONTOUR.replace("ACCOUNT", account));
             let read = manifests(&["a.yaml"], &sources).value.expect("manifests");
-            secrets(&read.iter().collect::<Vec<_>>()).into_iter().map(|own| own.name).collect()
+            secrets(Catalog::built_in(), &read.iter().collect::<Vec<_>>())
+                .into_iter()
+                .map(|own| own.name)
+                .collect()
         };
         assert_eq!(made("certgen"), ["contourcert"]);
         assert!(made("default").is_empty());
@@ -300,7 +291,7 @@ spec:
         let made = |issuer: &str| {
             let sources = Texts::new().with("a.yaml", CERTIFICATE.replace("ISSUER", issuer));
             let read = manifests(&["a.yaml"], &sources).value.expect("manifests");
-            secrets(&read.iter().collect::<Vec<_>>()).len()
+            secrets(Catalog::built_in(), &read.iter().collect::<Vec<_>>()).len()
         };
         assert_eq!(made("selfSigned: {}"), 1);
         assert_eq!(made("acme: {server: 'https://example.com'}"), 0);

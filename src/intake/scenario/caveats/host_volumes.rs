@@ -13,6 +13,7 @@ use crate::api::{
     Resource as _, Str,
 };
 use crate::kernel::OrderedMap;
+use crate::programs::Configuration;
 
 /// Storage that is reached over the network, or is a disk of the machine, by the name of its field.
 const ELSEWHERE: [&str; 4] = ["fc", "iscsi", "local", "nfs"];
@@ -85,13 +86,6 @@ const ON_EVERY_MACHINE: &[(&str, &[&str])] = &[
         "CharDevice",
         &["/dev/kmsg", "/dev/null", "/dev/random", "/dev/tty", "/dev/urandom", "/dev/zero"],
     ),
-];
-
-/// Files without which the programs of an image do not start: the end of its name, the folder, the
-/// file, and what the usual file reads besides.
-const OWN_FILES: &[(&str, &str, &str, &str)] = &[
-    ("nginx", "/etc/nginx", "nginx.conf", "mime.types"),
-    ("httpd", "/usr/local/apache2/conf", "httpd.conf", "mime.types"),
 ];
 
 /// Everything of a pod's volumes that could keep it from starting.
@@ -174,9 +168,9 @@ fn hidden(
     (spec, container): (&PodSpec, &Container),
     objects: &Objects<'_>,
 ) -> Option<String> {
-    let image = container.image.rsplit('/').next().unwrap_or_default();
-    let image = image.split([':', '@']).next().unwrap_or_default();
-    let (_, folder, file, more) = OWN_FILES.iter().find(|(name, ..)| *name == image)?;
+    let mut programs = objects.catalog.with_origin(&container.image);
+    let Configuration { directory, file, includes } =
+        programs.find_map(|own| own.configuration.as_ref())?;
     // Another command may need none of it.
     if !container.command.is_empty() {
         return None;
@@ -190,9 +184,9 @@ fn hidden(
             .init_containers
             .iter()
             .any(|own| own.volume_mounts.iter().any(|it| it.name == mount.name));
-        path == *folder
+        path == directory
             && !filled
-            && !volume.is_some_and(|own| brings(object, own, (file, more), objects))
+            && !volume.is_some_and(|own| brings(object, own, (file, includes), objects))
     });
     hides.map(|mount| mount.mount_path.to_string()).next()
 }

@@ -2,7 +2,7 @@
 //! that a ConfigMap or Secret fills, or located in another directory.
 
 use super::commands::script_file;
-use super::mounts::{NAMES, Scene, is_below, is_in_image};
+use super::mounts::{NAMES, Scene, is_below};
 use crate::api::pod_env_and_volumes::VolumeMount;
 use crate::api::{Container, Str};
 
@@ -158,7 +158,7 @@ fn is_elsewhere(scene: Scene<'_, '_>, container: &Container, path: &str) -> bool
         && !folder.is_empty()
         && name.contains('.')
         && !mounts.iter().any(covers)
-        && !is_in_image(&container.image, path)
+        && !scene.objects.catalog.program(&container.image).files.iter().any(|own| own == path)
         && near.any(|own| scene.has_file(own, name))
 }
 

@@ -13,7 +13,7 @@ use super::host_volumes::Bound;
 use super::object_index::Objects;
 use crate::api::pod_env_and_volumes::{KeyToPath, Volume, VolumeMount};
 use crate::api::{Container, Kind, Object, ObjectKey, PodSpec, Str};
-use crate::wire::image_name::repository;
+use crate::programs::Program;
 
 /// What lies at a path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,35 +21,6 @@ enum Form {
     File,
     Folder,
 }
-
-/// What well-known images have where people mount their own files: the image, its folders, its files. The
-/// folders around these are there, too.
-///
-/// Source: the images themselves, as their `Dockerfile`s fill them.
-const IMAGES: &[(&str, &[&str], &[&str])] = &[
-    (
-        "nginx",
-        &[],
-        &[
-            "/etc/nginx/nginx.conf",
-            "/etc/nginx/mime.types",
-            "/etc/nginx/conf.d/default.conf",
-            "/usr/share/nginx/html/index.html",
-        ],
-    ),
-    ("httpd", &[], &["/usr/local/apache2/conf/httpd.conf", "/usr/local/apache2/htdocs/index.html"]),
-    ("eclipse-mosquitto", &[], &["/mosquitto/config/mosquitto.conf"]),
-    ("grafana/grafana", &["/etc/grafana/provisioning/datasources"], &["/etc/grafana/grafana.ini"]),
-    ("haproxy", &["/usr/local/etc/haproxy"], &[]),
-    ("mariadb", &["/docker-entrypoint-initdb.d", "/etc/mysql/conf.d"], &["/etc/mysql/my.cnf"]),
-    ("mongo", &["/docker-entrypoint-initdb.d", "/data/db"], &[]),
-    ("mysql", &["/docker-entrypoint-initdb.d", "/etc/mysql/conf.d"], &[]),
-    ("postgres", &["/docker-entrypoint-initdb.d"], &[]),
-    ("prom/alertmanager", &[], &["/etc/alertmanager/alertmanager.yml"]),
-    ("prom/prometheus", &[], &["/etc/prometheus/prometheus.yml"]),
-    ("rabbitmq", &["/etc/rabbitmq/conf.d"], &[]),
-    ("tomcat", &["/usr/local/tomcat/webapps"], &["/usr/local/tomcat/conf/server.xml"]),
-];
 
 /// Folders that every image with a shell has.
 const EVERYWHERE: [&str; 8] =
@@ -146,7 +117,9 @@ pub(super) fn impossible(scene: Scene<'_, '_>, container: &Container) -> Vec<Str
             if is_filled && form() == Some(Form::File) {
                 found.push(mount.mount_path.to_string());
             }
-        } else if form().is_some_and(|form| clashes(form, &container.image, path)) {
+        } else if form().is_some_and(|form| {
+            clashes(form, scene.objects.catalog.program(&container.image), path)
+        }) {
             found.push(mount.mount_path.to_string());
         } else if files.is_some() && scene.hides_token(path) {
             found.push(format!("{path}, {TOKEN}"));
@@ -161,22 +134,14 @@ pub(super) fn is_below(path: &str, other: &str) -> bool {
     path.strip_prefix(other).is_some_and(|rest| rest.starts_with('/'))
 }
 
-/// Whether an image is known to have a file.
-pub(super) fn is_in_image(image: &str, path: &str) -> bool {
-    let mut known = IMAGES.iter().filter(|(name, ..)| *name == repository(image));
-    known.any(|(_, _, files)| files.contains(&path))
-}
-
 /// Whether something else lies at a path of an image than what is mounted there.
-fn clashes(form: Form, image: &str, path: &str) -> bool {
-    let known = IMAGES.iter().find(|(name, ..)| *name == repository(image));
-    let (folders, files) = known.map_or((&[][..], &[][..]), |(_, folders, files)| (folders, files));
-    let is_file = files.contains(&path) || NAMES.iter().any(|end| path.ends_with(end));
-    let mut folders = EVERYWHERE.iter().chain(folders).chain(files);
+fn clashes(form: Form, program: &Program, path: &str) -> bool {
+    let is_in_image = program.files.iter().any(|own| own == path);
+    let known = program.directories.iter().chain(&program.files).map(String::as_str);
     match form {
-        Form::Folder => is_file,
+        Form::Folder => is_in_image || NAMES.iter().any(|end| path.ends_with(end)),
         Form::File => {
-            folders.any(|own| is_below(own, path) || *own == path && !files.contains(own))
+            known.chain(EVERYWHERE).any(|own| is_below(own, path) || own == path && !is_in_image)
         }
     }
 }

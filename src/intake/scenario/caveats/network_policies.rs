@@ -3,7 +3,8 @@
 use super::{Caveat, Turn};
 use crate::api::network_policy::{Direction, PolicyRules};
 use crate::api::{Object, ObjectMeta, PodSpec, Service};
-use crate::runtime::shell::{self, Need};
+use crate::programs::Catalog;
+use crate::programs::shell::{self, Need};
 use crate::scenario::check::split_service;
 use crate::scenario::file::Traffic;
 use crate::scenario::manifest::selects;
@@ -39,12 +40,17 @@ pub(in crate::scenario) fn strangers(objects: &[&Object], traffic: &[Traffic]) -
 }
 
 /// For whom the command of a container waits, one after the other.
-pub(super) fn asked(spec: &PodSpec, index: ContainerIndex, meta: &ObjectMeta) -> Vec<Need> {
+pub(super) fn asked(
+    catalog: &Catalog,
+    spec: &PodSpec,
+    index: ContainerIndex,
+    meta: &ObjectMeta,
+) -> Vec<Need> {
     let mut asked: Vec<Need> = Vec::new();
     // Each time one more of them is there.
     loop {
         let sight = |need: &Need| Some(asked.contains(need));
-        let course = shell::course((spec, index), meta, &sight);
+        let course = shell::course(catalog, (spec, index), meta, &sight);
         match course.and_then(|course| course.asks) {
             Some(need) if !asked.contains(&need) => asked.push(need),
             Some(_) | None => break,

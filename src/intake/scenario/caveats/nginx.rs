@@ -1,26 +1,25 @@
-//! Checks nginx configuration in the manifests: ports, upstream servers and syntax errors.
-//!
-//! Source: nginx.org/en/docs/beginners_guide.html, nginx/nginx:src/core/ngx_conf_file.c.
+//! Caveats for a web server's configuration in the manifests: ports, upstream servers and syntax errors.
 
-use super::nginx_contexts::{self, Place};
 use super::object_index::Objects;
 use super::ports::is_shut_inside;
 use super::{Caveat, Turn};
 use crate::api::pod_env_and_volumes::Volume;
 use crate::api::{Container, Kind, Object, PodSpec, Str};
+use crate::programs::models::nginx::{
+    self, Place, beside, ports, unreadable, upstreams, without_comments,
+};
 
 /// Everything in the configuration of an object's web servers that could keep them from serving.
 pub(super) fn mistakes(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Vec<Caveat> {
     let mut doubts = Vec::new();
-    for own in spec.containers.iter().filter(|own| is_nginx(own)) {
+    for own in spec.containers.iter().filter(|own| nginx::is_run_by(objects.catalog, own)) {
         let files = files(object, (spec, own), objects);
         for (source, file, text, place) in &files {
             let field = |why: &str| format!("data[{file}] ({why})");
             let mut doubt = |why: &str, turn| {
                 doubts.push(Caveat::about(object, source, &field(why), turn));
             };
-            if let Some(why) = unreadable(text).or_else(|| nginx_contexts::misplaced(text, *place))
-            {
+            if let Some(why) = unreadable(text).or_else(|| nginx::misplaced(text, *place)) {
                 doubt(&why, Turn::Unready);
                 continue;
             }
@@ -37,20 +36,15 @@ pub(super) fn mistakes(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -
                 let port = target.rsplit(':').next().and_then(|own| own.parse().ok());
                 // It may pass on to itself.
                 let is_own = |port| files.iter().any(|(_, _, text, _)| ports(text).contains(&port));
-                if port.is_some_and(|port| !is_own(port) && is_shut_inside(spec, own, port)) {
+                if port.is_some_and(|port| {
+                    !is_own(port) && is_shut_inside(objects.catalog, spec, own, port)
+                }) {
                     doubt(target, Turn::Unready);
                 }
             }
         }
-        // One more file beside the image's own takes no port away, and neither does an `nginx.conf` that
-        // still reads the image's server.
-        let has = |places: &[&str]| {
-            let mut mounts = own.volume_mounts.iter();
-            mounts.any(|own| places.contains(&own.mount_path.trim_end_matches('/')))
-        };
-        let reads_more = || files.iter().any(|(_, _, text, _)| text.contains("conf.d/"));
-        let replaces = has(&["/etc/nginx", "/etc/nginx/conf.d", "/etc/nginx/conf.d/default.conf"])
-            || has(&["/etc/nginx/nginx.conf"]) && !reads_more();
+        let replaces =
+            nginx::replaces_server(own, files.iter().map(|(_, _, text, _)| text.as_str()));
         let all = files.iter().filter(|_| replaces);
         let listens: Vec<i32> = all.flat_map(|(_, _, text, _)| ports(text)).collect();
         let probes = [&own.readiness_probe, &own.liveness_probe, &own.startup_probe];
@@ -67,12 +61,6 @@ pub(super) fn mistakes(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -
     doubts
 }
 
-fn is_nginx(container: &Container) -> bool {
-    let image = container.image.rsplit('/').next().unwrap_or_default();
-    let name = image.split([':', '@']).next().unwrap_or_default();
-    ["nginx", "nginx-unprivileged"].contains(&name) && container.command.is_empty()
-}
-
 /// Configuration files that a container gets from ConfigMaps of the manifests.
 fn files<'m>(
     object: &Object,
@@ -81,7 +69,7 @@ fn files<'m>(
 ) -> Vec<(&'m Object, Str, String, Place)> {
     let mut files = Vec::new();
     for mount in
-        container.volume_mounts.iter().filter(|own| own.mount_path.starts_with("/etc/nginx"))
+        container.volume_mounts.iter().filter(|own| own.mount_path.starts_with(nginx::DIRECTORY))
     {
         let volume = spec.volumes.iter().find(|own| own.name == mount.name);
         let Some(map) = volume.and_then(|own: &Volume| own.config_map.as_ref()) else { continue };
@@ -102,98 +90,12 @@ fn files<'m>(
     files
 }
 
-fn without_comments(text: &str) -> String {
-    let lines = text.lines().map(|line| {
-        let comment = line
-            .match_indices('#')
-            .find(|(place, _)| line[..*place].chars().next_back().is_none_or(char::is_whitespace));
-        comment.map_or(line, |(place, _)| &line[..place])
-    });
-    lines.collect::<Vec<_>>().join("\n")
-}
-
-/// What nginx cannot read, if that is plain: a bracket too many or too few, a line without its end.
-fn unreadable(text: &str) -> Option<String> {
-    // Text in quotes and patterns may hold any sign.
-    if text.contains(['\'', '"', '~', '\\']) {
-        return None;
-    }
-    let count = |letter: char| text.matches(letter).count();
-    if count('{') != count('}') {
-        return Some("{ }".to_owned());
-    }
-    let simple = ["listen", "root", "server_name", "index", "proxy_pass", "return"];
-    let mut statements = text.split([';', '{', '}']);
-    statements.find_map(|own| {
-        let mut lines = own.lines().map(str::trim).filter(|line| !line.is_empty());
-        let first = lines.next()?;
-        let starts =
-            |line: &str| line.split_whitespace().next().is_some_and(|it| simple.contains(&it));
-        (starts(first) && lines.any(starts)).then(|| first.to_owned())
-    })
-}
-
 /// Whether a web server of a pod opens that port by the configuration that the manifests bring.
 pub(super) fn opens((object, spec): (&Object, &PodSpec), objects: &Objects<'_>, port: i32) -> bool {
-    spec.containers.iter().filter(|own| is_nginx(own)).any(|own| {
+    spec.containers.iter().filter(|own| nginx::is_run_by(objects.catalog, own)).any(|own| {
         let files = files(object, (spec, own), objects);
         files.iter().any(|(_, _, text, _)| ports(text).contains(&port))
     })
-}
-
-/// The ports of `listen 80;` and `listen 0.0.0.0:8080 ssl;`.
-fn ports(text: &str) -> Vec<i32> {
-    let words = directives(text, "listen");
-    words
-        .iter()
-        .map(|own| own.rsplit(':').next().and_then(|port| port.parse().ok()).unwrap_or(80))
-        .collect()
-}
-
-/// The first argument of every directive of one name.
-fn directives<'t>(text: &'t str, name: &str) -> Vec<&'t str> {
-    let statements = text.split([';', '{', '}']);
-    let own = statements.filter_map(|own| {
-        let mut words = own.split_whitespace();
-        (words.next() == Some(name)).then(|| words.next()).flatten()
-    });
-    own.collect()
-}
-
-/// Servers that nginx looks up when it starts. A name in a variable it looks up later.
-///
-/// Source: nginx.org/en/docs/http/ngx_http_proxy_module.html `proxy_pass`.
-fn upstreams(text: &str) -> Vec<String> {
-    let groups = directives(text, "upstream");
-    let mut hosts: Vec<String> = Vec::new();
-    for target in targets(text) {
-        let host = target.split(['/', ':']).next().unwrap_or_default().to_owned();
-        let is_name = host.starts_with(|letter: char| letter.is_ascii_alphabetic());
-        if is_name
-            && host != "localhost"
-            && !groups.contains(&host.as_str())
-            && !hosts.contains(&host)
-        {
-            hosts.push(host);
-        }
-    }
-    hosts
-}
-
-/// Whom requests are passed on to: `web:8080`, `127.0.0.1:9000/x`.
-fn targets(text: &str) -> impl Iterator<Item = &str> {
-    let passed = ["proxy_pass", "fastcgi_pass", "grpc_pass", "uwsgi_pass"];
-    let passed = passed.into_iter().flat_map(|name| directives(text, name));
-    let all = passed.chain(directives(text, "server"));
-    let all = all.filter(|own| !own.contains('$') && !own.contains("unix:"));
-    all.map(|own| own.split_once("://").map_or(own, |(_, rest)| rest))
-}
-
-/// Those of them that are on `localhost`: other containers of the same pod.
-fn beside(text: &str) -> Vec<&str> {
-    let addresses = targets(text).filter_map(|own| own.split('/').next());
-    let is_home = |own: &&str| own.starts_with("127.0.0.1:") || own.starts_with("localhost:");
-    addresses.filter(is_home).collect()
 }
 
 /// Whether a Service of the manifests has a name, or somebody outside the cluster may have it.
@@ -231,7 +133,7 @@ mod tests {
         };
         let is_shut = |image: &str, port: i32| {
             let pod = pod(image);
-            is_shut_inside(&pod, &pod.containers[0], port)
+            is_shut_inside(crate::programs::Catalog::built_in(), &pod, &pod.containers[0], port)
         };
         assert!(!is_shut("php:8.3-fpm", 9000));
         assert!(is_shut("php:8.3-fpm", 9001));
@@ -240,7 +142,10 @@ mod tests {
             "image": "php:8.3-fpm",
             "volumeMounts": [{"name": "v", "mountPath": "/usr/local/etc/php-fpm.d/z.conf"}]}]});
         let told: PodSpec = serde_json::from_value(told).expect("a pod");
-        assert!(!is_shut_inside(&told, &told.containers[0], 9001), "a file may say another port");
+        assert!(
+            !is_shut_inside(crate::programs::Catalog::built_in(), &told, &told.containers[0], 9001),
+            "a file may say another port"
+        );
     }
 
     #[test]

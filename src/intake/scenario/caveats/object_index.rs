@@ -4,6 +4,7 @@ use std::ops::Deref;
 
 use crate::api::{Kind, Labels, Object, Service};
 use crate::kernel::OrderedMap;
+use crate::programs::Catalog;
 use crate::scenario::manifest::{Manifest, selects};
 
 /// A label of pods: namespace, key and value.
@@ -12,6 +13,8 @@ type Label<'m> = (&'m str, &'m str, &'m str);
 /// All objects, in the order of the manifests.
 pub(in crate::scenario) struct Objects<'m> {
     all: Vec<&'m Object>,
+    /// What is known of their programs.
+    pub(super) catalog: &'m Catalog,
     named: OrderedMap<(Kind, &'m str, &'m str), &'m Object>,
     /// What is a pod or makes some, by each label of these.
     pods: OrderedMap<Label<'m>, Vec<&'m Object>>,
@@ -49,7 +52,12 @@ impl<'m> Objects<'m> {
                 services.entry(label).or_default().push(object);
             }
         }
-        Objects { all, named, pods, services }
+        Objects { all, catalog: Catalog::built_in(), named, pods, services }
+    }
+
+    /// The same with a catalogue that may have added entries.
+    pub(super) fn knowing(self, catalog: &'m Catalog) -> Objects<'m> {
+        Objects { catalog, ..self }
     }
 
     /// Those of some manifests.

@@ -6,28 +6,11 @@
 use super::object_index::Objects;
 use super::{Caveat, Turn};
 use crate::api::{Container, IntOrString, Kind, Object, PodSpec, Str};
-use crate::runtime::shell;
-use crate::wire::image_facts::facts_of;
-use crate::wire::image_name::repository;
+use crate::programs::reference::repository;
+use crate::programs::{Catalog, Model, shell};
 
 /// The highest privileged port: by tradition only root can open those up to it.
 const PRIVILEGED_MAX: i32 = 1023;
-
-/// Ports that known programs open when a word is among their settings, and no number: the image, the word,
-/// the port.
-///
-/// Source: mongodb.com/docs/manual/reference/default-mongodb-port; redis/redis:src/server.h
-/// `CLUSTER_PORT_INCR`, src/sentinel.c `REDIS_SENTINEL_PORT`.
-const SWITCHED: &[(&str, &str, i32)] = &[
-    ("mongo", "configsvr", 27019),
-    ("mongo", "shardsvr", 27018),
-    ("redis", "cluster-enabled", 16379),
-    ("redis", "sentinel", 26379),
-];
-
-/// Images whose settings and plugins open many further ports without naming them.
-const MANIFOLD: [&str; 7] =
-    ["caddy", "cassandra", "consul", "httpd", "neo4j", "rabbitmq", "zookeeper"];
 
 /// How a text calls the machine that it is read on.
 const HERE: [&str; 7] = ["", "*", "0.0.0.0", "127.0.0.1", "::", "[::]", "localhost"];
@@ -35,16 +18,17 @@ const HERE: [&str; 7] = ["", "*", "0.0.0.0", "127.0.0.1", "::", "[::]", "localho
 /// Whether a container of an object seems not to listen on a port, by its image, by what its manifest says
 /// and by the `texts` that the pod mounts.
 fn is_closed(
+    catalog: &Catalog,
     (object, spec): (&Object, &PodSpec),
     container: &Container,
     port: i32,
     texts: &[String],
 ) -> bool {
     // Of known programs the run itself shows it.
-    if shell::ports(container).is_some() {
+    if shell::ports(catalog, container).is_some() {
         return false;
     }
-    if facts_of(&container.image).is_some_and(|own| own.health.contains(&port)) {
+    if catalog.program(&container.image).has_health_port(port) {
         return false;
     }
     if shell::is_local(container) {
@@ -53,7 +37,7 @@ fn is_closed(
     // Settings change the port for clients, and hardly ever those through which the replicas talk to each
     // other.
     let image = Container { image: container.image.clone(), ..Container::default() };
-    let usual = shell::ports(&image).unwrap_or_default();
+    let usual = shell::ports(catalog, &image).unwrap_or_default();
     if usual.len() > 1 && port > PRIVILEGED_MAX && usual.contains(&port) {
         return false;
     }
@@ -62,18 +46,17 @@ fn is_closed(
         |text: &str| text.split(|letter: char| !letter.is_ascii_digit()).any(|own| own == number);
     let words = container.command.iter().chain(&container.args).map(|own| own.as_str());
     let mut told = words.clone().chain(container.env.iter().map(|own| own.value.as_str()));
-    let name = repository(&container.image);
     let is_switched = || {
         let mut all = words.clone().chain(texts.iter().map(String::as_str));
-        let switch = SWITCHED.iter().find(|(own, _, opened)| *own == name && *opened == port);
-        switch.is_some_and(|(_, word, _)| all.any(|own| own.contains(word)))
+        let switch = catalog.program(&container.image).switch_of(port);
+        switch.is_some_and(|word| all.any(|own| own.contains(word)))
     };
     let declares = container.ports.iter().any(|own| own.container_port > 0);
     // Without a list of ports only a known program is known to open no others.
     let is_known =
-        || !usual.is_empty() && !usual.contains(&port) && is_plain(spec, container, port);
+        || !usual.is_empty() && !usual.contains(&port) && is_plain(catalog, spec, container, port);
     // Its options count more than the list.
-    let is_shut = shell::opens_by_options(container, port) == Some(false);
+    let is_shut = shell::opens_by_options(catalog, container, port) == Some(false);
     let is_open = !is_shut && container.ports.iter().any(|own| own.container_port == port);
     (declares || is_shut || is_known())
         && !is_open
@@ -85,7 +68,8 @@ fn is_closed(
 
 /// Whether a container runs the program of its well-known image, and all of its settings can be read here
 /// and name the ports that they open.
-fn is_plain(spec: &PodSpec, container: &Container, port: i32) -> bool {
+fn is_plain(catalog: &Catalog, spec: &PodSpec, container: &Container, port: i32) -> bool {
+    let entry = catalog.mirrored(&container.image);
     let image = repository(&container.image);
     let name = image.rsplit('/').next().unwrap_or_default();
     let first = container.command.iter().chain(&container.args).next();
@@ -104,9 +88,9 @@ fn is_plain(spec: &PodSpec, container: &Container, port: i32) -> bool {
     let mut env = container.env.iter();
     let is_variable = env.any(|own| own.name.contains("PORT") && own.value_from.is_some());
     // Traefik opens its inner port by a word of its settings.
-    let is_inner = name == "traefik" && port == 8080;
-    let is_inner = is_inner && shell::opens_by_options(container, port) != Some(false);
-    is_own && !is_hidden && !is_variable && !is_inner && !MANIFOLD.contains(&name)
+    let is_inner = entry.is(Model::Traefik) && port == 8080;
+    let is_inner = is_inner && shell::opens_by_options(catalog, container, port) != Some(false);
+    is_own && !is_hidden && !is_variable && !is_inner && !entry.opens_more_ports
 }
 
 /// Whether a text names a port of the machine that it is read on: `listen 8080` and `0.0.0.0:8080`, and not
@@ -143,8 +127,14 @@ fn texts(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Vec<String> 
 
 /// Whether it is known of all other containers of a pod that they do not listen on a port. The list of
 /// ports is no promise: many a program opens more than it names.
-pub(super) fn is_shut_inside(spec: &PodSpec, web: &Container, port: i32) -> bool {
-    let is_shut = |own: &Container| shell::ports(own).is_some_and(|own| !own.contains(&port));
+pub(super) fn is_shut_inside(
+    catalog: &Catalog,
+    spec: &PodSpec,
+    web: &Container,
+    port: i32,
+) -> bool {
+    let is_shut =
+        |own: &Container| shell::ports(catalog, own).is_some_and(|own| !own.contains(&port));
     let beside = spec.init_containers.iter().filter(|own| own.restart_policy.is_some());
     let mut all = spec.containers.iter().chain(beside).filter(|own| own.name != web.name);
     // With `hostNetwork`, other programs of the machine may listen there.
@@ -170,7 +160,7 @@ pub(super) fn closed(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> 
             };
             let all_closed = |port: i32, texts: &[String]| {
                 let mut all = spec.containers.iter();
-                all.all(|own| is_closed((object, spec), own, port, texts))
+                all.all(|own| is_closed(objects.catalog, (object, spec), own, port, texts))
             };
             // Texts can only name more ports, and are seldom needed.
             let is_shut = |port| {
@@ -198,7 +188,7 @@ mod tests {
             let pod = json!({"metadata": {"name": "p"}, "spec": {"containers": [own]}});
             let pod = Object::from_json(Kind::Pod, pod).expect("a pod");
             let spec = pod.pod_spec().expect("a pod");
-            is_closed((&pod, spec), &spec.containers[0], port, &[])
+            is_closed(Catalog::built_in(), (&pod, spec), &spec.containers[0], port, &[])
         };
         assert!(!closed("rabbitmq:3.13-management", 25672));
         assert!(closed("rabbitmq:3.13-management", 8080));

@@ -5,10 +5,11 @@ use super::object_index::Objects;
 use super::{Caveat, Turn};
 use crate::api::validation::APP_ARMOR;
 use crate::api::{Kind, Object, PodSpec};
+use crate::programs::Catalog;
+use crate::programs::rules::user_of;
 use crate::scenario::manifest::Manifest;
 use crate::scenario::syntax_tree::Node;
 use crate::wire::cri::ContainerIndex;
-use crate::wire::image_user::user_of;
 
 /// Fields that ask for something outside the manifests before a container may start: a profile that
 /// lies on the node, a certificate that somebody signs.
@@ -93,11 +94,11 @@ pub(super) fn undecided(spec: &PodSpec, objects: &Objects<'_>) -> Vec<(&'static 
 }
 
 /// Whether a container must not run as root, and nobody here knows as whom its image runs.
-pub(super) fn has_unknown_user(spec: &PodSpec) -> bool {
+pub(super) fn has_unknown_user(catalog: &Catalog, spec: &PodSpec) -> bool {
     let all = spec.init_containers.iter().chain(&*spec.containers).zip(0..);
     let mut images =
         all.filter(|(_, place)| ContainerIndex(*place).must_not_be_root(spec) == Some(None));
-    images.any(|(own, _)| user_of(&own.image).is_none())
+    images.any(|(own, _)| user_of(catalog, &own.image).is_none())
 }
 
 #[cfg(test)]

@@ -13,12 +13,14 @@ use super::object_index::Objects;
 use super::{Caveat, Turn};
 use crate::api::pod_probes::Probe;
 use crate::api::{Container, Object, PodSpec};
-use crate::runtime::{listens, shell};
-use crate::wire::image_name::repository;
+use crate::programs::models::vault;
+use crate::programs::rules::{listens, probe_port};
+use crate::programs::{Catalog, shell};
 
 /// Probes of an object's pods that could fail for good.
 pub(super) fn failing(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Vec<Caveat> {
     let scene = Scene { object, spec, objects, bound: &Bound::new() };
+    let catalog = objects.catalog;
     let mut doubts = Vec::new();
     for own in spec.init_containers.iter().chain(&*spec.containers) {
         let probes = [
@@ -27,13 +29,14 @@ pub(super) fn failing(object: &Object, spec: &PodSpec, objects: &Objects<'_>) ->
             ("livenessProbe", &own.liveness_probe),
         ];
         for (name, probe) in probes {
-            let unheard = probe.as_ref().and_then(|probe| unheard(own, probe, spec));
+            let unheard = probe.as_ref().and_then(|probe| unheard(catalog, own, probe, spec));
             if let Some(port) = unheard.filter(|port| !opens((object, spec), objects, *port)) {
                 let field = format!("spec.containers[{}].{name} ({port})", own.name);
                 doubts.push(Caveat::new(object, &field, Turn::Unready));
             }
             let Some(asks) = probe.as_ref().and_then(|probe| beside(own, probe)) else { continue };
-            let sealed = || is_sealed(own, &asks, objects).then(|| "vault operator unseal".into());
+            let sealed =
+                || vault::is_sealed(catalog, own, &asks, objects).then(|| vault::UNSEAL.into());
             if let Some(why) = missing(scene, &asks).or_else(sealed) {
                 let field = format!("spec.containers[{}].{name} ({why})", own.name);
                 doubts.push(Caveat::new(object, &field, Turn::Unready));
@@ -44,45 +47,18 @@ pub(super) fn failing(object: &Object, spec: &PodSpec, objects: &Objects<'_>) ->
 }
 
 /// The port that a probe asks, if nobody can tell whether anybody listens there.
-fn unheard(container: &Container, probe: &Probe, spec: &PodSpec) -> Option<i32> {
-    let http = probe.http_get.as_ref().map(|own| &own.port);
-    let port = http.or_else(|| probe.tcp_socket.as_ref().map(|own| &own.port));
-    let port = port.map(|port| container.resolve_port(port).unwrap_or_default());
-    let port = port.or_else(|| probe.grpc.as_ref().map(|own| own.port))?;
+fn unheard(catalog: &Catalog, container: &Container, probe: &Probe, spec: &PodSpec) -> Option<i32> {
+    let port = probe_port(container, probe)?;
     // Of known programs the run itself shows it, and all containers of a pod share one address.
-    let is_open = spec.containers.iter().any(|own| listens(own, port) == Some(true));
-    let is_shown = shell::ports(container).is_some();
-    (listens(container, port).is_none() && !is_open && !is_shown).then_some(port)
+    let is_open = spec.containers.iter().any(|own| listens(catalog, own, port) == Some(true));
+    let is_shown = shell::ports(catalog, container).is_some();
+    (listens(catalog, container, port).is_none() && !is_open && !is_shown).then_some(port)
 }
 
 /// The container as the command of a probe finds it.
 fn beside(container: &Container, probe: &Probe) -> Option<Container> {
     let command = probe.exec.as_ref()?.command.clone();
     Some(Container { command, args: Vec::new(), ..container.clone() })
-}
-
-/// Whether a probe asks a Vault that starts sealed and that nobody here unseals: `vault status` fails until
-/// then.
-///
-/// Source: developer.hashicorp.com/vault/docs/commands/status, /docs/concepts/seal.
-fn is_sealed(container: &Container, asks: &Container, objects: &Objects<'_>) -> bool {
-    let is_vault = ["vault", "hashicorp/vault", "openbao/openbao"];
-    let words = |own: &Container| own.command.iter().chain(&own.args).cloned().collect::<Vec<_>>();
-    let says = |own: &Container, word: &str| {
-        words(own).join(" ").split_whitespace().any(|it| it.trim_matches('"') == word)
-    };
-    // A `seal` in its configuration names a key, often of a cloud, with which Vault unseals itself.
-    let opens = |own: &&&Object| {
-        let texts = own.to_json();
-        let texts = ["data", "stringData"].map(|name| texts[name].to_string());
-        texts.iter().any(|own| own.contains("seal \\\""))
-    };
-    is_vault.contains(&repository(&container.image))
-        && says(asks, "status")
-        // Without arguments the image starts a server for trying out, which is not sealed.
-        && says(container, "server")
-        && !says(container, "-dev")
-        && !objects.iter().any(|own| opens(&own))
 }
 
 #[cfg(test)]

@@ -4,26 +4,27 @@
 use super::{Caveat, Turn};
 use crate::api::pod_env_and_volumes::EmptyDirVolumeSource;
 use crate::api::{Container, Object, PodSpec, Quantity};
-use crate::runtime::shell::is_namesake;
-use crate::wire::image_facts::heap;
-use crate::wire::image_name::{is_doubtful, repository, tag};
+use crate::programs::Catalog;
+use crate::programs::reference::{is_doubtful, tag};
+use crate::programs::rules::heap;
+use crate::programs::shell::is_namesake;
 
 /// Everything of an object's programs that could keep them from their work.
-pub(super) fn lacks(object: &Object, spec: &PodSpec) -> Vec<Caveat> {
+pub(super) fn lacks(catalog: &Catalog, object: &Object, spec: &PodSpec) -> Vec<Caveat> {
     let mut doubts = Vec::new();
     let mut doubt = |field: String, turn| doubts.push(Caveat::new(object, &field, turn));
     for own in spec.init_containers.iter().chain(&*spec.containers) {
         let name = &own.name;
-        if is_doubtful(&own.image) || is_namesake(own) {
+        if is_doubtful(&own.image) || is_namesake(catalog, own) {
             doubt(format!("spec.containers[{name}].image ({})", own.image), Turn::Unready);
         }
-        if let Some(size) = heap_over_limit(own) {
+        if let Some(size) = heap_over_limit(catalog, own) {
             doubt(
                 format!("spec.containers[{name}].resources.limits.memory (-Xmx{size})"),
                 Turn::Unready,
             );
         }
-        if asks_the_kernel(own, spec) {
+        if asks_the_kernel(catalog, own, spec) {
             let field = format!("spec.containers[{name}].image (vm.max_map_count)");
             doubt(field, Turn::Unready);
         }
@@ -59,10 +60,11 @@ fn bytes(size: &Quantity) -> i128 {
 }
 
 /// The heap that a program may take, when it is more than its container may.
-fn heap_over_limit(container: &Container) -> Option<&str> {
+fn heap_over_limit<'c>(catalog: &Catalog, container: &'c Container) -> Option<&'c str> {
     let limit = bytes(container.resources.limits.get("memory")?);
     // What is taken at once is sure to be too much.
-    if heap(&container.image, told(container)).is_some_and(|size| i128::from(size) > limit) {
+    if heap(catalog, &container.image, told(container)).is_some_and(|size| i128::from(size) > limit)
+    {
         return None;
     }
     let words = told(container).flat_map(str::split_whitespace);
@@ -73,10 +75,8 @@ fn heap_over_limit(container: &Container) -> Option<&str> {
 /// Whether a program starts only where the machine allows many maps of memory.
 ///
 /// Source: elastic.co/docs/deploy-manage/deploy/self-managed/bootstrap-checks.
-fn asks_the_kernel(container: &Container, spec: &PodSpec) -> bool {
-    let name = repository(&container.image);
-    let searches = ["elasticsearch", "elasticsearch/elasticsearch", "sonarqube"].contains(&name)
-        || name == "opensearchproject/opensearch";
+fn asks_the_kernel(catalog: &Catalog, container: &Container, spec: &PodSpec) -> bool {
+    let searches = catalog.program(&container.image).needs_max_map_count;
     let is_single = || {
         let single = |own: &str| own == "single-node" || own.contains("discovery.type=single-node");
         told(container).any(single)

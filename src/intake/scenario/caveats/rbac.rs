@@ -56,7 +56,7 @@ pub(super) fn missing(objects: &Objects<'_>) -> Vec<Caveat> {
         ];
         let find = |kind: Kind, name: &Str| objects.named(kind, (namespace, name));
         for container in spec.init_containers.iter().chain(&*spec.containers) {
-            let read = with_script(container, spec, &find).map(|(_, own)| own);
+            let read = with_script(objects.catalog, container, spec, &find).map(|(_, own)| own);
             let container = read.as_ref().unwrap_or(container);
             let words: Vec<&str> =
                 container.command.iter().chain(&container.args).map(Str::as_str).collect();

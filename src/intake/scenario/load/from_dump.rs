@@ -103,7 +103,8 @@ impl Loading<'_> {
     }
 
     /// The plan, beginning with what was there before.
-    pub(super) fn plan(&mut self, mut plan: Plan) -> Plan {
+    pub(super) fn plan(&mut self, mut plan: Plan, catalog: crate::programs::Catalog) -> Plan {
+        plan.cluster.catalog = catalog;
         if let Some((standing, names)) = self.standing.take() {
             plan.cluster.begin_with(&standing, names);
             plan.doubts.extend(left_out::of(&self.found));

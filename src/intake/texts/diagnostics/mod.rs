@@ -6,6 +6,7 @@
 use super::{Lang, Pair};
 
 pub mod advice;
+pub mod catalog;
 pub mod course;
 pub mod dump;
 pub mod files;
@@ -81,6 +82,7 @@ pub fn all() -> impl Iterator<Item = &'static CodeText> {
         keys::ALL,
         webhooks::ALL,
         advice::ALL,
+        catalog::ALL,
     ];
     areas.into_iter().flatten().copied()
 }

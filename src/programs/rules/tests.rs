@@ -1,0 +1,79 @@
+//! Tests of the built-in entries: rejected settings, removed executables and heaps.
+
+use crate::aliases::image_facts::*;
+
+#[test]
+fn programs_refuse_what_they_do_not_know() {
+    let rows = [
+        ("mysql:8.4", "--default-authentication-plugin=x", true),
+        ("mysql", "--default_authentication_plugin=x", true),
+        ("mysql:8", "--default-authentication-plugin=x", true),
+        ("mysql:8.0", "--default-authentication-plugin=x", false),
+        ("mysql:5.7", "--query-cache-size=0", false),
+        ("mysql:8.0.36", "--query-cache-size=0", true),
+        ("mysql:8.4", "--max-connections=500", false),
+        ("redis:7", "--maxmemry", true),
+        ("redis:7", "--appendonly=yes", true),
+        ("redis:7", "--appendonly yes", false),
+        ("redis:8", "--search-workers", false),
+        ("redis:8.2", "--cluster-slot-stats-enabled yes", false),
+        ("redis:8.2", "--maxmemry 5mb", true),
+        ("redis:7", "--cluster-config-file /data/nodes.conf", false),
+        ("redis:7", "--tls-cert-file /tls/tls.crt", false),
+        ("redis:7", "--maxmemory 256mb", false),
+        ("redis:7", "--maxmemory 256Mi", true),
+        ("mongo:4.4", "--nojournal", false),
+        ("mongo:7", "--nojournal", true),
+        ("prom/prometheus:v2.53.0", "--storage.tsdb.retention=7d", false),
+        ("quay.io/prometheus/prometheus", "--storage.tsdb.retention=7d", true),
+        ("postgis/postgis:16-3.4", "--max-conections=5", true),
+    ];
+    for (image, option, refused) in rows {
+        let facts = facts_of(image).expect("it is known");
+        let found = facts.refuses(image, std::iter::empty(), std::iter::once(option));
+        assert_eq!(found, refused, "{image} {option}");
+    }
+    let apart = |value: &str| {
+        let own = facts_of("redis:7").expect("it is known");
+        own.refuses("redis:7", std::iter::empty(), ["--maxmemory", value].into_iter())
+    };
+    assert!(apart("256Mi") && !apart("256mb"));
+    let root = |image: &str| {
+        let own = facts_of(image).expect("it is known");
+        own.refuses(image, std::iter::once(("MYSQL_USER", "root")), std::iter::empty())
+    };
+    assert!(root("mysql:5.7") && root("mariadb:11") && !root("mongo"));
+}
+
+#[test]
+fn programs_leave_their_images() {
+    for (image, program, gone) in [
+        ("mongo:7", "mongo", true),
+        ("mongo", "mongo", true),
+        ("mongo:4.4", "mongo", false),
+        ("mongo:7", "mongosh", false),
+        ("mariadb:11.4", "mysqladmin", true),
+        ("mariadb:10.6", "mysqladmin", false),
+        ("mariadb:11.4", "mariadb-admin", false),
+    ] {
+        let facts = facts_of(image).expect("it is known");
+        assert_eq!(facts.lacks(image, program), gone, "{image} {program}");
+    }
+}
+
+#[test]
+fn a_heap_counts_when_it_is_touched() {
+    let rows = [
+        ("elasticsearch:8.14.0", "-Xms1g -Xmx1g", Some(1 << 30)),
+        ("eclipse-temurin:21", "-Xms2g -XX:+AlwaysPreTouch", Some(2 << 30)),
+        ("eclipse-temurin:21", "-Xms2g", None),
+        ("cassandra", "-Xmx512M", None),
+    ];
+    for (image, told, bytes) in rows {
+        assert_eq!(heap(image, std::iter::once(told)), bytes, "{image} {told}");
+    }
+    assert!(least_memory("mysql:8.0") > least_memory("mysql:5.7"));
+    assert!(unbound_memory("elasticsearch:7.10.2") > 1 << 30);
+    assert_eq!(unbound_memory("elasticsearch:8.14.0"), 0);
+    assert!(unbound_memory("opensearchproject/opensearch") > 1 << 30);
+}

@@ -1,0 +1,137 @@
+//! Tests of the executables, files and ports of images.
+
+use super::*;
+
+#[test]
+fn a_known_image_has_only_what_it_has() {
+    let rows = [
+        ("busybox", "slep 3600", exits(0, 127)),
+        ("busybox", "slep 3600; sleep 2", exits(2, 0)),
+        ("busybox", "echo x > /nowhere/x && sleep 9", exits(0, 1)),
+        ("busybox", "cat /config/x && sleep 9", exits(0, 1)),
+        ("busybox", "cd /nowhere && sleep 9", exits(0, 1)),
+        ("busybox", "mkdir -p /app/x; cd /app && touch y && sleep 9", exits(9, 0)),
+        ("busybox", "[ -f /config/x ] || exit 3; sleep 9", exits(0, 3)),
+        ("busybox", "cp /etc/hosts /tmp/x; cat /tmp/x && sleep 9", exits(9, 0)),
+        ("alpine", "apk add curl; curl x.org; sleep 9", exits(14, 0)),
+        ("nginx", "service nginx start", exits(0, 0)),
+        ("nginx", "nginx; sleep 5", exits(5, 0)),
+        ("nginx", "nginx -g 'daemon off;'", End::Unknown(Span::ZERO)),
+        ("httpd", "httpd -k start", exits(0, 0)),
+        ("httpd", "httpd -DFOREGROUND", End::Unknown(Span::ZERO)),
+    ];
+    for (image, script, end) in rows {
+        let container = serde_json::json!({"image": image, "command": ["sh", "-c", script]});
+        let course = played(container, "Never", &|_| Some(true));
+        assert_eq!((course.end, course.is_sure), (end, true), "{image} {script}");
+    }
+    let rows = [
+        (serde_json::json!({"image": "busybox", "command": ["sleep 3600"]}), NOT_STARTED),
+        (serde_json::json!({"image": "shop/web", "command": ["sleep 3600"]}), NOT_STARTED),
+        (serde_json::json!({"image": "shop/web", "command": ["while", "true;"]}), NOT_STARTED),
+        (serde_json::json!({"image": "nginx", "args": ["sleep 1000"]}), 127),
+    ];
+    for (container, code) in rows {
+        let end = played(container.clone(), "Always", &|_| Some(true)).end;
+        assert_eq!(end, exits(0, code), "{container}");
+    }
+}
+
+#[test]
+fn images_have_programs_of_their_own() {
+    let rows = [
+        (serde_json::json!({"image": "busybox:1.36"}), Some(exits(0, 0))),
+        (serde_json::json!({"image": "docker.io/library/hello-world"}), Some(exits(0, 0))),
+        (serde_json::json!({"image": "busybox", "args": ["sleep", "3"]}), Some(exits(3, 0))),
+        (serde_json::json!({"image": "nginx", "args": ["nginx", "-t"]}), Some(exits(0, 0))),
+        (serde_json::json!({"image": "nginx"}), None),
+        (serde_json::json!({"image": "php"}), Some(exits(0, 0))),
+        (serde_json::json!({"image": "php:8.2-apache"}), None),
+        (serde_json::json!({"image": "php:8.2-fpm-alpine"}), None),
+        (serde_json::json!({"image": "ubuntu", "tty": true}), Some(End::Never)),
+        (serde_json::json!({"image": "amazoncorretto:21"}), Some(exits(0, 0))),
+        (
+            serde_json::json!({"image": "gcr.io/distroless/base-debian12"}),
+            Some(exits(0, NOT_STARTED)),
+        ),
+        (serde_json::json!({"image": "mcr.microsoft.com/dotnet/sdk:8.0"}), Some(exits(0, 0))),
+        (
+            serde_json::json!({"image": "registry.access.redhat.com/ubi9/ubi", "tty": true}),
+            Some(End::Never),
+        ),
+        (
+            serde_json::json!({"image": "nicolaka/netshoot", "args": ["sleep", "3"]}),
+            Some(exits(3, 0)),
+        ),
+        (serde_json::json!({"image": "maven", "command": ["cat"], "tty": true}), Some(End::Never)),
+        (serde_json::json!({"image": "postgres:16"}), Some(exits(1, 1))),
+        (
+            serde_json::json!({"image": "mysql:8", "env": [{"name": "MYSQL_ROOT_PASSWORD", "value": "x"}]}),
+            None,
+        ),
+        (
+            serde_json::json!({"image": "mysql:8", "env": [{"name": "MYSQL_ROOT_PASSWORD", "value": ""}]}),
+            Some(exits(1, 1)),
+        ),
+        (serde_json::json!({"image": "shop/tool", "args": ["date"]}), None),
+        (
+            serde_json::json!({"image": "shop/tool", "args": ["/bin/sh", "-c", "exit 2"]}),
+            Some(exits(0, 2)),
+        ),
+    ];
+    for (container, end) in rows {
+        let json = serde_json::json!({"spec": {"containers": [container]}});
+        let pod = Object::from_json(Kind::Pod, json).expect("a pod");
+        let spec = pod.pod_spec().expect("a pod's spec");
+        let found =
+            course(Catalog::built_in(), (spec, ContainerIndex(0)), &meta(), &|_| Some(true));
+        assert_eq!(found.map(|course| course.end), end, "{container}");
+    }
+}
+
+#[test]
+fn official_images_listen_on_their_own_ports() {
+    let rows = [
+        (serde_json::json!({"image": "nginx:1.27"}), Some(vec![80])),
+        (serde_json::json!({"image": "php:8-fpm"}), Some(vec![9000])),
+        (serde_json::json!({"image": "php:8"}), None),
+        (serde_json::json!({"image": "shop/nginx"}), None),
+        (serde_json::json!({"image": "nginx", "args": ["-c", "/x"]}), None),
+        (
+            serde_json::json!({
+                "image": "nginx", "volumeMounts": [{"name": "c", "mountPath": "/etc/nginx/conf.d"}],
+            }),
+            None,
+        ),
+        (serde_json::json!({"image": "postgres", "env": [{"name": "PGPORT", "value": "1"}]}), None),
+    ];
+    for (json, known) in rows {
+        let container = serde_json::from_value(json.clone()).expect("a container");
+        assert_eq!(ports(Catalog::built_in(), &container), known, "{json}");
+    }
+}
+
+#[test]
+fn a_command_says_where_and_when_it_listens() {
+    let rows = [
+        ("sleep 60; nc -lk -p 8080 -e echo hi", Some(60), Some(vec![8080])),
+        ("nc -lvnp 81", Some(0), Some(vec![81])),
+        ("python3 -m http.server", Some(0), Some(vec![8000])),
+        ("python3 -m http.server 80 & /app/x", Some(0), None),
+        ("until nc -z db 5432; do sleep 1; done; sleep 9", None, None),
+    ];
+    for (script, serves, ports) in rows {
+        let course = sh(script, "Always");
+        assert_eq!((course.serves, course.ports), (serves.map(Span::secs), ports), "{script}");
+    }
+}
+
+#[test]
+fn a_load_generator_takes_what_it_says() {
+    let container = serde_json::json!({
+        "image": "polinux/stress", "command": ["stress"],
+        "args": ["--vm", "1", "--vm-bytes", "250M", "--vm-hang", "1"],
+    });
+    let course = played(container, "Always", &|_| Some(true));
+    assert_eq!((course.end, course.load.memory), (End::Never, Some(250 << 20)));
+}

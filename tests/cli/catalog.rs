@@ -1,0 +1,143 @@
+//! Entries that a scenario or `--catalog` adds to the catalogue of programs.
+
+use std::path::PathBuf;
+use std::process::Output;
+
+use prova::scenario::source::{ReadError, Sources, Texts};
+use prova::scenario::{Overrides, generate, insert_entry, load};
+
+use crate::{MANIFEST, code, err, folder, out, prova};
+
+/// The program exits without a variable that the manifest does not set.
+const NEEDS_TOKEN: &str = r#"(repositories: ["shop/web"], setup: (variables: [["TOKEN"]]))"#;
+
+fn manifest() -> String {
+    MANIFEST.replace("nginx:1", "shop/web:1")
+}
+
+fn scenario(programs: &str) -> String {
+    format!(
+        r#"(title: "t", until: "40s", programs: [{programs}], apply: ["web.yaml"],
+            expect: [settles(that: ready("deployment/web", 2))])"#
+    )
+}
+
+/// A folder with `web.yaml`, the scenario `a.ron` and `entries/web.ron`.
+fn place(name: &str, programs: &str, entry: &str) -> PathBuf {
+    let place = folder(&format!("catalog-{name}"));
+    std::fs::create_dir_all(place.join("entries")).unwrap();
+    for (file, text) in
+        [("web.yaml", &*manifest()), ("a.ron", &scenario(programs)), ("entries/web.ron", entry)]
+    {
+        std::fs::write(place.join(file), text).unwrap();
+    }
+    place
+}
+
+#[track_caller]
+fn ends(wanted: i32, line: &str, place: &PathBuf) -> Output {
+    let output = prova(&line.split(' ').collect::<Vec<_>>(), place);
+    assert_eq!(code(&output), wanted, "{line}\n{}{}", out(&output), err(&output));
+    output
+}
+
+#[test]
+fn an_entry_of_a_scenario_changes_the_outcome() {
+    ends(0, "run a.ron", &place("none", "", NEEDS_TOKEN));
+    ends(1, "run a.ron", &place("file", "\"entries/web.ron\"", NEEDS_TOKEN));
+    ends(1, "run a.ron", &place("inline", &format!("inline(r#\"{NEEDS_TOKEN}\"#)"), ""));
+}
+
+#[test]
+fn the_option_changes_the_outcome_before_and_after_the_verb() {
+    let place = place("option", "", NEEDS_TOKEN);
+    ends(0, "run web.yaml --until 40s", &place);
+    ends(1, "--catalog entries run a.ron", &place);
+    let output = ends(1, "run web.yaml --until 40s --catalog entries", &place);
+    assert!(out(&output).contains("--catalog entries"), "the command that repeats the run");
+}
+
+#[test]
+fn the_option_overrides_built_in_entries_and_those_of_the_scenario() {
+    let entry = r#"(repositories: ["postgres", "shop/web"], runs: server)"#;
+    let place = place("override", &format!("inline(r#\"{NEEDS_TOKEN}\"#)"), entry);
+    std::fs::write(place.join("db.yaml"), MANIFEST.replace("nginx:1", "postgres:17")).unwrap();
+    for input in ["a.ron", "db.yaml --until 40s"] {
+        ends(1, &format!("run {input}"), &place);
+        ends(0, &format!("run {input} --catalog entries"), &place);
+    }
+}
+
+#[test]
+fn the_kubelet_and_the_caveats_see_added_entries() {
+    let place = place("user", "", r#"(repositories: ["shop/web"], users: [(user: uid(1000))])"#);
+    let context = "      securityContext: {runAsNonRoot: true}\n      containers:";
+    std::fs::write(place.join("web.yaml"), manifest().replace("      containers:", context))
+        .unwrap();
+    ends(7, "run web.yaml --until 40s", &place);
+    ends(0, "run web.yaml --until 40s --catalog entries", &place);
+    let root = r#"(repositories: ["shop/web"], users: [(user: root)])"#;
+    std::fs::write(place.join("entries/web.ron"), root).unwrap();
+    ends(1, "run web.yaml --until 40s --catalog entries", &place);
+}
+
+#[test]
+fn a_recording_replays_without_the_folder() {
+    let place = place("recording", "", NEEDS_TOKEN);
+    ends(1, "run a.ron --catalog entries --record r.jsonl", &place);
+    std::fs::remove_dir_all(place.join("entries")).unwrap();
+    ends(0, "replay r.jsonl", &place);
+    ends(6, "run a.ron --catalog entries", &place);
+    std::fs::create_dir(place.join("entries")).unwrap();
+    let output = ends(6, "check a.ron --catalog entries --lang en", &place);
+    assert!(err(&output).contains("has no catalogue entry"), "{}", err(&output));
+}
+
+struct WithOption(Texts);
+
+impl Sources for WithOption {
+    fn read(&self, name: &str) -> Result<String, ReadError> {
+        self.0.read(name)
+    }
+
+    fn catalog_files(&self) -> Vec<String> {
+        vec!["entries/web.ron".to_owned()]
+    }
+}
+
+#[test]
+fn a_saved_session_keeps_the_entries() {
+    let files = Texts::new().with("web.yaml", manifest()).with("b.ron", r#"(repositories: ["b"])"#);
+    let all =
+        files.clone().with("a.ron", scenario("\"b.ron\"")).with("entries/web.ron", NEEDS_TOKEN);
+    let (sources, overrides) = (WithOption(all), Overrides::default());
+    let plan = load(&["a.ron"], &overrides, &sources).value.unwrap();
+    let text = generate::written(&["a.ron"], &overrides, &plan, &sources).unwrap().text;
+    let name = "saved/session.ron";
+    let saved = files.with(name, insert_entry::moved(&text, "a.ron", name).unwrap());
+    let again = load(&[name], &overrides, &saved).value.unwrap();
+    assert_eq!(again.cluster.catalog, plan.cluster.catalog);
+    assert_ne!(again.cluster.catalog, prova::programs::Catalog::default());
+}
+
+#[test]
+fn a_bad_entry_is_shown_with_its_place_and_a_way_out_in_both_languages() {
+    let entry = |field: &str| format!("(\n    repositories: [\"shop/web\"],\n    {field},\n)\n");
+    for (text, parts) in [
+        ("secret: hunter2".to_owned(), ["P0701", "web.ron:1:", "repositories"]),
+        (entry("prots: [80]"), ["P0702", "web.ron:3:", "ports"]),
+        (entry("memory: (versions: \"1..\")"), ["P0703", "web.ron:3:", "mebibytes"]),
+        (entry("needs_net_bind_service: \"2\""), ["P0704", "web.ron:3:", "2..3"]),
+        ("(repositories: [\"web:1\"])".to_owned(), ["P0705", "web.ron:1:", "library/"]),
+        (entry("variants: [(repositories: [\"db\"])]"), ["P0706", "web.ron:3:", "repositories"]),
+        (entry("ports: 80"), ["P0707", "web.ron:3:", "catalog.md"]),
+    ] {
+        let place = place("bad", "", &text);
+        for (lang, help) in [("tr", "yardım"), ("en", "help")] {
+            let shown =
+                err(&ends(3, &format!("check a.ron --catalog entries --lang {lang}"), &place));
+            assert!(parts.iter().chain([&help]).all(|part| shown.contains(part)), "{shown}");
+            assert!(!shown.contains("hunter2"), "a file that is no entry is not quoted");
+        }
+    }
+}
