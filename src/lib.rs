@@ -46,7 +46,7 @@ pub use prova_run::{api, kernel, lab, observe, raft, scenario};
 #[doc(hidden)]
 pub use prova_run::{
     apiserver, autoscaler, client, cluster, controllers, course, etcd, hosts, kubectl, kubelet,
-    metrics, proxy, runtime, scheduler, tell, traffic, wire,
+    metrics, programs, proxy, runtime, scheduler, tell, traffic, wire,
 };
 
 // `texts` names a macro and a module. Only a glob lets our module shadow the one and keep the other.

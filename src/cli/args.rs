@@ -13,6 +13,8 @@ use super::output::usage_errors::complain;
 
 /// The parsed command line.
 pub(super) struct Words {
+    /// The folders of `--catalog`.
+    pub(super) catalog: Vec<String>,
     /// The command to run.
     pub(super) verb: &'static Verb,
     /// Its arguments.
@@ -73,6 +75,7 @@ pub(super) fn read(words: &[String], lang: Lang) -> Result<Words, Exit> {
         verb,
         matches: own.clone(),
         look: look(own),
+        catalog: super::catalog::folders(&matches),
         course: course.or_else(|| variable("PROVA_COURSE")),
     })
 }

@@ -15,6 +15,7 @@
 //! | `sources` `text_file` | files, stdin, folders and the built-in scenarios; encodings |
 //! | `prepare` `playback` | loading a plan and beginning its run; playing it for readers |
 //! | `engine_version` `later_formats` | recordings and stored files of other versions |
+//! | `catalog` | the option `--catalog` |
 //! | `exit` `panics` | the exit codes; the panic hook |
 //! | `windows` | wildcards, consoles and commands on Windows |
 //!
@@ -22,6 +23,7 @@
 //! Imports: kernel, book, api, wire, scenario, observe, lab, tell, course, texts, dashboard
 
 mod args;
+mod catalog;
 mod command;
 mod commands;
 mod engine_version;
@@ -61,11 +63,12 @@ pub fn main() -> ExitCode {
 }
 
 fn begin(words: &[String], lang: Lang) -> Exit {
-    let Words { verb, matches, look, course } = match args::read(words, lang) {
+    let Words { verb, matches, look, course, catalog } = match args::read(words, lang) {
         Ok(read) => read,
         Err(exit) => return exit,
     };
     let mut screen = Screen::new(lang, look);
+    screen.catalog = catalog;
     if let Some(Err(exit)) =
         course.map(|folder| exercises::custom_course::open(&folder, &mut screen))
     {

@@ -25,7 +25,7 @@
 //! | `file_names` | file names of Windows |
 //! | `source` `diagnostic` `suggest` `render_diagnostics` | places, findings, did-you-mean, how they are shown |
 //!
-//! Imports: api, cluster, controllers, hosts, kernel, runtime, texts, wire
+//! Imports: api, programs, cluster, controllers, hosts, kernel, runtime, texts, wire
 //! Layer: 5
 
 pub mod caveats;
