@@ -1,0 +1,110 @@
+//! HTTP requests and responses of the Kubernetes API, as plain values.
+
+use serde_json::Value;
+
+/// The media type of JSON bodies.
+pub const JSON: &str = "application/json";
+
+/// The media type of the response to `pods/exec`: `{"stdout": …, "stderr": …, "exitCode": …}`.
+///
+/// Simplified: a command ends at once, so its result is one value. The HTTP server turns it into
+/// WebSocket frames.
+pub const EXEC_RESULT: &str = "application/vnd.prova.exec+json";
+
+/// One request.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Request {
+    /// The HTTP method, in upper case.
+    pub method: String,
+    /// The path with its query, percent-encoded.
+    pub target: String,
+    /// The header `Accept`.
+    pub accept: String,
+    /// The header `Content-Type`.
+    pub content_type: String,
+    /// The header `User-Agent`; it names the field manager when the query does not.
+    pub user_agent: String,
+    /// The body.
+    pub body: Vec<u8>,
+    /// Who sends it.
+    pub caller: Caller,
+}
+
+/// The sender of a request.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Caller {
+    /// What the simulated API server authenticates.
+    pub credential: Credential,
+    /// The header `Impersonate-User`; empty without it.
+    pub impersonate_user: String,
+    /// The headers `Impersonate-Group`.
+    pub impersonate_groups: Vec<String>,
+}
+
+/// The credential of a request. Secrets of the HTTP server never get this far.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub enum Credential {
+    /// The scenario's current context: the administrator, until a step changes it.
+    #[default]
+    CurrentContext,
+    /// A kubeconfig context, by the name of its user.
+    Context(String),
+    /// A service account token from a TokenRequest, as `header.claims` without the signature,
+    /// which the HTTP server has verified.
+    Token(String),
+    /// None.
+    Anonymous,
+}
+
+/// One response, or the head of a streamed one.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Response {
+    /// The HTTP status code.
+    pub status: u16,
+    /// The header `Content-Type`.
+    pub content_type: String,
+    /// The texts of the `Warning` headers.
+    pub warnings: Vec<String>,
+    /// The header `Retry-After`, in seconds.
+    pub retry_after: Option<u32>,
+    /// The body.
+    pub body: Vec<u8>,
+}
+
+impl Request {
+    /// A request without a body that accepts JSON.
+    #[must_use]
+    pub fn new(method: &str, target: impl Into<String>) -> Request {
+        let (method, accept) = (method.to_owned(), JSON.to_owned());
+        Request { method, target: target.into(), accept, ..Request::default() }
+    }
+
+    /// The same request with a JSON body of this media type.
+    #[must_use]
+    pub fn with_body(self, content_type: &str, body: &Value) -> Request {
+        let body = body.to_string().into_bytes();
+        Request { content_type: content_type.to_owned(), body, ..self }
+    }
+}
+
+impl Response {
+    /// A response with a JSON body.
+    #[must_use]
+    pub fn json(status: u16, body: &Value) -> Response {
+        let mut body = body.to_string().into_bytes();
+        body.push(b'\n');
+        Response { status, content_type: JSON.to_owned(), body, ..Response::default() }
+    }
+
+    /// A `Status` failure without details.
+    ///
+    /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/types.go `Status`.
+    #[must_use]
+    pub fn failure(code: u16, reason: &str, message: &str) -> Response {
+        let status = serde_json::json!({
+            "kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Failure",
+            "message": message, "reason": reason, "code": code,
+        });
+        Response::json(code, &status)
+    }
+}
