@@ -17,8 +17,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::columns::{self, Heading};
 use super::gateway;
+use super::interned_kinds;
 use super::kind_behavior::Describe;
-use super::kind_info::{Effect, Facts, facts};
+use super::kind_info::{Facts, facts};
 use super::meta::Str;
 use super::unstructured_columns;
 
@@ -166,34 +167,35 @@ impl CustomKind {
     /// make `gatewaies` of a Gateway.
     #[must_use]
     pub fn named(api_version: &str, name: &str) -> Self {
-        let lower = name.to_ascii_lowercase();
-        let plural = match lower.strip_suffix('y').filter(|stem| !stem.ends_with(['a', 'e', 'o'])) {
-            Some(stem) => format!("{stem}ies"),
-            None if lower.ends_with('s') => format!("{lower}es"),
-            None => format!("{lower}s"),
-        };
-        CustomKind::defined(api_version, name, &plural, true)
+        CustomKind::defined(api_version, name, &guessed_plural(name), true)
+    }
+
+    /// The same for untrusted input: none when the kinds known to this process would take more than
+    /// a bounded amount of memory with it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn try_named(api_version: &str, name: &str) -> Option<Self> {
+        let names = (api_version, name, &*guessed_plural(name), true);
+        interned_kinds::has_room_for(names).then(|| CustomKind(interned_kinds::intern(names)))
     }
 
     /// The kind that a CustomResourceDefinition brings.
     #[must_use]
     pub fn defined(api_version: &str, name: &str, plural: &str, namespaced: bool) -> Self {
-        let kept = |text: &str| -> &'static str { Box::leak(text.to_owned().into_boxed_str()) };
-        let group = api_version.split_once('/').map_or("", |(group, _)| group);
-        CustomKind::new(Facts {
-            name: kept(name),
-            plural: kept(plural),
-            short: &[],
-            api_version: kept(api_version),
-            namespaced,
-            etcd: kept(&format!("/registry/{group}/{plural}/")),
-            counts_generations: true,
-            effect: Effect::Stored,
-        })
+        CustomKind(interned_kinds::intern((api_version, name, plural, namespaced)))
     }
 
     fn identity(&self) -> (&'static str, &'static str) {
         (self.0.group(), self.0.name)
+    }
+}
+
+fn guessed_plural(kind: &str) -> String {
+    let lower = kind.to_ascii_lowercase();
+    match lower.strip_suffix('y').filter(|stem| !stem.ends_with(['a', 'e', 'o'])) {
+        Some(stem) => format!("{stem}ies"),
+        None if lower.ends_with('s') => format!("{lower}es"),
+        None => format!("{lower}s"),
     }
 }
 

@@ -7,6 +7,7 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `kind` | [`Kind`]: the list of all kinds |
+//! | `interned_kinds` | the facts of custom kinds, allocated once each |
 //! | `kind_info` `kind_behavior` `columns` | per-kind names, defaults, validation and table columns |
 //! | `pod_columns` `hpa_columns` `unstructured_columns` | the longer `kubectl get` tables |
 //! | `object` | [`Object`], [`Resource`]: any object, and the common interface |
@@ -53,6 +54,7 @@ pub mod conditions;
 pub mod custom_resources;
 mod defaulting;
 mod hpa_columns;
+mod interned_kinds;
 pub mod intstr;
 pub mod json;
 mod key_ref;

@@ -46,13 +46,13 @@ impl Definition<'_> {
         (self.group, self.name) == (kind.group(), kind.name())
     }
 
-    /// The kind; it is made anew, so ask once for each definition.
+    /// The kind in the first version.
     #[must_use]
     pub fn kind(&self) -> Kind {
         self.kind_in(self.version)
     }
 
-    /// The kind in each version that is served; they are made anew, too.
+    /// The kind in each version that is served.
     #[must_use]
     pub fn served(&self) -> Vec<Kind> {
         self.served_versions().map(|version| self.kind_in(version)).collect()

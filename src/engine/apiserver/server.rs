@@ -182,6 +182,13 @@ impl ApiServer {
         &self.config.encryption
     }
 
+    /// Whether its feature gates let it serve a kind.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn serves_kind(&self, kind: Kind) -> bool {
+        self.config.gates.serve(kind)
+    }
+
     /// Whether the caches have had their first lists. A health check then depends on etcd alone.
     ///
     /// Source: kubernetes/apiserver:pkg/server/healthz (`etcd`, `informer-sync`).

@@ -18,6 +18,7 @@
 //! | `kubeadm` | the workloads in `kube-system` |
 //! | `snapshot` | starting from an existing cluster |
 //! | `queries` | read-only queries over the cluster |
+//! | `read_access` | what the REST layer reads: etcd's revisions, API servers, metrics |
 //! | `etcd_data` | etcd's disks: encryption, snapshots, restore |
 //!
 //! Layer: 4
@@ -31,6 +32,7 @@ mod dns_lookups;
 mod etcd_data;
 mod kubeadm;
 mod queries;
+mod read_access;
 mod settings;
 mod snapshot;
 mod spec;

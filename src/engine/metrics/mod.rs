@@ -123,6 +123,14 @@ impl MetricsServer {
         }
     }
 
+    /// When a node's kubelet last answered, while its samples are still served.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn scraped_at(&self, node: &str, now: SimTime) -> Option<SimTime> {
+        let window = self.windows.get(&Str::from(node))?;
+        counts(&self.config, window, now).then_some(window.at)
+    }
+
     /// What `pods` use, as far as it is known at `now`.
     #[must_use]
     pub fn usage(&self, now: SimTime, id: u64, pods: &[PodPlace]) -> Usage {

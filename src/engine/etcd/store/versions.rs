@@ -163,6 +163,29 @@ impl Versions {
     pub fn newest<'a>(&'a self, range: &'a KeyRange) -> impl Iterator<Item = &'a Arc<KeyValue>> {
         self.index.range(range, Revision::MAX)
     }
+
+    /// The pairs of an interval at a revision that is not compacted, in key order.
+    #[doc(hidden)]
+    pub fn range_at<'a>(
+        &'a self,
+        range: &'a KeyRange,
+        revision: Revision,
+    ) -> impl Iterator<Item = &'a Arc<KeyValue>> {
+        self.index.range(range, revision)
+    }
+
+    /// The pair under a key at a revision that is not compacted.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn get_at(&self, key: &str, revision: Revision) -> Option<&Arc<KeyValue>> {
+        self.index.at(key, revision)
+    }
+
+    /// Every change from a revision that is not compacted, in order; a deletion is a tombstone.
+    #[doc(hidden)]
+    pub fn changes_since(&self, revision: Revision) -> impl Iterator<Item = &Arc<KeyValue>> {
+        self.history.since(revision)
+    }
 }
 
 impl Steps {
