@@ -1,1 +1,115 @@
-//! The REST layer.
+//! The REST layer: answers Kubernetes API requests from the state of a simulated cluster.
+//!
+//! [`handle`] is a function from a request to a response, without socket, thread or clock. A read
+//! looks at etcd's revisions at the current moment and changes nothing. A write is handed back, for
+//! the caller to journal and to send through the simulated API server.
+//!
+//! | file | what lives there |
+//! |---|---|
+//! | `dispatch` | the way of a request: availability, authentication, authorization, handler |
+//! | `availability` | whether clients reach an API server, and whether etcd has a quorum |
+//! | `identity` | authentication and authorization of a caller |
+//! | `target` `route` | parsing of a request's path and query; the resource that it names |
+//! | `resources` | the served resources: built-in ones and those of CustomResourceDefinitions |
+//! | `discovery` `server_info` | discovery and OpenAPI documents; version and health endpoints |
+//! | `negotiation` | the header `Accept` |
+//! | `storage` | etcd's revisions as objects |
+//! | `selectors` `list_options` | label and field selectors; the other options of lists and watches |
+//! | `list` `watch` | the verbs get, list and watch |
+//! | `render` `table` | objects as JSON, as metadata and as Tables |
+//! | `convert` | conversion between stored objects and their served versions |
+//! | `status` | `Status` responses |
+//! | `reviews` | access and token reviews |
+//! | `resource_metrics` | `metrics.k8s.io` |
+//! | `pods` | the subresources `log` and `exec` |
+
+mod availability;
+mod convert;
+mod discovery;
+mod dispatch;
+mod identity;
+mod list;
+mod list_options;
+mod negotiation;
+mod pods;
+mod render;
+mod resource_metrics;
+mod resources;
+mod reviews;
+mod route;
+mod selectors;
+mod server_info;
+mod status;
+mod storage;
+mod table;
+mod target;
+mod watch;
+
+use prova_engine::cluster::Cluster;
+use prova_engine::kernel::Sim;
+use prova_intake::scenario::Plan;
+use prova_protocol::message::{Request, Response};
+
+pub use dispatch::handle;
+
+/// The cluster that requests are answered from.
+#[derive(Clone, Copy)]
+pub struct Env<'a> {
+    /// The simulation at the current moment.
+    pub sim: &'a Sim<Cluster>,
+    /// The plan that it was built from.
+    pub plan: &'a Plan,
+    /// What is added to every timestamp on the way out. Unit: seconds.
+    pub time_offset: i64,
+}
+
+/// The outcome of a request.
+#[derive(Clone, Debug)]
+pub enum Handled {
+    /// A complete response.
+    Response(Response),
+    /// The head of a response, with an empty body, and the stream that produces the body.
+    Stream(Response, Stream),
+    /// A write, normalised for the journal.
+    Write(Request),
+    /// The connection is refused: no API server process is alive.
+    Refused,
+    /// No response comes at this moment; ask again later.
+    Hangs,
+}
+
+/// The body of a streamed response.
+#[derive(Clone, Debug)]
+pub struct Stream(Source);
+
+#[derive(Clone, Debug)]
+enum Source {
+    Watch(Box<watch::Watch>),
+}
+
+/// The next part of a streamed response.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Chunk {
+    /// The bytes; empty when there is nothing new.
+    pub bytes: Vec<u8>,
+    /// Whether the response ends with them.
+    pub is_last: bool,
+}
+
+impl Stream {
+    /// What has happened since the last call. Chunks are bounded: call again until one is empty.
+    pub fn poll(&mut self, env: Env<'_>) -> Chunk {
+        match &mut self.0 {
+            Source::Watch(watch) => watch.poll(env),
+        }
+    }
+
+    /// The last bytes of a stream whose run was rewound: a watch ends with 410, so that its client
+    /// lists again.
+    #[must_use]
+    pub fn expire(&self) -> Vec<u8> {
+        match &self.0 {
+            Source::Watch(watch) => watch.expire(),
+        }
+    }
+}

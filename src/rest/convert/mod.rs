@@ -1,0 +1,152 @@
+//! Converts between stored objects and the JSON that clients see.
+//!
+//! | file | what lives there |
+//! |---|---|
+//! | `required_fields` | fields that clients expect and the simulation does not store |
+//! | `versions` | `autoscaling/v1` and `events.k8s.io/v1` |
+//!
+//! Simplified: the versions of a custom kind differ only in `apiVersion`, as with the conversion
+//! strategy `None`.
+
+mod required_fields;
+mod versions;
+
+use prova_engine::api::{CustomKind, Kind, LabelSelector, Object, columns, json};
+use prova_protocol::schema::Schema;
+use prova_protocol::time;
+use serde_json::{Value, json};
+
+use self::required_fields::Direction;
+use crate::resources::Resource;
+
+/// An object as a response shows it: [`to_served`], with every `Time` in whole seconds.
+pub(crate) fn present(resource: &Resource, object: &Object, time_offset: i64) -> Value {
+    let mut json = in_served_version(resource, object);
+    rewrite_times(&resource.schema, &mut json, time_offset, false);
+    json
+}
+
+/// An object in the served version, with the fields that clients require. Timestamps keep their
+/// microseconds, so that [`from_served`] restores them.
+pub(crate) fn to_served(resource: &Resource, object: &Object, time_offset: i64) -> Value {
+    let mut json = in_served_version(resource, object);
+    shift_times(&resource.schema, &mut json, time_offset);
+    json
+}
+
+fn in_served_version(resource: &Resource, object: &Object) -> Value {
+    let mut json = object.to_json();
+    required_fields::apply(resource.kind, Direction::Fill, &mut json);
+    versions::to_served(resource, &mut json);
+    json["apiVersion"] = resource.api_version().into();
+    json
+}
+
+/// The inverse of [`to_served`] without a time offset.
+///
+/// Invariant: serving the result gives what was served. A field that the stored object stated with
+/// the value that would be filled in is not stored again.
+///
+/// Errors: the JSON does not have the shape of the kind.
+pub(crate) fn from_served(resource: &Resource, mut json: Value) -> Result<Object, String> {
+    if !json.is_object() {
+        return Err(format!("a {} must be a JSON object", resource.kind_name));
+    }
+    // In a custom resource, the schema decides what a null means.
+    if !matches!(resource.kind, Kind::Custom(_)) {
+        json::remove_nulls(&mut json);
+    } else if let Some(metadata) = json.get_mut("metadata") {
+        json::remove_nulls(metadata);
+    }
+    versions::from_served(resource, &mut json)?;
+    required_fields::apply(resource.kind, Direction::Strip, &mut json);
+    check_referenced_kinds(resource.kind, &json)?;
+    Object::from_json(resource.kind, json).map_err(|error| error.to_string())
+}
+
+/// Refuses references to so many foreign kinds that memory would grow without bound: each distinct
+/// kind is allocated once and never freed.
+fn check_referenced_kinds(kind: Kind, json: &Value) -> Result<(), String> {
+    fn items(list: &Value) -> impl Iterator<Item = &Value> {
+        list.as_array().into_iter().flatten()
+    }
+    let mut references: Vec<&Value> = items(&json["metadata"]["ownerReferences"]).collect();
+    if !matches!(kind, Kind::Custom(_)) {
+        let spec = &json["spec"];
+        references.extend([&json["involvedObject"], &spec["scaleTargetRef"], &spec["claimRef"]]);
+        references.extend(items(&json["endpoints"]).map(|endpoint| &endpoint["targetRef"]));
+        references.extend(items(&json["status"]["active"]));
+    }
+    for reference in references {
+        let text = |field: &str| reference[field].as_str().unwrap_or_default();
+        let (api_version, name) = (text("apiVersion"), text("kind"));
+        let is_built_in = |own: &Kind| own.name() == name && own.api_version() == api_version;
+        let is_known = reference.is_null() || Kind::ALL.iter().any(is_built_in);
+        if !is_known && CustomKind::try_named(api_version, name).is_none() {
+            return Err(
+                "a reference names a kind that is too long, or one of too many distinct kinds"
+                    .into(),
+            );
+        }
+    }
+    Ok(())
+}
+
+/// Adds `seconds` to every timestamp, and gives every `MicroTime` its six decimals.
+pub(crate) fn shift_times(schema: &Schema, json: &mut Value, seconds: i64) {
+    rewrite_times(schema, json, seconds, true);
+}
+
+fn rewrite_times(schema: &Schema, json: &mut Value, seconds: i64, keeps_fractions: bool) {
+    schema.visit_times(json, &mut |text, is_micro_time| {
+        if let Some((at, nanos)) = time::parse(text) {
+            let has_decimals = is_micro_time || keeps_fractions && nanos > 0;
+            *text = time::format(at.saturating_add(seconds), has_decimals.then_some(nanos / 1_000));
+        }
+    });
+}
+
+/// The `autoscaling/v1` Scale of a served object; none if it has no such subresource, or if a custom
+/// resource lacks the field of its replicas.
+///
+/// Source: kubernetes/apiextensions-apiserver:pkg/registry/customresource/etcd.go
+/// `scaleFromCustomResource`.
+pub(crate) fn scale_of(resource: &Resource, served: &Value) -> Option<Value> {
+    if !resource.subresources.contains(&"scale") {
+        return None;
+    }
+    let paths = resource.definition.as_ref().map(|own| &own["subresources"]["scale"]);
+    let at = |field: &str, usual: &str| {
+        let path = paths.map_or(Some(usual), |paths| paths[field].as_str());
+        let names = |path: &str| path.split('.').skip(1).fold(served, |parent, name| &parent[name]);
+        path.map_or(&Value::Null, names)
+    };
+    let wanted = at("specReplicasPath", ".spec.replicas").as_i64()?;
+    let current = at("statusReplicasPath", ".status.replicas").as_i64().unwrap_or(0);
+    let mut scale = json!({
+        "kind": "Scale", "apiVersion": "autoscaling/v1", "metadata": {},
+        "spec": if wanted == 0 { json!({}) } else { json!({"replicas": wanted}) },
+        "status": {"replicas": current},
+    });
+    for field in ["name", "namespace", "uid", "resourceVersion", "creationTimestamp"] {
+        if let Some(value) = served["metadata"].get(field) {
+            scale["metadata"][field] = value.clone();
+        }
+    }
+    if let Some(selector) = selector_text(resource.kind, at("labelSelectorPath", ".spec.selector"))
+    {
+        scale["status"]["selector"] = selector.into();
+    }
+    Some(scale)
+}
+
+fn selector_text(kind: Kind, selector: &Value) -> Option<String> {
+    if matches!(kind, Kind::Custom(_)) {
+        return selector.as_str().map(str::to_owned);
+    }
+    let selector = match kind == Kind::ReplicationController {
+        true => LabelSelector::of(json::read(selector).ok()?),
+        false => json::read(selector).ok()?,
+    };
+    (!selector.is_empty()).then(|| columns::selector(&selector))
+}

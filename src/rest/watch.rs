@@ -1,0 +1,201 @@
+//! The verb watch: turns etcd's changes into watch events.
+//!
+//! Source: kubernetes/apiserver:pkg/storage/cacher/cache_watcher.go `convertToWatchEvent`.
+
+use prova_engine::api::{Kind, Object, ObjectKey};
+use prova_engine::apiserver::etcd_keys;
+use prova_engine::kernel::{SimTime, Span};
+use prova_engine::wire::etcd::{Key, KeyValue, Revision};
+use prova_protocol::message::{JSON, Request, Response};
+use serde_json::{Value, json};
+
+use crate::availability::{self, Connection};
+use crate::list::is_selected;
+use crate::list_options::ListOptions;
+use crate::render::Format;
+use crate::resources::Resource;
+use crate::route::Route;
+use crate::selectors::Selectors;
+use crate::storage::{self, Storage};
+use crate::{Chunk, Env, Handled, Source, Stream, status};
+
+/// A chunk ends with the first revision that takes it beyond this size. Unit: bytes.
+const CHUNK_SIZE: usize = 256 * 1024;
+
+/// Source: kubernetes/apiserver:pkg/storage/cacher/cacher.go `defaultBookmarkFrequency`.
+const BOOKMARK_PERIOD: Span = Span::secs(60);
+
+/// An open watch.
+#[derive(Clone, Debug)]
+pub(crate) struct Watch {
+    resource: Resource,
+    /// The prefix of the collection's keys.
+    prefix: String,
+    /// The key of a custom resource's definition.
+    definition: Option<Key>,
+    selectors: Selectors,
+    format: Format,
+    /// Every change up to this revision has been sent.
+    revision: Revision,
+    /// The key below the prefix from which existing objects remain to be sent.
+    initial_from: Option<String>,
+    /// Whether a bookmark marks the end of the existing objects.
+    marks_initial_end: bool,
+    /// When the next periodic bookmark is due; none if the client takes none.
+    bookmark_at: Option<SimTime>,
+    is_over: bool,
+}
+
+/// Opens a watch on a collection, or on the one object that the route names.
+pub(crate) fn open(env: Env<'_>, route: Route, request: &Request) -> Result<Handled, Response> {
+    let format = Format::negotiate(request, &route.query, false)?;
+    let options = ListOptions::parse(&route.query, true)?;
+    let mut selectors = Selectors::parse(&route.resource, &route.query)?;
+    if !route.name.is_empty() {
+        selectors.require_name(&route.name);
+    }
+    if options.resource_version.is_none() && !availability::has_quorum(env) {
+        return Ok(Handled::Hangs);
+    }
+    let newest = Storage::of(env).revision;
+    let wanted = options.resource_version.filter(|version| *version > 0);
+    let sends_initial = options.send_initial_events.unwrap_or(wanted.is_none());
+    let revision = wanted.unwrap_or(newest);
+    let name = ObjectKey::new("", route.resource.qualified_name());
+    let definition = route.resource.definition.as_ref();
+    let watch = Watch {
+        prefix: storage::prefix(&route),
+        definition: definition.map(|_| etcd_keys::key(Kind::CustomResourceDefinition, &name)),
+        resource: route.resource,
+        selectors,
+        format,
+        revision: if sends_initial { revision.max(newest) } else { revision },
+        initial_from: sends_initial.then(String::new),
+        marks_initial_end: options.send_initial_events == Some(true) && options.allows_bookmarks,
+        bookmark_at: options.allows_bookmarks.then(|| env.sim.now() + BOOKMARK_PERIOD),
+        is_over: false,
+    };
+    let head = Response { status: 200, content_type: JSON.to_owned(), ..Response::default() };
+    Ok(Handled::Stream(head, Stream(Source::Watch(Box::new(watch)))))
+}
+
+impl Watch {
+    pub(crate) fn poll(&mut self, env: Env<'_>) -> Chunk {
+        let mut bytes = Vec::new();
+        match availability::connection(env) {
+            Connection::Open if !self.is_over => self.advance(env, &mut bytes),
+            Connection::Refused => self.is_over = true,
+            Connection::Open | Connection::Hangs => {}
+        }
+        Chunk { bytes, is_last: self.is_over }
+    }
+
+    pub(crate) fn expire(&self) -> Vec<u8> {
+        expired(&format!(
+            "resource version {} is from before the cluster was rewound",
+            self.revision
+        ))
+    }
+
+    fn advance(&mut self, env: Env<'_>, bytes: &mut Vec<u8>) {
+        let storage = Storage::of(env);
+        if self.revision > storage.revision {
+            (*bytes, self.is_over) = (self.expire(), true);
+            return;
+        }
+        if self.revision < storage.compacted {
+            let message =
+                format!("too old resource version: {} ({})", self.revision, storage.compacted);
+            (*bytes, self.is_over) = (expired(&message), true);
+            return;
+        }
+        if let Some(start) = self.initial_from.take() {
+            self.send_existing(env, &start, bytes);
+        }
+        if self.initial_from.is_some() {
+            return;
+        }
+        if self.revision < storage.revision {
+            self.send_changes(env, bytes);
+        }
+        let now = env.sim.now();
+        if !self.is_over && self.bookmark_at.is_some_and(|due| due <= now) {
+            self.bookmark_at = Some(now + BOOKMARK_PERIOD);
+            self.send_bookmark(false, bytes);
+        }
+    }
+
+    fn send_existing(&mut self, env: Env<'_>, start: &str, bytes: &mut Vec<u8>) {
+        let range = storage::range_from(&self.prefix, start);
+        for pair in Storage::of(env).range(&range, self.revision) {
+            if bytes.len() >= CHUNK_SIZE {
+                self.initial_from = pair.key.strip_prefix(&self.prefix).map(str::to_owned);
+                return;
+            }
+            if is_selected(pair, &self.selectors) {
+                self.send(env, "ADDED", storage::object_of(pair), bytes);
+            }
+        }
+        if self.marks_initial_end {
+            self.send_bookmark(true, bytes);
+        }
+    }
+
+    fn send_changes(&mut self, env: Env<'_>, bytes: &mut Vec<u8>) {
+        let storage = Storage::of(env);
+        for change in storage.changes_after(self.revision) {
+            if bytes.len() >= CHUNK_SIZE && change.mod_revision > self.revision {
+                return;
+            }
+            self.revision = change.mod_revision;
+            if self.definition.as_ref() == Some(&change.key) && redefines(storage, change) {
+                self.is_over = true;
+                return;
+            }
+            if !change.key.starts_with(&self.prefix) {
+                continue;
+            }
+            let before = storage.before(change).filter(|pair| is_selected(pair, &self.selectors));
+            let (event, pair) = match (before, is_selected(change, &self.selectors)) {
+                (None, false) => continue,
+                (None, true) => ("ADDED", change),
+                (Some(_), true) => ("MODIFIED", change),
+                (Some(before), false) => ("DELETED", before),
+            };
+            self.send(env, event, pair.value.object_at(change.mod_revision), bytes);
+        }
+        self.revision = storage.revision;
+    }
+
+    fn send(&mut self, env: Env<'_>, event: &str, object: Option<Object>, bytes: &mut Vec<u8>) {
+        if let Some(object) = object {
+            write_event(event, &self.format.object(env, &self.resource, &object), bytes);
+            self.format.omit_columns();
+        }
+    }
+
+    fn send_bookmark(&self, ends_initial: bool, bytes: &mut Vec<u8>) {
+        let mut metadata = json!({"resourceVersion": self.revision.to_string()});
+        if ends_initial {
+            metadata["annotations"] = json!({"k8s.io/initial-events-end": "true"});
+        }
+        write_event("BOOKMARK", &self.format.bookmark(&self.resource, &metadata), bytes);
+    }
+}
+
+/// Whether a change deletes a CustomResourceDefinition or changes its spec. Either ends the watches
+/// of its resources, whose clients then see the new schema and columns.
+fn redefines(storage: Storage<'_>, change: &KeyValue) -> bool {
+    let generation = |pair: &KeyValue| pair.value.as_object().map(|own| own.meta().generation);
+    storage.before(change).is_some_and(|before| generation(before) != generation(change))
+}
+
+fn expired(message: &str) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    write_event("ERROR", &status::body(410, "Expired", message, Value::Null), &mut bytes);
+    bytes
+}
+
+fn write_event(event: &str, object: &Value, bytes: &mut Vec<u8>) {
+    bytes.extend(format!("{{\"type\":\"{event}\",\"object\":{object}}}\n").into_bytes());
+}
