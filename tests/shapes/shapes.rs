@@ -1,9 +1,11 @@
-//! The table of Kubernetes' types, `src/intake/scenario/manifest/shapes.txt`, is what `k8s-openapi` says.
+//! The table of Kubernetes' types, `src/protocol/shapes.txt`, is what `k8s-openapi` says.
 //!
 //! `cargo test -p prova-shapes` compares them; with `PROVA_REWRITE=1` in the environment it writes the table
 //! anew, which is all that a new version of Kubernetes needs here, besides the feature of `k8s-openapi`.
+//! The marks after `;` come from `.ci/protocol-marks` and are kept.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use k8s_openapi::Resource;
@@ -15,21 +17,23 @@ use k8s_openapi::api::{
     node::v1 as node, policy::v1 as policy, rbac::v1 as rbac, resource::v1 as resource,
     scheduling::v1 as scheduling, storage::v1 as storage, storagemigration::v1 as migration,
 };
+use k8s_openapi::api::{authentication::v1 as authentication, authorization::v1 as authorization};
 use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1 as extensions;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1 as meta;
 use k8s_openapi::kube_aggregator::pkg::apis::apiregistration::v1 as aggregation;
 use k8s_openapi::schemars::{JsonSchema, SchemaGenerator};
 use serde_json::{Map, Value};
 
 /// Where the table lies.
-const TABLE: &str =
-    concat!(env!("CARGO_MANIFEST_DIR"), "/../../src/intake/scenario/manifest/shapes.txt");
+const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../src/protocol/shapes.txt");
 
 /// What stands above the table.
 const HEAD: &str = "\
-# The types of Kubernetes 1.37 that manifests are held against. Written by `PROVA_REWRITE=1 cargo test -p
-# prova-shapes` from k8s-openapi, which has them from Kubernetes' own OpenAPI document.
+# The types of Kubernetes 1.37. `PROVA_REWRITE=1 cargo test -p prova-shapes` writes them from k8s-openapi, which
+# has them from Kubernetes' own OpenAPI document. `.ci/protocol-marks` writes the marks after `;` and lists them.
 #
 # `kind`, its name, its version, its type; of several versions the one to recommend first.
+# `body`: the same for a kind that is only the body of a request, never a manifest.
 # A type, its fields and their types: [list], {map of texts to}, one|other.
 
 ";
@@ -102,13 +106,45 @@ const ROWS: &[fn(&mut SchemaGenerator) -> String] = &[
     row::<migration::StorageVersionMigration>,
 ];
 
+/// The kinds that are sent to the API server but not stored.
+const BODIES: &[fn(&mut SchemaGenerator) -> String] = &[
+    row::<autoscaling_v1::Scale>,
+    row::<policy::Eviction>,
+    row::<core::Binding>,
+    row::<core::ComponentStatus>,
+    row::<authentication::TokenRequest>,
+    row::<authentication::TokenReview>,
+    row::<authentication::SelfSubjectReview>,
+    row::<authorization::SubjectAccessReview>,
+    row::<authorization::LocalSubjectAccessReview>,
+    row::<authorization::SelfSubjectAccessReview>,
+    row::<authorization::SelfSubjectRulesReview>,
+];
+
 fn row<T: Resource + JsonSchema>(all: &mut SchemaGenerator) -> String {
     all.subschema_for::<T>();
-    format!("kind {} {} {}\n", T::KIND, T::API_VERSION, short(&T::schema_name()))
+    format!("{} {} {}\n", T::KIND, T::API_VERSION, short(&T::schema_name()))
 }
 
 fn kinds(all: &mut SchemaGenerator) -> String {
-    ROWS.iter().map(|row| row(all)).collect()
+    all.subschema_for::<meta::DeleteOptions>();
+    all.subschema_for::<meta::ListMeta>();
+    let rows = ROWS.iter().map(|row| ("kind ", row)).chain(BODIES.iter().map(|row| ("body ", row)));
+    rows.map(|(label, row)| label.to_owned() + &row(all)).collect()
+}
+
+/// The marks of a table by type and field; those of a type itself have the empty field name.
+fn marks(table: &str) -> BTreeMap<(&str, &str), &str> {
+    let mut marks = BTreeMap::new();
+    for line in table.lines().filter(|line| !line.starts_with('#')) {
+        let name = line.split([' ', ';']).next().unwrap_or_default();
+        for word in line.split(' ') {
+            let Some(start) = word.find(';') else { continue };
+            let field = word[..start].split_once(':').map_or("", |(field, _)| field);
+            marks.insert((name, field), &word[start..]);
+        }
+    }
+    marks
 }
 
 /// `core.v1.Pod` for `io.k8s.api.core.v1.Pod`.
@@ -153,11 +189,16 @@ fn the_table_has_the_types_of_kubernetes() {
     let mut all = SchemaGenerator::default();
     let mut table = format!("{HEAD}{}\n", kinds(&mut all));
     let types = all.definitions();
+    let old = std::fs::read_to_string(TABLE).unwrap_or_default();
+    let marks = marks(&old);
     for (name, schema) in types {
         let Some(fields) = schema["properties"].as_object() else { continue };
+        let marks_of = |field| marks.get(&(short(name), field)).copied().unwrap_or_default();
         table.push_str(short(name));
+        table.push_str(marks_of(""));
         for (field, schema) in fields {
-            write!(table, " {field}:{}", word(schema, types)).expect("a text takes all");
+            let (word, marks) = (word(schema, types), marks_of(field));
+            write!(table, " {field}:{word}{marks}").expect("writing to a string cannot fail");
         }
         table.push('\n');
     }

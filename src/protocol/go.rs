@@ -1,0 +1,64 @@
+//! Values printed as Go prints them, for outputs and messages that must match Kubernetes'.
+
+use serde_json::{Number, Value};
+
+/// Compact JSON as `encoding/json` writes it, with HTML characters escaped.
+pub(crate) fn json(value: &Value) -> String {
+    let mut text = String::new();
+    for letter in value.to_string().chars() {
+        match letter {
+            '<' | '>' | '&' | '\u{2028}' | '\u{2029}' => {
+                text.push_str(&format!("\\u{:04x}", u32::from(letter)));
+            }
+            _ => text.push(letter),
+        }
+    }
+    text
+}
+
+/// The verb `%v`.
+pub(crate) fn print(value: &Value) -> String {
+    match value {
+        Value::Null => "<nil>".to_owned(),
+        Value::Bool(own) => own.to_string(),
+        Value::Number(own) => number(own),
+        Value::String(own) => own.clone(),
+        Value::Array(items) => print_list(items),
+        Value::Object(map) => {
+            let entries: Vec<_> =
+                map.iter().map(|(key, own)| format!("{key}:{}", print(own))).collect();
+            format!("map[{}]", entries.join(" "))
+        }
+    }
+}
+
+/// The verb `%v` for a slice.
+pub(crate) fn print_list(items: &[Value]) -> String {
+    format!("[{}]", items.iter().map(print).collect::<Vec<_>>().join(" "))
+}
+
+/// A number after a round trip through Go's JSON, which turns a whole float into an integer.
+pub(crate) fn number(number: &Number) -> String {
+    let float = number.as_f64().filter(|_| number.is_f64());
+    let Some(float) = float else { return number.to_string() };
+    let scientific = format!("{float:e}");
+    let (digits, exponent) = scientific.split_once('e').unwrap_or_default();
+    let exponent: i32 = exponent.parse().unwrap_or_default();
+    if (-4..6).contains(&exponent) || (float.fract() == 0.0 && float.abs() < 9.2e18) {
+        return float.to_string();
+    }
+    format!("{digits}e{exponent:+03}")
+}
+
+/// The verb `%T` for a decoded JSON value.
+pub(crate) fn type_name(value: &Value) -> &'static str {
+    match value {
+        Value::Null => "<nil>",
+        Value::Bool(_) => "bool",
+        Value::Number(own) if own.is_f64() => "float64",
+        Value::Number(_) => "int64",
+        Value::String(_) => "string",
+        Value::Array(_) => "[]interface {}",
+        Value::Object(_) => "map[string]interface {}",
+    }
+}

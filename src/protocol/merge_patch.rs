@@ -1,0 +1,69 @@
+//! JSON merge patches (RFC 7386): applying them, and creating them as kubectl does.
+
+use serde_json::{Map, Value};
+
+/// Applies a patch: objects merge, `null` deletes, everything else replaces.
+pub fn apply(current: &mut Value, patch: &Value) {
+    let Value::Object(patch) = patch else { return current.clone_from(patch) };
+    if !current.is_object() {
+        *current = Value::Object(Map::new());
+    }
+    let Value::Object(current) = current else { return };
+    for (key, value) in patch {
+        if value.is_null() {
+            current.remove(key);
+        } else {
+            apply(current.entry(key).or_insert(Value::Null), value);
+        }
+    }
+}
+
+/// The patch that turns `original` into `modified`; `{}` when two objects are equal.
+#[must_use]
+pub fn two_way(original: &Value, modified: &Value) -> Value {
+    let (Value::Object(old), Value::Object(new)) = (original, modified) else {
+        return modified.clone();
+    };
+    let removed = old.keys().filter(|key| !new.contains_key(*key));
+    let mut patch: Map<_, _> = removed.map(|key| (key.clone(), Value::Null)).collect();
+    for (key, value) in new.iter().filter(|(key, value)| old.get(*key) != Some(value)) {
+        patch.insert(key.clone(), two_way(old.get(key).unwrap_or(&Value::Null), value));
+    }
+    Value::Object(patch)
+}
+
+/// The patch of `kubectl apply` for a custom kind: it sets what differs from `current`, and deletes
+/// what `original` had and `modified` has not.
+///
+/// Source: kubernetes/apimachinery:pkg/util/jsonmergepatch/patch.go.
+#[must_use]
+pub fn three_way(original: &Value, modified: &Value, current: &Value) -> Value {
+    let empty = Value::Object(Map::new());
+    let part = |from: &Value, is_deletion| {
+        let patch = two_way(if from.is_null() { &empty } else { from }, modified);
+        patch.as_object().map(|patch| filter(patch, is_deletion)).unwrap_or_default()
+    };
+    let mut patch = part(original, true);
+    combine(&mut patch, part(current, false));
+    Value::Object(patch)
+}
+
+/// Only the deletions of a patch, or only the rest.
+fn filter(patch: &Map<String, Value>, is_deletion: bool) -> Map<String, Value> {
+    let keep = |value: &Value| match value.as_object().filter(|own| !own.is_empty()) {
+        Some(inner) => {
+            Some(filter(inner, is_deletion)).filter(|own| !own.is_empty()).map(Value::Object)
+        }
+        None => (value.is_null() == is_deletion).then(|| value.clone()),
+    };
+    patch.iter().filter_map(|(key, value)| Some((key.clone(), keep(value)?))).collect()
+}
+
+fn combine(patch: &mut Map<String, Value>, other: Map<String, Value>) {
+    for (key, value) in other {
+        match (patch.entry(key).or_insert(Value::Null), value) {
+            (Value::Object(own), Value::Object(value)) => combine(own, value),
+            (own, value) => *own = value,
+        }
+    }
+}

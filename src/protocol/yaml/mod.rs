@@ -1,0 +1,197 @@
+//! YAML output, byte for byte as `kubectl -o yaml` prints it.
+//!
+//! Source: yaml/go-yaml (v2):emitterc.go for the layout, sorter.go for the order of keys.
+
+mod style;
+
+use std::cmp::Ordering;
+
+use serde_json::Value;
+
+use crate::go;
+use style::{Style, is_break, is_printable};
+
+/// Past this column a scalar is folded at its next space.
+const WIDTH: usize = 80;
+
+/// The longest key that needs no `? `, in bytes.
+const SIMPLE_KEY_MAX: usize = 128;
+
+/// Prints one document, with a final newline.
+#[must_use]
+pub fn to_string(value: &Value) -> String {
+    let mut writer = Writer { text: String::new(), column: 0, is_indentation: true };
+    writer.node(value, None, false);
+    writer.indent(0);
+    writer.text
+}
+
+struct Writer {
+    text: String,
+    column: usize,
+    /// Whether the line has only spaces and the indicators `-`, `?` and `:` so far.
+    is_indentation: bool,
+}
+
+impl Writer {
+    fn put(&mut self, letter: char) {
+        self.text.push(letter);
+        self.is_indentation = is_break(letter);
+        self.column = if self.is_indentation { 0 } else { self.column + 1 };
+    }
+
+    fn write(&mut self, text: &str) {
+        text.chars().for_each(|letter| self.put(letter));
+    }
+
+    /// Moves to a column, on a new line unless this one is still being indented.
+    fn indent(&mut self, column: usize) {
+        if !self.is_indentation || self.column > column {
+            self.put('\n');
+        }
+        self.text.extend(std::iter::repeat_n(' ', column - self.column));
+        self.column = column;
+    }
+
+    fn indicator(&mut self, column: usize, indicator: char) {
+        self.indent(column);
+        self.put(indicator);
+        self.is_indentation = true;
+    }
+
+    /// Writes a value inside a collection that is indented to `parent`.
+    fn node(&mut self, value: &Value, parent: Option<usize>, is_after_key: bool) {
+        let column = parent.map_or(0, |parent| parent + 2);
+        let space = if parent.is_some() { " " } else { "" };
+        match value {
+            Value::Object(map) if !map.is_empty() => {
+                let mut entries: Vec<_> = map.iter().collect();
+                sort(&mut entries);
+                entries.into_iter().for_each(|(key, value)| self.entry(key, value, column));
+            }
+            Value::Array(items) if !items.is_empty() => {
+                let column = parent.filter(|_| is_after_key).unwrap_or(column);
+                for item in items {
+                    self.indicator(column, '-');
+                    self.node(item, Some(column), false);
+                }
+            }
+            Value::String(text) => {
+                self.write(space);
+                self.scalar(text, column.max(2), true);
+            }
+            Value::Number(number) => self.write(&format!("{space}{}", go::number(number))),
+            Value::Null | Value::Bool(_) | Value::Array(_) | Value::Object(_) => {
+                self.write(&format!("{space}{value}"));
+            }
+        }
+    }
+
+    fn entry(&mut self, key: &str, value: &Value, column: usize) {
+        let is_simple = key.len() <= SIMPLE_KEY_MAX && !key.contains(is_break);
+        if is_simple {
+            self.indent(column);
+            self.scalar(key, column + 2, false);
+            self.put(':');
+        } else {
+            self.indicator(column, '?');
+            self.put(' ');
+            self.scalar(key, column + 2, true);
+            self.indicator(column, ':');
+        }
+        self.node(value, Some(column), is_simple);
+    }
+
+    fn scalar(&mut self, text: &str, column: usize, may_fold: bool) {
+        let style = Style::of(text);
+        let quote = match style {
+            Style::Literal => return self.literal(text, column),
+            Style::Plain => "",
+            Style::SingleQuoted => "'",
+            Style::DoubleQuoted => "\"",
+        };
+        let is_double = style == Style::DoubleQuoted;
+        let escapes_all = text.starts_with('\u{feff}');
+        self.write(quote);
+        let (mut letters, mut previous) = (text.chars().peekable(), None);
+        while let Some(letter) = letters.next() {
+            let next = letters.peek().copied();
+            let is_inner_space = letter == ' ' && previous.is_some_and(|own| own != ' ');
+            let folds = may_fold && is_inner_space && self.column > WIDTH && next.is_some();
+            let is_special = !is_printable(letter) || is_break(letter) || "\"\\".contains(letter);
+            if is_double && (is_special || escapes_all) {
+                self.write(&escape(letter));
+            } else if folds && (is_double || next != Some(' ')) {
+                self.indent(column);
+                self.write(if next == Some(' ') { "\\" } else { "" });
+            } else {
+                if self.column == 0 && previous.is_some() && !is_break(letter) {
+                    self.indent(column);
+                }
+                self.write(if letter == '\'' && style == Style::SingleQuoted { "'" } else { "" });
+                self.put(letter);
+            }
+            previous = Some(letter);
+        }
+        self.write(quote);
+    }
+
+    fn literal(&mut self, text: &str, column: usize) {
+        self.write(if text.starts_with(|own| own == ' ' || is_break(own)) { "|2" } else { "|" });
+        self.write(match text.strip_suffix(is_break) {
+            None => "-\n",
+            Some(rest) if rest.is_empty() || rest.ends_with(is_break) => "+\n",
+            Some(_) => "\n",
+        });
+        for letter in text.chars() {
+            if self.column == 0 && !is_break(letter) {
+                self.indent(column);
+            }
+            self.put(letter);
+        }
+    }
+}
+
+fn escape(letter: char) -> String {
+    const LETTERS: &str = "\0\x07\x08\t\n\x0b\x0c\r\x1b\"\\\u{85}\u{a0}\u{2028}\u{2029}";
+    let name = LETTERS.chars().zip("0abtnvfre\"\\N_LP".chars()).find(|(own, _)| *own == letter);
+    match (name, u32::from(letter)) {
+        (Some((_, name)), _) => format!("\\{name}"),
+        (None, code @ ..=0xff) => format!("\\x{code:02X}"),
+        (None, code @ ..=0xffff) => format!("\\u{code:04X}"),
+        (None, code) => format!("\\U{code:08X}"),
+    }
+}
+
+/// A merge sort. The order of keys is not transitive in rare cases, on which `sort_by` may panic.
+fn sort(entries: &mut Vec<(&String, &Value)>) {
+    if entries.len() < 2 {
+        return;
+    }
+    let mut right = entries.split_off(entries.len() / 2);
+    sort(entries);
+    sort(&mut right);
+    let mut right = right.into_iter().peekable();
+    for left in std::mem::take(entries) {
+        entries.extend(std::iter::from_fn(|| right.next_if(|own| compare(own.0, left.0).is_lt())));
+        entries.push(left);
+    }
+    entries.extend(right);
+}
+
+/// Letters come after all other characters, and runs of digits compare as numbers.
+fn compare(one: &str, other: &str) -> Ordering {
+    let difference = one.char_indices().zip(other.chars()).find(|((_, a), b)| a != b);
+    let Some(((at, a), b)) = difference else { return one.len().cmp(&other.len()) };
+    if a.is_alphabetic() || b.is_alphabetic() {
+        return (a.is_alphabetic(), a).cmp(&(b.is_alphabetic(), b));
+    }
+    let mut before = one[..at].bytes().rev().take_while(u8::is_ascii_digit);
+    let start = i64::from((a == '0' || b == '0') && before.any(|digit| digit != b'0'));
+    let number = |text: &str| {
+        text[at..].bytes().take_while(u8::is_ascii_digit).fold((start, 0), |(sum, count), digit| {
+            (sum.wrapping_mul(10).wrapping_add(i64::from(digit - b'0')), count + 1)
+        })
+    };
+    (number(one), a).cmp(&(number(other), b))
+}

@@ -1,0 +1,94 @@
+//! Chooses how a YAML string is quoted.
+//!
+//! Source: yaml/go-yaml (v2):encode.go `stringv`, resolve.go, emitterc.go `yaml_emitter_analyze_scalar`.
+
+use crate::time::{self, is_digits};
+
+/// Plain scalars that YAML 1.1 reads as a Boolean, null or a special float.
+const KEYWORDS: &str = "y Y yes Yes YES n N no No NO true True TRUE false False FALSE on On ON \
+    off Off OFF ~ null Null NULL .nan .NaN .NAN .inf .Inf .INF +.inf +.Inf +.INF -.inf -.Inf -.INF";
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Style {
+    Plain,
+    SingleQuoted,
+    DoubleQuoted,
+    Literal,
+}
+
+impl Style {
+    pub(super) fn of(text: &str) -> Style {
+        let pairs = || text.chars().zip(text.chars().skip(1));
+        if !text.chars().all(is_printable) || pairs().any(|(a, b)| a == ' ' && is_break(b)) {
+            return Style::DoubleQuoted;
+        }
+        if text.contains('\n') {
+            return if text.ends_with(' ') { Style::DoubleQuoted } else { Style::Literal };
+        }
+        if is_other_type(text) || pairs().any(|(a, b)| is_break(a) && b == ' ') {
+            return Style::DoubleQuoted;
+        }
+        let has_indicator = text.starts_with(|own| " #,[]{}&*!|>'\"%@`".contains(own))
+            || ["---", "...", "- ", "? "].iter().any(|own| text.starts_with(own))
+            || ["-", "?"].contains(&text)
+            || text.ends_with([' ', ':'])
+            || text.contains(": ")
+            || text.contains(" #");
+        if has_indicator || text.contains(is_break) { Style::SingleQuoted } else { Style::Plain }
+    }
+}
+
+pub(super) fn is_break(letter: char) -> bool {
+    matches!(letter, '\n' | '\r' | '\u{85}' | '\u{2028}' | '\u{2029}')
+}
+
+pub(super) fn is_printable(letter: char) -> bool {
+    matches!(letter, '\n' | ' '..='~' | '\u{a0}'..='\u{fffd}') && letter != '\u{feff}'
+}
+
+/// Whether the text would not be read as a string without quotes.
+fn is_other_type(text: &str) -> bool {
+    if text.is_empty() || (text.len() <= 5 && KEYWORDS.split(' ').any(|own| own == text)) {
+        return true;
+    }
+    if !text.starts_with(|own: char| own.is_ascii_digit() || "+-.".contains(own)) {
+        return false;
+    }
+    let plain = text.replace('_', "");
+    let unsigned = plain.strip_prefix(['+', '-']).unwrap_or(&plain).to_ascii_lowercase();
+    let has_radix = |(prefix, radix)| {
+        let digits = unsigned.strip_prefix(prefix).filter(|own| !own.starts_with('+'));
+        digits.is_some_and(|own| u64::from_str_radix(own, radix).is_ok())
+    };
+    plain.parse().is_ok_and(f64::is_finite)
+        || [("0x", 16), ("0o", 8), ("0b", 2)].into_iter().any(has_radix)
+        || is_sexagesimal(text)
+        || is_timestamp(text)
+}
+
+/// Numbers such as `12:30:45.5`.
+fn is_sexagesimal(text: &str) -> bool {
+    let text = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+    let Some((first, rest)) = whole.split_once(':') else { return false };
+    first.starts_with(|own: char| own.is_ascii_digit())
+        && first.chars().chain(fraction.chars()).all(|own| own.is_ascii_digit() || own == '_')
+        && rest.split(':').all(|own| small_number(own).is_some_and(|own| own < 60))
+}
+
+fn small_number(text: &str) -> Option<i64> {
+    text.parse().ok().filter(|_| text.len() <= 2 && is_digits(text))
+}
+
+/// A date, with or without a time; all parts but the year may have one digit.
+fn is_timestamp(text: &str) -> bool {
+    let (date, clock) = text.split_once(['T', 't', ' ']).unwrap_or((text, "0:0:0Z"));
+    let (clock, rest) =
+        clock.split_at(clock.find(['.', ',', 'Z', '+', '-']).unwrap_or(clock.len()));
+    let Some((year, date)) = date.split_once('-') else { return false };
+    let parts: Option<Vec<_>> = date.split('-').chain(clock.split(':')).map(small_number).collect();
+    let Some([month, day, hour, minute, second]) = parts.as_deref() else { return false };
+    let zone = if text.contains(' ') { "Z" } else { "" };
+    let full = format!("{year}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}{rest}{zone}");
+    time::parse(&full).is_some()
+}
