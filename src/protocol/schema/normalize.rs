@@ -24,7 +24,7 @@ pub(super) fn normalize(shape: &Type, value: &mut Value) {
 
 fn normalize_field(field: &Field, map: &mut Map<String, Value>) {
     // Without a protobuf number, the Go declaration is unknown.
-    let is_declared = field.numbers.0 != 0;
+    let is_declared = !field.numbers.is_empty();
     let is_value = is_declared && !field.is("pointer");
     // `omitempty` has no effect on a Go struct.
     let is_go_struct = matches!(

@@ -42,8 +42,8 @@ pub struct Field {
     pub(crate) name: &'static str,
     /// Its type.
     pub shape: Type,
-    /// The protobuf number, and that within an inlined message or else 0. Both are 0 if unknown.
-    pub(crate) numbers: (u64, u64),
+    /// Its protobuf number, after those of the inlined messages around it; empty if unknown.
+    pub(crate) numbers: Vec<u64>,
     marks: &'static str,
 }
 
@@ -132,8 +132,8 @@ impl Field {
     fn parse(word: &'static str) -> Option<Field> {
         let (name, rest) = word.split_once(':')?;
         let (shape, marks) = rest.split_once(';').unwrap_or((rest, ""));
-        let mut numbers = marks.split(';').next()?.split('.').map(|own| own.parse().unwrap_or(0));
-        let numbers = (numbers.next().unwrap_or(0), numbers.next().unwrap_or(0));
+        let numbers =
+            marks.split(';').next()?.split('.').filter_map(|own| own.parse().ok()).collect();
         Some(Field { name, shape: Type::parse(shape), numbers, marks })
     }
 
@@ -235,7 +235,7 @@ mod tests {
             let own = Struct::named(name).unwrap();
             assert!(own.names.is_sorted(), "{name}");
             own.fields.iter().for_each(|field| check(&field.shape));
-            for field in own.fields.iter().filter(|field| field.numbers.0 != 0) {
+            for field in own.fields.iter().filter(|field| !field.numbers.is_empty()) {
                 let same = own.fields.iter().filter(|other| other.numbers == field.numbers);
                 assert_eq!(same.count(), 1, "{name}.{}", field.name);
             }

@@ -1,0 +1,140 @@
+//! The entries of `metadata.managedFields`: reading, writing, limiting and naming them.
+//!
+//! Source: kubernetes/apimachinery:pkg/util/managedfields/internal/managedfields.go and capmanagers.go.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+
+use super::Manager;
+use super::set::Set;
+
+/// How many entries of updates an object keeps; older ones are merged.
+const UPDATERS_MAX: usize = 10;
+
+/// What tells entries apart.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Owner {
+    name: String,
+    is_update: bool,
+    /// Empty for an apply, which has one entry for all versions.
+    api_version: String,
+    subresource: String,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Entry {
+    pub(super) api_version: String,
+    /// Empty if it has none.
+    pub(super) time: String,
+    pub(super) fields: Set,
+}
+
+pub(super) type Entries = BTreeMap<Owner, Entry>;
+
+impl Owner {
+    pub(super) fn of(manager: &Manager, is_update: bool) -> Owner {
+        Owner {
+            name: if manager.name.is_empty() { "unknown" } else { &manager.name }.to_owned(),
+            is_update,
+            api_version: if is_update { manager.api_version.clone() } else { String::new() },
+            subresource: manager.subresource.clone(),
+        }
+    }
+
+    /// As a conflict names it.
+    pub(super) fn describe(&self) -> String {
+        let mut text = Value::from(&*self.name).to_string();
+        if !self.subresource.is_empty() {
+            text += &format!(" with subresource {:?}", self.subresource);
+        }
+        if self.is_update {
+            text += &format!(" using {}", self.api_version);
+        }
+        text
+    }
+}
+
+/// The entries of an object; none if any is malformed.
+pub(super) fn read(object: &Value) -> Entries {
+    let list = object["metadata"]["managedFields"].as_array().into_iter().flatten();
+    list.map(read_entry).collect::<Option<_>>().unwrap_or_default()
+}
+
+fn read_entry(json: &Value) -> Option<(Owner, Entry)> {
+    let text = |key: &str| json[key].as_str().unwrap_or_default().to_owned();
+    let (is_update, api_version) = (json["operation"] == "Update", text("apiVersion"));
+    let has_operation = is_update || json["operation"] == "Apply";
+    if !has_operation || api_version.is_empty() || json["fieldsType"] != "FieldsV1" {
+        return None;
+    }
+    let mut fields = if json["fieldsV1"].is_null() {
+        Set::new(false)
+    } else {
+        Set::from_json(&json["fieldsV1"])?
+    };
+    fields.is_member = false;
+    let owner = Owner {
+        name: text("manager"),
+        is_update,
+        api_version: if is_update { api_version.clone() } else { String::new() },
+        subresource: text("subresource"),
+    };
+    Some((owner, Entry { api_version, time: text("time"), fields }))
+}
+
+/// Stores the entries that own anything: applies first, then by time.
+pub(super) fn write(object: &mut Value, entries: &Entries) {
+    let mut sorted: Vec<_> = entries.iter().filter(|(_, own)| !own.fields.is_empty()).collect();
+    sorted.sort_by_key(|(owner, entry)| {
+        (owner.is_update, &entry.time, &owner.name, &entry.api_version)
+    });
+    let list: Vec<_> = sorted.into_iter().map(|(owner, entry)| entry_json(owner, entry)).collect();
+    let Some(metadata) = object.get_mut("metadata").and_then(Value::as_object_mut) else { return };
+    if list.is_empty() {
+        metadata.remove("managedFields");
+    } else {
+        metadata.insert("managedFields".to_owned(), list.into());
+    }
+}
+
+fn entry_json(owner: &Owner, entry: &Entry) -> Value {
+    let mut json = json!({
+        "operation": if owner.is_update { "Update" } else { "Apply" },
+        "apiVersion": entry.api_version,
+        "fieldsType": "FieldsV1",
+    });
+    json["fieldsV1"] = entry.fields.to_json();
+    for (key, text) in
+        [("manager", &owner.name), ("time", &entry.time), ("subresource", &owner.subresource)]
+    {
+        if !text.is_empty() {
+            json[key] = text.as_str().into();
+        }
+    }
+    json
+}
+
+/// Merges the oldest updates of each version into the manager `ancient-changes`.
+pub(super) fn limit(entries: &mut Entries) {
+    entries.retain(|_, entry| !entry.fields.is_empty());
+    let updaters = entries.iter().filter(|(owner, _)| owner.is_update);
+    let mut updaters: Vec<_> =
+        updaters.map(|(owner, own)| (own.time.clone(), owner.clone())).collect();
+    updaters.sort();
+    let appliers = entries.len() - updaters.len();
+    let mut oldest = BTreeMap::new();
+    for (time, owner) in updaters {
+        let api_version = owner.api_version.clone();
+        let first = oldest.entry(api_version.clone()).or_insert(owner.clone());
+        if *first == owner || entries.len() - appliers <= UPDATERS_MAX {
+            continue;
+        }
+        let name = "ancient-changes".to_owned();
+        let bucket = Owner { name, subresource: String::new(), ..owner.clone() };
+        let kept = entries.remove(&bucket).or_else(|| entries.remove(first));
+        let mut fields = entries.remove(&owner).unwrap_or_default().fields;
+        fields.add(&kept.unwrap_or_default().fields);
+        entries.insert(bucket, Entry { api_version, time, fields });
+    }
+}

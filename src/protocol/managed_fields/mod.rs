@@ -1,0 +1,298 @@
+//! Server-side apply, and the tracking of field owners in `metadata.managedFields`.
+//!
+//! Source: kubernetes/apimachinery:pkg/util/managedfields, and
+//! kubernetes-sigs/structured-merge-diff:merge/update.go.
+//! Simplified: paths are not converted between the versions of a kind.
+
+mod entries;
+mod set;
+mod typed;
+mod validate;
+
+use serde_json::{Value, json};
+
+use crate::go;
+use crate::schema::{Schema, Shape};
+use entries::{Entries, Entry, Owner};
+use set::Set;
+use typed::{Comparison, field_set, without};
+
+/// The annotation in which client-side apply keeps its configuration.
+pub const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
+
+/// The metadata that nobody owns.
+const UNOWNED: &str = "f:name f:namespace f:creationTimestamp f:selfLink f:uid f:clusterName \
+    f:generation f:managedFields f:resourceVersion";
+
+/// Who writes, and through which endpoint.
+#[derive(Clone, Debug, Default)]
+pub struct Manager {
+    /// The parameter `fieldManager`, or the start of the user agent.
+    pub name: String,
+    /// The version of the object, also for a write to its scale.
+    pub api_version: String,
+    /// Empty, `status` or `scale`. For `scale`, too, the objects passed are the scaled kind's.
+    pub subresource: String,
+    /// The time of the write, in RFC 3339.
+    pub time: String,
+    /// Whether `status` is written only through its subresource.
+    pub has_status_subresource: bool,
+}
+
+/// Why an apply failed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ApplyError {
+    /// Other managers own fields that would change: status 409.
+    Conflict {
+        /// The message of the Status.
+        message: String,
+        /// The message and the field of each cause of type `FieldManagerConflict`.
+        causes: Vec<(String, String)>,
+    },
+    /// Status 400.
+    BadRequest(String),
+    /// The configuration does not fit the schema: status 500.
+    Undeclared(String),
+}
+
+/// Applies a configuration to the live object, or creates one, and records the owners.
+///
+/// The result still has the parts that the endpoint ignores, such as an applied `status`.
+///
+/// # Errors
+/// See [`ApplyError`].
+pub fn apply(
+    schema: &Schema,
+    live: Option<&Value>,
+    applied: &Value,
+    manager: &Manager,
+    force: bool,
+) -> Result<Value, ApplyError> {
+    check(schema, live, applied, manager)?;
+    let (shape, empty) = (schema.root(), json!({}));
+    let mut entries = live.map(entries::read).unwrap_or_default();
+    if entries.is_empty()
+        && let Some(live) = live
+    {
+        let name = "before-first-apply".to_owned();
+        let first = Manager { name, ..manager.clone() };
+        record_update(&mut entries, &compare(schema, &empty, live, &first), &first);
+    }
+    let (live, owner) = (live.unwrap_or(&empty), Owner::of(manager, false));
+    let last = entries.remove(&owner).unwrap_or_default();
+    let mut fields = field_set(shape, applied);
+    strip_ignored(&mut fields, schema, applied, manager);
+    let mut owned = fields.clone();
+    entries.values().for_each(|entry| owned.add(&entry.fields));
+    let mut merged = prune(shape, typed::merge(shape, live, applied), last.fields, owned);
+    strip_unowned(&mut fields);
+
+    let comparison = compare(schema, live, &merged, manager);
+    if !force {
+        let mut contested = comparison.changed.clone();
+        if manager.name == "kubectl" {
+            contested.subtract(&applied_by_client(schema, live, manager));
+        }
+        check_conflicts(&entries, &contested)?;
+    }
+    release(&mut entries, &comparison);
+    let is_same = normalized(schema, &merged) == normalized(schema, live);
+    let time = if is_same { last.time } else { manager.time.clone() };
+    entries.insert(owner, Entry { api_version: manager.api_version.clone(), time, fields });
+    if manager.name == "kubectl" {
+        refresh_last_applied(&mut merged, applied);
+    }
+    entries::write(&mut merged, &entries);
+    keep_times_if_unchanged(schema, live, &mut merged);
+    Ok(merged)
+}
+
+/// Records the owners after any write but an apply. `new` has its defaults already.
+///
+/// The writer may replace `managedFields`, or clear it with `[{}]`. An existing object without
+/// entries stays without them until its first apply.
+pub fn update(schema: &Schema, live: Option<&Value>, new: &mut Value, manager: &Manager) {
+    let sent = &new["metadata"]["managedFields"];
+    let may_replace = manager.subresource.is_empty();
+    let is_reset = may_replace && (*sent == json!([]) || *sent == json!([{}]));
+    let mut entries = if may_replace { entries::read(new) } else { Entries::new() };
+    if entries.is_empty() && !is_reset {
+        entries = live.map(entries::read).unwrap_or_default();
+    }
+    if live.is_none() || !entries.is_empty() {
+        let comparison = compare(schema, live.unwrap_or(&json!({})), new, manager);
+        record_update(&mut entries, &comparison, manager);
+    }
+    entries::write(new, &entries);
+}
+
+/// Restores the live object's entries if only their times differ, so that the write changes nothing.
+/// Call it after defaulting: an apply may remove a field that then gets its old value back.
+///
+/// Source: kubernetes/apiserver:pkg/endpoints/handlers/fieldmanager/equality.go.
+pub fn keep_times_if_unchanged(schema: &Schema, live: &Value, new: &mut Value) {
+    let timeless = |object: &Value| {
+        let mut entries = entries::read(object);
+        entries.values_mut().for_each(|entry| entry.time.clear());
+        (entries, normalized(schema, object))
+    };
+    if timeless(live) == timeless(new) {
+        entries::write(new, &entries::read(live));
+    }
+}
+
+fn check(
+    schema: &Schema,
+    live: Option<&Value>,
+    applied: &Value,
+    manager: &Manager,
+) -> Result<(), ApplyError> {
+    fn text(value: &Value) -> &str {
+        value.as_str().unwrap_or_default()
+    }
+    let (api_version, metadata) = (text(&applied["apiVersion"]), &applied["metadata"]);
+    let slash = if api_version.contains('/') { "" } else { "/" };
+    let kind = format!("{slash}{api_version}, Kind={}", text(&applied["kind"]));
+    let is_other_kind =
+        live.and_then(|own| own.get("kind")).is_some_and(|own| *own != applied["kind"]);
+    if api_version != manager.api_version || is_other_kind || text(&applied["kind"]).is_empty() {
+        return Err(ApplyError::BadRequest(format!("invalid object type: {kind}")));
+    }
+    if !metadata["managedFields"].is_null() {
+        return Err(ApplyError::BadRequest("metadata.managedFields must be nil".to_owned()));
+    }
+    validate::validate(schema.root(), applied).map_err(|error| {
+        let object =
+            format!("{}/{}; {kind}", text(&metadata["namespace"]), text(&metadata["name"]));
+        ApplyError::Undeclared(format!("failed to create typed patch object ({object}): {error}"))
+    })
+}
+
+/// An object as the API server would hold it, without its entries.
+fn normalized(schema: &Schema, object: &Value) -> Value {
+    let mut object = object.clone();
+    entries::write(&mut object, &Entries::new());
+    schema.normalize(&mut object);
+    object
+}
+
+fn compare(schema: &Schema, old: &Value, new: &Value, manager: &Manager) -> Comparison {
+    let (old, new) = (normalized(schema, old), normalized(schema, new));
+    let mut comparison = typed::compare(schema.root(), Some(&old), Some(&new));
+    for set in [&mut comparison.changed, &mut comparison.removed] {
+        strip_ignored(set, schema, &new, manager);
+        strip_unowned(set);
+    }
+    comparison
+}
+
+/// Drops what the endpoint does not write.
+///
+/// Source: kubernetes/kubernetes:pkg/registry, the strategies' `GetResetFields`.
+fn strip_ignored(set: &mut Set, schema: &Schema, object: &Value, manager: &Manager) {
+    if manager.subresource == "status" {
+        let (status, mut metadata) = (set.take("f:status"), set.take("f:metadata"));
+        if object["kind"] == "Deployment" {
+            metadata.take("f:labels");
+        }
+        *set = Set::new(false);
+        set.put("f:status", status);
+        set.put("f:metadata", if schema.is_custom() { Set::new(false) } else { metadata });
+    } else if manager.has_status_subresource {
+        set.take("f:status");
+    }
+}
+
+fn strip_unowned(set: &mut Set) {
+    set.is_member = false;
+    set.take("f:apiVersion");
+    set.take("f:kind");
+    let mut metadata = set.take("f:metadata");
+    metadata.is_member = false;
+    UNOWNED.split(' ').for_each(|element| drop(metadata.take(element)));
+    set.put("f:metadata", metadata);
+}
+
+/// What has changed or gone is no longer its previous owners'.
+fn release(entries: &mut Entries, comparison: &Comparison) {
+    for entry in entries.values_mut() {
+        entry.fields.subtract(&comparison.changed);
+        entry.fields.subtract(&comparison.removed);
+    }
+}
+
+fn record_update(entries: &mut Entries, comparison: &Comparison, manager: &Manager) {
+    release(entries, comparison);
+    if !comparison.changed.is_empty() {
+        let entry = entries.entry(Owner::of(manager, true)).or_default();
+        entry.fields.add(&comparison.changed);
+        entry.api_version.clone_from(&manager.api_version);
+        entry.time.clone_from(&manager.time);
+    }
+    entries::limit(entries);
+}
+
+/// Removes what the manager applied last time and nobody owns now.
+fn prune(shape: Shape<'_>, merged: Value, last: Set, mut owned: Set) -> Value {
+    if last.is_empty() {
+        return merged;
+    }
+    // The name and its like keep `metadata` from going with its last owned field.
+    let mut metadata = owned.take("f:metadata");
+    metadata.is_member = true;
+    owned.put("f:metadata", metadata);
+    let fields_of = |value: &Value| field_set(shape, value).with_named_parents(shape);
+    let (all, last) = (fields_of(&merged), last.with_named_parents(shape));
+    let lost_without = |set: &Set| {
+        let mut lost = all.clone();
+        lost.subtract(&fields_of(&without(shape, &merged, set, false)));
+        lost
+    };
+    let mut unowned = lost_without(&last);
+    unowned.subtract(&owned.with_named_parents(shape));
+    without(shape, &merged, &lost_without(&unowned).intersection(&last), true)
+}
+
+fn check_conflicts(entries: &Entries, changed: &Set) -> Result<(), ApplyError> {
+    let (mut causes, mut lines) = (Vec::new(), Vec::new());
+    for (owner, entry) in entries {
+        let (owner, mut paths) = (owner.describe(), Vec::new());
+        entry.fields.intersection(changed).paths("", &mut paths);
+        if !paths.is_empty() {
+            lines.push(format!("conflicts with {owner}:\n- {}", paths.join("\n- ")));
+        }
+        causes.extend(paths.into_iter().map(|path| (format!("conflict with {owner}"), path)));
+    }
+    let message = match &causes[..] {
+        [] => return Ok(()),
+        [(cause, path)] => format!("Apply failed with 1 conflict: {cause}: {path}"),
+        all => format!("Apply failed with {} conflicts: {}", all.len(), lines.join("\n")),
+    };
+    Err(ApplyError::Conflict { message, causes })
+}
+
+/// The fields that still have the values of the last client-side apply. kubectl takes them over
+/// without a conflict when it moves to server-side apply.
+fn applied_by_client(schema: &Schema, live: &Value, manager: &Manager) -> Set {
+    let text = live["metadata"]["annotations"][LAST_APPLIED].as_str().unwrap_or_default();
+    let last: Value = serde_json::from_str(text).unwrap_or_default();
+    if last["apiVersion"] != *manager.api_version {
+        return Set::new(false);
+    }
+    let mut fields = field_set(schema.root(), &last);
+    let comparison = typed::compare(schema.root(), Some(&last), Some(&normalized(schema, live)));
+    fields.subtract(&comparison.changed);
+    fields.subtract(&comparison.removed);
+    fields
+}
+
+/// Keeps an existing annotation current, so that kubectl can go back to client-side apply.
+fn refresh_last_applied(merged: &mut Value, applied: &Value) {
+    let annotations = merged.pointer_mut("/metadata/annotations");
+    let Some(annotation) = annotations.and_then(|own| own.get_mut(LAST_APPLIED)) else { return };
+    let mut applied = applied.clone();
+    if let Some(Value::Object(own)) = applied.pointer_mut("/metadata/annotations") {
+        own.remove(LAST_APPLIED);
+    }
+    *annotation = format!("{}\n", go::json(&applied)).into();
+}

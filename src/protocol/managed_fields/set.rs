@@ -1,0 +1,137 @@
+//! Sets of field paths, and their JSON form FieldsV1.
+//!
+//! Source: kubernetes-sigs/structured-merge-diff:fieldpath/set.go and serialize.go.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Map, Value};
+
+use crate::go;
+use crate::schema::Shape;
+
+/// A tree of path elements as FieldsV1 spells them: `f:name`, `k:{"name":"a"}`, `v:"a"`, `i:0`.
+///
+/// Invariant: no child is empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Set {
+    /// Whether the path to this node is itself in the set.
+    pub(super) is_member: bool,
+    children: BTreeMap<String, Set>,
+}
+
+impl Set {
+    pub(super) const fn new(is_member: bool) -> Set {
+        Set { is_member, children: BTreeMap::new() }
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        !self.is_member && self.children.is_empty()
+    }
+
+    pub(super) fn has_children(&self) -> bool {
+        !self.children.is_empty()
+    }
+
+    pub(super) fn child(&self, element: &str) -> Option<&Set> {
+        self.children.get(element)
+    }
+
+    /// Replaces what is at and below an element.
+    pub(super) fn put(&mut self, element: &str, child: Set) {
+        if child.is_empty() {
+            self.children.remove(element);
+        } else {
+            self.children.insert(element.to_owned(), child);
+        }
+    }
+
+    /// Removes and returns what is at and below an element.
+    pub(super) fn take(&mut self, element: &str) -> Set {
+        self.children.remove(element).unwrap_or_default()
+    }
+
+    pub(super) fn add(&mut self, other: &Set) {
+        self.is_member |= other.is_member;
+        for (element, child) in &other.children {
+            self.children.entry(element.clone()).or_default().add(child);
+        }
+    }
+
+    pub(super) fn subtract(&mut self, other: &Set) {
+        self.is_member &= !other.is_member;
+        self.children.retain(|element, child| {
+            other.child(element).into_iter().for_each(|other| child.subtract(other));
+            !child.is_empty()
+        });
+    }
+
+    pub(super) fn intersection(&self, other: &Set) -> Set {
+        let mut both = Set::new(self.is_member && other.is_member);
+        for (element, child) in &self.children {
+            both.put(
+                element,
+                other.child(element).map(|own| child.intersection(own)).unwrap_or_default(),
+            );
+        }
+        both
+    }
+
+    /// Adds the declared fields on the way to each member, so that a struct goes with its last field.
+    pub(super) fn with_named_parents(mut self, shape: Shape<'_>) -> Set {
+        for (element, child) in &mut self.children {
+            let name = element.strip_prefix("f:");
+            *child = std::mem::take(child)
+                .with_named_parents(name.map_or(shape.item(), |own| shape.under(own)));
+            child.is_member |= name.is_some_and(|own| shape.field(own).is_some());
+        }
+        self
+    }
+
+    /// The members as messages print them, such as `.spec.containers[name="a"].image`.
+    pub(super) fn paths(&self, prefix: &str, paths: &mut Vec<String>) {
+        let path = |element| format!("{prefix}{}", describe(element));
+        paths.extend(
+            self.children.iter().filter(|(_, own)| own.is_member).map(|(own, _)| path(own)),
+        );
+        self.children.iter().for_each(|(element, child)| child.paths(&path(element), paths));
+    }
+
+    pub(super) fn to_json(&self) -> Value {
+        let mut map: Map<_, _> =
+            self.children.iter().map(|(key, own)| (key.clone(), own.to_json())).collect();
+        if self.is_member && self.has_children() {
+            map.insert(".".to_owned(), Map::new().into());
+        }
+        map.into()
+    }
+
+    pub(super) fn from_json(json: &Value) -> Option<Set> {
+        let map = json.as_object()?;
+        let mut set = Set::new(map.is_empty() || map.contains_key("."));
+        for (element, child) in map.iter().filter(|(element, _)| *element != ".") {
+            let element = match element.split_once(':')? {
+                ("f", _) => element.clone(),
+                (kind @ ("k" | "v" | "i"), text) => {
+                    format!("{kind}:{}", go::json(&serde_json::from_str(text).ok()?))
+                }
+                _ => continue,
+            };
+            set.put(&element, Set::from_json(child)?);
+        }
+        Some(set)
+    }
+}
+
+/// One path element as messages print it.
+pub(super) fn describe(element: &str) -> String {
+    let (kind, text) = element.split_once(':').unwrap_or_default();
+    match (kind, serde_json::from_str(text)) {
+        ("f", _) => format!(".{text}"),
+        ("k", Ok(Value::Object(keys))) => {
+            let keys: Vec<_> = keys.iter().map(|(key, value)| format!("{key}={value}")).collect();
+            format!("[{}]", keys.join(","))
+        }
+        ("v", Ok(value)) => format!("[={value}]"),
+        _ => format!("[{text}]"),
+    }
+}

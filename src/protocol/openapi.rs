@@ -1,0 +1,277 @@
+//! OpenAPI v3 documents, for `kubectl explain`, client-side apply and validation.
+//!
+//! Simplified: built-in types have no descriptions and no enums, and operations list only the
+//! parameters that clients look for.
+
+use serde_json::{Map, Value, json};
+
+use crate::schema::table::{Field, Struct, Type};
+use crate::schema::{self, Shape};
+
+const GVK: &str = "x-kubernetes-group-version-kind";
+
+/// One served version of a kind.
+#[derive(Clone, Debug, Default)]
+pub struct Resource {
+    /// The API group; empty for the core group.
+    pub group: String,
+    /// The version.
+    pub version: String,
+    /// The kind.
+    pub kind: String,
+    /// The name in paths.
+    pub plural: String,
+    /// Whether its objects are in namespaces.
+    pub namespaced: bool,
+    /// Its subresources; `status` and `scale` get paths.
+    pub subresources: Vec<String>,
+    /// The `openAPIV3Schema` of a custom kind, if it has one.
+    pub custom_schema: Option<Value>,
+}
+
+/// The response to `GET /openapi/v3`. Clients cache a document by the hash in its URL.
+#[must_use]
+pub fn index(resources: &[Resource]) -> Value {
+    const SEED: u64 = hash(0xcbf2_9ce4_8422_2325, env!("CARGO_PKG_VERSION").as_bytes());
+    let mut hashes = std::collections::BTreeMap::new();
+    for resource in resources {
+        let own = hashes.entry(base_path(resource)).or_insert(SEED);
+        *own = hash(*own, format!("{resource:?}").as_bytes());
+    }
+    let entry = |(path, hash): (String, u64)| {
+        let url = format!("/openapi/v3/{path}?hash={hash:016X}");
+        (path, json!({"serverRelativeURL": url}))
+    };
+    json!({"paths": hashes.into_iter().map(entry).collect::<Map<_, _>>()})
+}
+
+/// The document of one group and version, if any of the resources belongs to it.
+#[must_use]
+pub fn document(group: &str, version: &str, resources: &[Resource]) -> Option<Value> {
+    let (mut paths, mut schemas) = (Map::new(), Schemas(Map::new()));
+    for resource in resources.iter().filter(|own| own.group == group && own.version == version) {
+        add_paths(resource, &mut paths, &mut schemas);
+    }
+    (!paths.is_empty()).then(|| {
+        let info = json!({"title": "Kubernetes", "version": "unversioned"});
+        let mut document = json!({"openapi": "3.0.0", "info": info});
+        document["paths"] = paths.into();
+        document["components"]["schemas"] = schemas.0.into();
+        document
+    })
+}
+
+/// FNV-1a.
+const fn hash(mut hash: u64, mut bytes: &[u8]) -> u64 {
+    while let [byte, rest @ ..] = bytes {
+        (hash, bytes) = ((hash ^ *byte as u64).wrapping_mul(0x0100_0000_01b3), rest);
+    }
+    hash
+}
+
+fn api_version(resource: &Resource) -> String {
+    let Resource { group, version, .. } = resource;
+    if group.is_empty() { version.clone() } else { format!("{group}/{version}") }
+}
+
+fn base_path(resource: &Resource) -> String {
+    format!("{}/{}", if resource.group.is_empty() { "api" } else { "apis" }, api_version(resource))
+}
+
+fn reference(name: &str) -> Value {
+    json!({"$ref": format!("#/components/schemas/{name}")})
+}
+
+/// What the operations on one path take and return.
+struct Target {
+    gvk: Value,
+    schema: Value,
+    is_custom: bool,
+}
+
+fn add_paths(resource: &Resource, paths: &mut Map<String, Value>, schemas: &mut Schemas) {
+    let Resource { group, version, kind, plural, .. } = resource;
+    let gvk = |kind: &str| json!({"group": group, "version": version, "kind": kind});
+    let built_in = schema::built_in_type(&api_version(resource), kind);
+    let name = match built_in {
+        Some(Type::Struct(name)) => schemas.add_struct(name),
+        _ => schemas.add_custom(resource),
+    };
+    schemas.set_kind(&name, &gvk(kind));
+    let list_name = format!("{name}List");
+    let list = json!({"type": "object", "required": ["items"], "properties": {
+        "apiVersion": {"type": "string"}, "kind": {"type": "string"},
+        "items": {"type": "array", "items": {"allOf": [reference(&name)]}},
+        "metadata": schemas.of(&Type::Struct("meta.v1.ListMeta")),
+    }});
+    schemas.0.insert(list_name.clone(), list);
+    schemas.set_kind(&list_name, &gvk(&format!("{kind}List")));
+
+    let is_custom = built_in.is_none();
+    let object = Target { gvk: gvk(kind), schema: reference(&name), is_custom };
+    let list = Target { gvk: gvk(kind), schema: reference(&list_name), is_custom };
+    let scope = if resource.namespaced { "/namespaces/{namespace}" } else { "" };
+    let collection = format!("/{}{scope}/{plural}", base_path(resource));
+    let mut add = |path: String, actions: &[&str], target: &Target| {
+        let parameters: Vec<_> = ["name", "namespace"]
+            .into_iter()
+            .filter(|name| path.contains(&format!("{{{name}}}")))
+            .map(|name| json!({"name": name, "in": "path", "required": true, "schema": {"type": "string"}}))
+            .collect();
+        let item = paths.entry(path).or_insert(json!({"parameters": parameters}));
+        for &action in actions {
+            item[if action == "list" { "get" } else { action }] = operation(action, target);
+        }
+    };
+    add(format!("/{}/{plural}", base_path(resource)), &["list"], &list);
+    add(collection.clone(), &["list"], &list);
+    add(collection.clone(), &["post"], &object);
+    add(format!("{collection}/{{name}}"), &["get", "put", "patch", "delete"], &object);
+    if resource.subresources.iter().any(|own| own == "status") {
+        add(format!("{collection}/{{name}}/status"), &["get", "put", "patch"], &object);
+    }
+    if resource.subresources.iter().any(|own| own == "scale") {
+        let gvk = json!({"group": "autoscaling", "version": "v1", "kind": "Scale"});
+        let name = schemas.add_struct("autoscaling.v1.Scale");
+        schemas.set_kind(&name, &gvk);
+        let scale = Target { gvk, schema: reference(&name), is_custom };
+        add(format!("{collection}/{{name}}/scale"), &["get", "put", "patch"], &scale);
+    }
+}
+
+/// kubectl leaves validation to the server if `patch` has the parameter `fieldValidation`, and
+/// chooses the type of an apply's patch by its media types.
+fn operation(action: &str, target: &Target) -> Value {
+    let content = json!({"application/json": {"schema": target.schema}});
+    let parameters = match action {
+        "list" => "continue fieldSelector labelSelector resourceVersion",
+        "post" | "put" | "patch" => "dryRun fieldManager fieldValidation",
+        "delete" => "dryRun propagationPolicy",
+        _ => "pretty",
+    };
+    let query = |name| json!({"name": name, "in": "query", "schema": {"type": "string"}});
+    let mut operation = json!({
+        "parameters": parameters.split(' ').map(query).collect::<Vec<_>>(),
+        "responses": {"200": {"description": "OK", "content": content}},
+        "x-kubernetes-action": action,
+        GVK: target.gvk,
+    });
+    if action == "patch" {
+        let types = [
+            "apply-patch+yaml",
+            "json-patch+json",
+            "merge-patch+json",
+            "strategic-merge-patch+json",
+        ];
+        for name in types.iter().filter(|own| !target.is_custom || !own.starts_with("strategic")) {
+            operation["requestBody"]["content"][format!("application/{name}")] =
+                json!({"schema": {"type": "object"}});
+        }
+    } else if action == "post" || action == "put" {
+        operation["requestBody"] = json!({"content": content, "required": true});
+    }
+    operation
+}
+
+/// The schemas of a document, by their full names.
+struct Schemas(Map<String, Value>);
+
+impl Schemas {
+    fn set_kind(&mut self, name: &str, gvk: &Value) {
+        if let Some(Value::Object(schema)) = self.0.get_mut(name) {
+            schema.insert(GVK.to_owned(), json!([gvk]));
+        }
+    }
+
+    fn add_struct(&mut self, short: &str) -> String {
+        let package = match short.split('.').next() {
+            Some("meta") => "apimachinery.pkg.apis",
+            Some("apiextensions") => "apiextensions-apiserver.pkg.apis",
+            Some("apiregistration") => "kube-aggregator.pkg.apis",
+            _ => "api",
+        };
+        let name = format!("io.k8s.{package}.{short}");
+        let Some(own) = Struct::named(short).filter(|_| !self.0.contains_key(&name)) else {
+            return name;
+        };
+        // The entry comes first, because a type may contain itself.
+        self.0.insert(name.clone(), Value::Null);
+        let mut schema = json!({"type": "object"});
+        for field in &own.fields {
+            schema["properties"][field.name] = self.field(field);
+        }
+        let required = own.fields.iter().filter(|field| field.is("required"));
+        let required: Vec<_> = required.map(|field| field.name).collect();
+        if !required.is_empty() {
+            schema["required"] = required.into();
+        }
+        if own.is_atomic {
+            schema["x-kubernetes-map-type"] = "atomic".into();
+        }
+        self.0.insert(name.clone(), schema);
+        name
+    }
+
+    fn field(&mut self, field: &'static Field) -> Value {
+        let mut schema = self.of(&field.shape);
+        let marks = [
+            ("patch", "patch-strategy"),
+            ("by", "patch-merge-key"),
+            ("list", "list-type"),
+            ("map", "map-type"),
+        ];
+        for (mark, extension) in marks {
+            if let Some(value) = field.mark(mark) {
+                schema[format!("x-kubernetes-{extension}")] = value.into();
+            }
+        }
+        if let Some(keys) = field.mark("keys") {
+            schema["x-kubernetes-list-map-keys"] = keys.split(',').collect();
+        }
+        if let Some(default) = Shape::BuiltIn(&field.shape, Some(field)).default() {
+            schema["default"] = default;
+        }
+        schema
+    }
+
+    fn of(&mut self, shape: &Type) -> Value {
+        let formatted = |name: &str, format: &str| json!({"type": name, "format": format});
+        let text_or = |other: &str| json!({"oneOf": [{"type": "string"}, {"type": other}]});
+        let (package, schema) = match shape {
+            Type::Text => return json!({"type": "string"}),
+            Type::Bool => return json!({"type": "boolean"}),
+            Type::Int32 => return formatted("integer", "int32"),
+            Type::Int64 => return formatted("integer", "int64"),
+            Type::Number => return formatted("number", "double"),
+            Type::Bytes => return formatted("string", "byte"),
+            Type::Any => return json!({"x-kubernetes-preserve-unknown-fields": true}),
+            Type::List(item) => return json!({"type": "array", "items": self.of(item)}),
+            Type::Map(value) => {
+                return json!({"type": "object", "additionalProperties": self.of(value)});
+            }
+            Type::Struct(name) => return json!({"allOf": [reference(&self.add_struct(name))]}),
+            Type::Time(_) => ("apimachinery.pkg.apis.meta.v1", formatted("string", "date-time")),
+            Type::Quantity => ("apimachinery.pkg.api.resource", text_or("number")),
+            Type::IntOrText => ("apimachinery.pkg.util.intstr", text_or("integer")),
+            Type::Either(..) => ("apiextensions-apiserver.pkg.apis.apiextensions.v1", json!({})),
+        };
+        let name = format!("io.k8s.{package}.{}", shape.name());
+        self.0.insert(name.clone(), schema);
+        json!({"allOf": [reference(&name)]})
+    }
+
+    fn add_custom(&mut self, resource: &Resource) -> String {
+        let group: Vec<_> = resource.group.split('.').rev().collect();
+        let name = format!("{}.{}.{}", group.join("."), resource.version, resource.kind);
+        let open = json!({"type": "object", "x-kubernetes-preserve-unknown-fields": true});
+        let mut schema = resource.custom_schema.clone().filter(Value::is_object).unwrap_or(open);
+        let mut properties = schema["properties"].as_object().cloned().unwrap_or_default();
+        properties.insert("apiVersion".to_owned(), self.of(&Type::Text));
+        properties.insert("kind".to_owned(), self.of(&Type::Text));
+        properties.insert("metadata".to_owned(), self.of(&Type::Struct("meta.v1.ObjectMeta")));
+        schema["properties"] = properties.into();
+        // A custom kind's name must not displace a built-in type that others refer to.
+        self.0.entry(name.clone()).or_insert(schema);
+        name
+    }
+}
