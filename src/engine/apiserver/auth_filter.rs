@@ -53,6 +53,20 @@ fn no_authorizer(why: &str) -> Status {
     status_errors::refuse(StatusReason::InternalError, message)
 }
 
+/// What a user must be allowed in order to impersonate: the user or service account, and each group.
+pub(super) fn impersonation_attributes(wanted: &ActsAs) -> impl Iterator<Item = Attributes<'_>> {
+    let account = wanted.user.strip_prefix("system:serviceaccount:");
+    let user = match account.and_then(|it| it.split_once(':')) {
+        Some((namespace, name)) => ("serviceaccounts", namespace, name),
+        None => ("users", "", wanted.user.as_str()),
+    };
+    let groups = wanted.groups.iter().map(|group| ("groups", "", group.as_str()));
+    std::iter::once(user).chain(groups).map(|(plural, namespace, name)| {
+        let resource = Resource { kind: None, group: "", plural };
+        Attributes { verb: "impersonate", resource, subresource: "", namespace, name, scope: None }
+    })
+}
+
 impl ApiServer {
     /// Steps 1 and 2 of the way of a call; gives what the webhook has to be asked before they can be taken.
     pub(super) fn identify(
@@ -153,16 +167,7 @@ impl ApiServer {
         who: &Identity,
         wanted: &ActsAs,
     ) -> Result<Identity, Stopped> {
-        let account = wanted.user.strip_prefix("system:serviceaccount:");
-        let (plural, namespace, name) = match account.and_then(|it| it.split_once(':')) {
-            Some((namespace, name)) => ("serviceaccounts", namespace, name),
-            None => ("users", "", wanted.user.as_str()),
-        };
-        let groups = wanted.groups.iter().map(|group| ("groups", "", group.as_str()));
-        for (plural, namespace, name) in std::iter::once((plural, namespace, name)).chain(groups) {
-            let resource = Resource { kind: None, group: "", plural };
-            let (verb, subresource, scope) = ("impersonate", "", None);
-            let what = Attributes { verb, resource, subresource, namespace, name, scope };
+        for what in impersonation_attributes(wanted) {
             self.may(now, who, &what)?;
         }
         Ok(Identity::known(wanted.user.clone(), wanted.groups.clone()))

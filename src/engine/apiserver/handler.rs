@@ -37,27 +37,7 @@ impl ApiServer {
         client: Option<Slot>,
         request: Box<ApiRequest>,
     ) {
-        let key = request.call.key();
-        let call = Box::new(Call {
-            client,
-            request,
-            key,
-            who: None,
-            arrived: cx.now(),
-            cause: cx.event(),
-            version: 0,
-            started: None,
-            seat: None,
-            stage: Stage::Authenticate,
-            step: Step::Working,
-            objects: 0,
-            attempts: 0,
-            outside: Span::ZERO,
-            denial: None,
-            beside: Default::default(),
-            told: None,
-            change: None,
-        });
+        let call = Call::new(cx, client, request);
         self.enter(cx, call);
     }
 
@@ -115,6 +95,9 @@ impl ApiServer {
         self.audit(cx, &call, AuditStage::ResponseComplete, Some(&refused));
         let status = status_errors::too_many();
         cx.note_in_detail(|| Note::Call(Box::new(call.note(now, &self.config, Some(&status)))));
+        if call.external.is_some() {
+            return self.keep_result(&call, Err(status));
+        }
         let Some(client) = call.client else {
             return self.boot_answered(cx, call.request.id, Err(status));
         };
@@ -178,6 +161,7 @@ impl ApiServer {
         });
         self.calls.done(now, &call).into_iter().for_each(|next| self.begin(cx, next));
         match call.client {
+            Some(_) if call.external.is_some() => self.keep_result(&call, result),
             Some(client) => {
                 let response = ApiResponse { id: call.request.id, result, retry: None };
                 let reply = ApiReply::Response(Box::new(response));

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::{EventId, FixedMap, SimTime, Slot, Span};
 use crate::wire::api::ApiRequest;
+use crate::wire::external::ExternalWrite;
 use crate::wire::observer_notes::{CallNote, Denial, Notice};
 use crate::wire::{Cx, Note};
 
@@ -47,6 +48,8 @@ pub(super) struct Call {
     pub(super) told: super::admission::Told,
     /// Its object before and after, where observers want to know.
     pub(super) change: Option<Arc<(Object, Object)>>,
+    /// Set when the client is outside the simulation.
+    pub(super) external: Option<Arc<ExternalWrite>>,
 }
 
 /// How far a call has come, for the observers.
@@ -214,6 +217,31 @@ impl Calls {
 }
 
 impl Call {
+    /// A request that arrives now.
+    pub(super) fn new(cx: &Cx<'_>, client: Option<Slot>, request: Box<ApiRequest>) -> Box<Call> {
+        Box::new(Call {
+            client,
+            key: request.call.key(),
+            request,
+            who: None,
+            arrived: cx.now(),
+            cause: cx.event(),
+            version: 0,
+            started: None,
+            seat: None,
+            stage: Stage::Authenticate,
+            step: Step::Working,
+            objects: 0,
+            attempts: 0,
+            outside: Span::ZERO,
+            denial: None,
+            beside: Default::default(),
+            told: None,
+            change: None,
+            external: None,
+        })
+    }
+
     /// What admission plugins have against it, though they let it pass.
     pub(super) fn notices(&self) -> impl Iterator<Item = &Notice> {
         self.told.iter().flatten().flat_map(|plugin| &plugin.notices)

@@ -16,6 +16,7 @@
 //! | `flow_control` | API Priority and Fairness |
 //! | `auth_filter` | authentication, then authorization |
 //! | `pending_authorization` `webhook_calls` | requests that wait for an authorization or admission webhook |
+//! | `external` `access_review` | writes and read-only access checks for clients outside the simulation |
 //! | `audit` | audit logging |
 //! | `admission` | mutating and validating admission plugins |
 //! | `eviction` | the Eviction API and PodDisruptionBudgets |
@@ -35,6 +36,7 @@
 //! Imports: kernel, api, wire
 //! Layer: 3
 
+mod access_review;
 mod admission;
 mod audit;
 mod auth_filter;
@@ -53,6 +55,7 @@ mod etcd_client;
 pub mod etcd_keys;
 mod event_leases;
 mod eviction;
+mod external;
 mod flag_types;
 mod flow_control;
 mod handler;

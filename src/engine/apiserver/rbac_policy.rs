@@ -27,12 +27,16 @@ impl ApiServer {
 
     /// What roles and bindings allow now.
     pub(super) fn present_policy(&mut self) -> Arc<Policy> {
-        let (caches, knows) = (&self.caches, self.knows_roles());
-        let make = || {
-            let objects = KINDS.into_iter().flat_map(|kind| caches[kind.index()].all());
-            Arc::new(if knows { Policy::stored(objects) } else { Policy::of(objects) })
-        };
-        self.policy.get_or_insert_with(make).clone()
+        let policy = self.read_policy();
+        self.policy.get_or_insert(policy).clone()
+    }
+
+    /// The same without keeping it for the next request.
+    pub(super) fn read_policy(&self) -> Arc<Policy> {
+        self.policy.clone().unwrap_or_else(|| {
+            let objects = KINDS.into_iter().flat_map(|kind| self.caches[kind.index()].all());
+            Arc::new(if self.knows_roles() { Policy::stored(objects) } else { Policy::of(objects) })
+        })
     }
 
     /// Whether all roles are objects that this server has seen.

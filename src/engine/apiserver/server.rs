@@ -11,6 +11,7 @@ use crate::wire::api::StatusReason;
 use crate::wire::apiserver::{ApiServerIn, ApiServerTimer, Outside};
 use crate::wire::balancer::BalancerIn;
 use crate::wire::etcd::{EtcdIn, EtcdReply, EtcdRequest, Key, WatchRequest};
+use crate::wire::external::ExternalResult;
 
 use super::admission::{REGISTRATIONS, Registrations, Tolerations};
 use super::authorize::Remembered;
@@ -90,6 +91,8 @@ pub struct ApiServer {
     /// The numbers of watches at etcd that were given out, and what each is for.
     pub(super) etcd_watches: FixedMap<i64, super::watches::Fed>,
     pub(super) next_etcd_watch: i64,
+    /// Responses that outside clients have not collected yet, by request number.
+    pub(super) external_results: OrderedMap<u64, ExternalResult>,
 }
 
 impl ApiServer {
@@ -124,6 +127,7 @@ impl ApiServer {
             registrations: Arc::default(),
             etcd_watches: FixedMap::default(),
             next_etcd_watch: 1,
+            external_results: OrderedMap::new(),
         }
         .with_caches()
     }
@@ -209,6 +213,7 @@ impl ApiServer {
                     self.arrive(cx, Some(from), request);
                 }
             }
+            ApiServerIn::External(write) => self.external_write(cx, write),
             ApiServerIn::Watch(start) => {
                 if self.connections.receive(cx, from) {
                     self.start_watch(cx, from, *start);

@@ -2,7 +2,7 @@
 //!
 //! Source: kubernetes/apimachinery:pkg/api/errors/errors.go.
 
-use crate::api::validation::FieldError;
+use crate::api::validation::{ErrorType, FieldError};
 use crate::api::{Kind, Str, Uid};
 use crate::wire::api::{Status, StatusReason};
 use crate::wire::etcd::{Code, EtcdError};
@@ -99,13 +99,36 @@ pub(super) fn invalid(kind: Kind, name: &str, errors: &[FieldError]) -> Status {
         }
     }
     let joined = if texts.len() == 1 { texts.concat() } else { format!("[{}]", texts.join(", ")) };
-    refuse(StatusReason::Invalid, format!("{kind} \"{name}\" is invalid: {joined}"))
+    let message = format!("{kind} \"{name}\" is invalid: {joined}");
+    Status { cause: causes(errors), ..refuse(StatusReason::Invalid, message) }
+}
+
+/// `details.causes` as JSON.
+/// Source: kubernetes/apimachinery:pkg/util/validation/field/errors.go `ErrorType`, `ErrorBody`.
+fn causes(errors: &[FieldError]) -> Str {
+    let cause = |error: &FieldError| {
+        let reason = match error.kind {
+            ErrorType::Required => "FieldValueRequired",
+            ErrorType::Invalid => "FieldValueInvalid",
+            ErrorType::NotSupported => "FieldValueNotSupported",
+            ErrorType::Duplicate => "FieldValueDuplicate",
+            ErrorType::NotFound => "FieldValueNotFound",
+            ErrorType::Forbidden => "FieldValueForbidden",
+            ErrorType::TooLong => "FieldValueTooLong",
+            ErrorType::TooMany => "FieldValueTooMany",
+        };
+        let text = error.to_string();
+        let message = text.get(error.path.len() + ": ".len()..).unwrap_or_default();
+        serde_json::json!({"reason": reason, "message": message, "field": error.path})
+    };
+    errors.iter().map(cause).collect::<serde_json::Value>().to_string().into()
 }
 
 /// The same from the store, which knows the resource and not the kind.
 /// Source: kubernetes/apiserver:pkg/registry/generic/registry/store.go `Update`.
 pub(super) fn invalid_resource(kind: Kind, name: &str, error: &FieldError) -> Status {
-    refuse(StatusReason::Invalid, format!("{} \"{name}\" is invalid: {error}", resource(kind)))
+    let message = format!("{} \"{name}\" is invalid: {error}", resource(kind));
+    Status { cause: causes(std::slice::from_ref(error)), ..refuse(StatusReason::Invalid, message) }
 }
 
 /// 422: a token must live longer.

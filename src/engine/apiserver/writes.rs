@@ -1,4 +1,4 @@
-//! Prepares write requests for their etcd transaction. `written` handles the result.
+//! Prepares write requests for their etcd transaction. `txn_result` handles the result.
 
 use std::sync::Arc;
 
@@ -43,6 +43,10 @@ impl ApiServer {
                 let place = etcd_keys::key(kind, &key);
                 call.step = Step::ReadForAdmission(kind, key);
                 self.ask_for(cx, id, call, &place)
+            }
+            Stop::First(object) if call.is_dry_run() => {
+                call.beside.has_written(object.kind(), object.key());
+                self.write_again(cx, id, call)
             }
             Stop::First(mut object) => {
                 let expected = object.meta().resource_version;
@@ -112,7 +116,7 @@ impl ApiServer {
         if let (Object::Stored(own), Some(who)) = (&mut object, attributes.who) {
             certificates::sign_request(own, (&who.user, who.caller().groups));
         }
-        let mut told = cx.tells_details().then(Vec::new);
+        let mut told = call.admission_notes(cx);
         let admitted = admission::admit(&attributes, Some(&mut object), &mut told);
         call.told = told;
         admitted.map_err(|stop| if is_unnamed { unnamed(stop, object.meta()) } else { stop })?;
@@ -273,10 +277,10 @@ impl ApiServer {
         custom_resources::look_up(&self.attributes(cx, call, current))?;
         let now = cx.now();
         let mut env = Env { now, chance: cx.chance(UID) };
-        let mut outcome = registry::change(&mut env, &call.request.call, current)?;
+        let mut outcome = call.outcome(&mut env, current)?;
         let attributes = self.attributes(cx, call, current);
         custom_resources::settle_change(&attributes, &mut outcome)?;
-        let mut told = cx.tells_details().then(Vec::new);
+        let mut told = call.admission_notes(cx);
         let admitted = self.admit_change(&attributes, &mut outcome, &mut told);
         call.told = told;
         admitted?;
@@ -339,6 +343,9 @@ impl ApiServer {
 
     /// Sends a transaction; that of an Event waits for a lease.
     fn store(&mut self, cx: &mut Cx<'_>, id: u64, call: &mut Call, pending: Pending) -> Verdict {
+        if call.is_dry_run() {
+            return Some(Ok(shown(&call.request.call, Some(pending.shown))));
+        }
         let Pending { write, shown } = pending;
         let mut write = self.sealed(write);
         if call.request.call.kind() == Kind::Event && write.object.is_some() {

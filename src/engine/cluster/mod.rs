@@ -18,6 +18,7 @@
 //! | `kubeadm` | the workloads in `kube-system` |
 //! | `snapshot` | starting from an existing cluster |
 //! | `queries` | read-only queries over the cluster |
+//! | `external` | the API servers, for clients outside the simulation |
 //! | `etcd_data` | etcd's disks: encryption, snapshots, restore |
 //!
 //! Layer: 4
@@ -29,6 +30,7 @@ mod cloud;
 mod dispatch;
 mod dns_lookups;
 mod etcd_data;
+mod external;
 mod kubeadm;
 mod queries;
 mod settings;

@@ -101,6 +101,11 @@ impl Kubectl {
         self.jobs.len() + self.etcdctl.len()
     }
 
+    /// The credentials of the current context.
+    pub(crate) fn credentials(&self) -> crate::wire::external::Credentials<'_> {
+        (self.client.user(), self.client.login().map(AsRef::as_ref))
+    }
+
     /// Handles one message.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: KubectlIn) {
         match msg {

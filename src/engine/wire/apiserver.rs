@@ -44,6 +44,9 @@ pub enum ApiServerIn {
     Outside(Outside),
     /// A timer of the server's own.
     Timer(ApiServerTimer),
+    /// A write from a client outside the simulation.
+    #[doc(hidden)]
+    External(std::sync::Arc<super::external::ExternalWrite>),
 }
 
 /// What an API server depends on and no component is.
@@ -89,6 +92,7 @@ impl ApiServerIn {
             ApiServerIn::Open => "Open",
             ApiServerIn::Close => "Close",
             ApiServerIn::Request(request) => request.call.verb(),
+            ApiServerIn::External(write) => write.request.spelling().0,
             ApiServerIn::Watch(_) => "watch",
             ApiServerIn::StopWatch(_) => "StopWatch",
             ApiServerIn::Ping => "Ping",
@@ -116,6 +120,7 @@ impl ApiServerIn {
                     digest.fold_content(login);
                 }
             }
+            ApiServerIn::External(write) => digest.fold_content(&write.fingerprint),
             ApiServerIn::Watch(start) => digest.fold(start.from << 8 | 0xf1),
             ApiServerIn::StopWatch(watch) => digest.fold(u64::from(*watch) << 8 | 0xf2),
             ApiServerIn::Ping => digest.fold(0xf3),

@@ -49,6 +49,8 @@ pub mod dns;
 pub mod etcd;
 pub mod etcd_restore;
 pub mod etcdctl;
+#[doc(hidden)]
+pub mod external;
 pub mod gateway;
 pub mod hosts;
 pub mod image_facts;

@@ -11,7 +11,8 @@ pub struct Status {
     pub reason: StatusReason,
     /// In a sentence.
     pub message: Str,
-    /// What is behind it, where the API has more to say: the budget that forbids an eviction.
+    /// What is behind it, where the API has more to say: the budget that forbids an eviction, or,
+    /// for `Invalid`, a JSON array with the `reason`, `message` and `field` of each error.
     ///
     /// Source: k8s.io/apimachinery `metav1.StatusDetails.Causes`.
     pub cause: Str,

@@ -32,6 +32,7 @@ use crate::wire::api::{ApiCall, Status};
 use super::status_errors::not_found;
 
 pub(super) use create::create;
+pub(super) use update::update_external;
 
 /// What the functions of the registry may use.
 pub(super) struct Env<'a> {

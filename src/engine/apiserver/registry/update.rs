@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use crate::api::validation::{self, FieldError};
-use crate::api::{Kind, Object, ObjectMeta, Str};
+use crate::api::{Kind, Object, ObjectMeta, Pod, Str};
 use crate::wire::api::{Part, Status};
 
 use super::super::status_errors::{
@@ -17,22 +17,7 @@ use super::{Outcome, strategy};
 ///
 /// Errors: `Conflict` when version or identity are not the stored ones; `Invalid`.
 pub(super) fn update(current: &Object, wanted: &Object, part: Part) -> Result<Outcome, Status> {
-    let kind = current.kind();
-    let (meta, stored) = (wanted.meta(), current.meta());
-    if wanted.kind() != kind {
-        return Err(bad_request("the object provided is unrecognized"));
-    }
-    if !meta.uid.is_unset() && meta.uid != stored.uid {
-        return Err(wrong_uid(kind, &stored.name, (meta.uid, stored.uid)));
-    }
-    if meta.resource_version == 0 && !strategy::allows_unconditional_update(kind) {
-        let missing =
-            FieldError::invalid("metadata.resourceVersion", "0", "must be specified for an update");
-        return Err(invalid_resource(kind, &stored.name, &missing));
-    }
-    if meta.resource_version != 0 && meta.resource_version != stored.resource_version {
-        return Err(stale(kind, &stored.name));
-    }
+    check_preconditions(current, wanted)?;
     let next = match part {
         Part::Main => wanted.clone(),
         Part::Status => {
@@ -53,6 +38,58 @@ pub(super) fn update(current: &Object, wanted: &Object, part: Part) -> Result<Ou
         Part::Resize => return Err(no_such_resource()),
     };
     complete(current, next, part)
+}
+
+fn check_preconditions(current: &Object, wanted: &Object) -> Result<(), Status> {
+    let kind = current.kind();
+    let (meta, stored) = (wanted.meta(), current.meta());
+    if wanted.kind() != kind {
+        return Err(bad_request("the object provided is unrecognized"));
+    }
+    if !meta.uid.is_unset() && meta.uid != stored.uid {
+        return Err(wrong_uid(kind, &stored.name, (meta.uid, stored.uid)));
+    }
+    if meta.resource_version == 0 && !strategy::allows_unconditional_update(kind) {
+        let missing =
+            FieldError::invalid("metadata.resourceVersion", "0", "must be specified for an update");
+        return Err(invalid_resource(kind, &stored.name, &missing));
+    }
+    if meta.resource_version != 0 && meta.resource_version != stored.resource_version {
+        return Err(stale(kind, &stored.name));
+    }
+    Ok(())
+}
+
+/// An update by a client outside the simulation, whose write also sets `managedFields` and status
+/// fields that are not simulated.
+///
+/// Errors: as [`update`].
+pub(crate) fn update_external(
+    current: &Object,
+    wanted: &Object,
+    part: Part,
+    includes_status: bool,
+) -> Result<Outcome, Status> {
+    let mut base = current.clone();
+    let mut take = |field| base.meta_mut().rest.set(field, wanted.meta().rest.get(field).cloned());
+    take("metadata");
+    if part == Part::Status || includes_status {
+        take("status");
+    }
+    let outcome = match (part, &base, wanted) {
+        (Part::Resize, Object::Pod(pod), Object::Pod(resized)) => {
+            check_preconditions(current, wanted)?;
+            let mut next = Pod::clone(pod);
+            if next.spec != resized.spec {
+                next.tell_resources();
+                next.spec = resized.spec.clone();
+            }
+            complete(&base, next.into(), part)?
+        }
+        _ => update(&base, wanted, part)?,
+    };
+    let is_unchanged = matches!(outcome, Outcome::Unchanged);
+    Ok(if is_unchanged && base != *current { Outcome::Put(base) } else { outcome })
 }
 
 /// A Deployment's revision travels with its status: a status write keeps spec and labels as they

@@ -59,6 +59,7 @@ impl FakeServer {
             | ApiServerIn::Ping => self.on_connection(cx, (from, msg), store),
             ApiServerIn::Refused(_)
             | ApiServerIn::Healthz
+            | ApiServerIn::External(_)
             | ApiServerIn::Etcd(_)
             | ApiServerIn::Reviewed(_)
             | ApiServerIn::AccessReviewed { .. }
@@ -94,6 +95,7 @@ impl FakeServer {
             | ApiServerIn::Close
             | ApiServerIn::Refused(_)
             | ApiServerIn::Healthz
+            | ApiServerIn::External(_)
             | ApiServerIn::Etcd(_)
             | ApiServerIn::Reviewed(_)
             | ApiServerIn::AccessReviewed { .. }

@@ -1,0 +1,80 @@
+//! Write requests from clients outside the simulation, and their results.
+
+use std::fmt::Debug;
+use std::sync::Arc;
+
+use crate::api::{Object, Str};
+use crate::kernel::{Digest, SimTime};
+
+use super::api::{ApiOk, ApiRequest, Status};
+
+/// Derives the desired object from the stored one: a patch, or an update that tracks field managers.
+///
+/// The API server calls it again after each conflict in etcd.
+/// Source: kubernetes/apiserver:pkg/registry/rest/rest.go `UpdatedObjectInfo`.
+pub trait UpdatedObject: Debug + Send + Sync {
+    /// The desired object. For a deletion only the error counts: it is a failed precondition.
+    ///
+    /// Errors: the request does not apply to `current`.
+    fn updated(&self, current: &Object, now: SimTime) -> Result<Object, Status>;
+}
+
+/// A write from a client outside the simulation.
+///
+/// Simplified: it arrives at an API server without passing the simulated network.
+#[derive(Clone, Debug)]
+pub struct ExternalWrite {
+    /// The request. Its `id` is unique in the run, and names the result.
+    pub request: ApiRequest,
+    /// Replaces the object of an update, which then only names the target.
+    pub updated: Option<Arc<dyn UpdatedObject>>,
+    /// Whether the desired object's status counts although the main resource is written: a custom
+    /// kind without the `status` subresource.
+    pub includes_status: bool,
+    /// `dryRun=All`: everything happens but the write to etcd.
+    pub dry_run: bool,
+    /// A hash of the HTTP request, for the run's digest.
+    pub fingerprint: Digest,
+}
+
+/// The API server's response to an [`ExternalWrite`].
+#[derive(Clone, Debug)]
+pub struct ExternalResult {
+    /// The object, or the error.
+    pub result: Result<ApiOk, Status>,
+    /// The warnings of admission.
+    pub warnings: Vec<Str>,
+}
+
+/// Who an outside client is: the subject of a certificate, and other credentials if it shows any.
+pub type Credentials<'a> = (&'a Str, Option<&'a super::credentials::Login>);
+
+/// An authenticated user.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct UserInfo {
+    /// The user name.
+    pub name: Str,
+    /// The groups.
+    pub groups: Vec<Str>,
+}
+
+/// The request attributes that authorizers see.
+///
+/// Source: kubernetes/apiserver:pkg/authorization/authorizer/interfaces.go `Attributes`.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct RequestAttributes<'a> {
+    /// `get`, `list`, `create` …
+    pub verb: &'a str,
+    /// The API group.
+    pub group: &'a str,
+    /// The plural; empty for a non-resource URL.
+    pub resource: &'a str,
+    /// The subresource, or empty.
+    pub subresource: &'a str,
+    /// The namespace, or empty.
+    pub namespace: &'a str,
+    /// The object's name, or empty.
+    pub name: &'a str,
+    /// The path of a non-resource URL.
+    pub path: &'a str,
+}

@@ -1,0 +1,62 @@
+//! Creates an object, and records its first field manager.
+
+use prova_engine::api::Object;
+use prova_engine::kernel::SimTime;
+use prova_engine::wire::api::{ApiCall, Status, StatusReason};
+use prova_protocol::managed_fields::{self, Manager};
+use prova_protocol::message::Response;
+use prova_protocol::time;
+use serde_json::{Map, Value};
+
+use super::{Call, Write, body, response};
+use crate::identity::token::unix_seconds;
+use crate::route::Route;
+use crate::{Env, convert};
+
+/// `POST`, or `PUT` of a kind that allows creation on update.
+pub(super) fn create(env: Env<'_>, route: &Route, mut json: Value) -> Result<Write, Response> {
+    let refuse = |status: Status| response::failure(&status, route);
+    body::match_url(route, &mut json).map_err(refuse)?;
+    let warnings = body::validate_fields(route, &mut json).map_err(|why| {
+        refuse(Status::new(StatusReason::BadRequest, body::cannot_handle(route, &why)))
+    })?;
+    let mut object = body::to_object(route, json).map_err(refuse)?;
+    let mut defaulted = with_defaults(route, &object);
+    managed_fields::update(&route.resource.schema, None, &mut defaulted, &manager(route, env.sim.now()));
+    take_managed_fields(&mut object, &defaulted);
+    Ok(Write { warnings, ..creating(object) })
+}
+
+pub(super) fn creating(object: Object) -> Write {
+    Write { calls: vec![Call::plain(ApiCall::Create { object })], ..Write::default() }
+}
+
+/// The object as the field manager sees it: defaulted, with canonical quantities.
+pub(super) fn with_defaults(route: &Route, object: &Object) -> Value {
+    let mut defaulted = object.clone();
+    defaulted.complete();
+    convert::to_served(&route.resource, &defaulted, 0)
+}
+
+/// The field manager of a request at `now`.
+pub(super) fn manager(route: &Route, now: SimTime) -> Manager {
+    Manager {
+        name: route.query.get("fieldManager").unwrap_or("unknown").to_owned(),
+        api_version: route.resource.api_version(),
+        subresource: route.subresource.clone(),
+        time: time::format(unix_seconds(now, 0), None),
+        has_status_subresource: route.resource.subresources.contains(&"status"),
+    }
+}
+
+/// Sets the object's `managedFields` to those of `json`.
+pub(super) fn take_managed_fields(object: &mut Object, json: &Value) {
+    let rest = &mut object.meta_mut().rest;
+    let mut metadata: Map<String, Value> =
+        rest.get("metadata").and_then(Value::as_object).cloned().unwrap_or_default();
+    match json.pointer("/metadata/managedFields") {
+        Some(entries) => metadata.insert("managedFields".to_owned(), entries.clone()),
+        None => metadata.remove("managedFields"),
+    };
+    rest.set("metadata", (!metadata.is_empty()).then_some(Value::Object(metadata)));
+}

@@ -1,0 +1,115 @@
+//! `DELETE` of one object or of a collection, with its options.
+//!
+//! Source: kubernetes/apiserver:pkg/endpoints/handlers/delete.go, pkg/registry/rest/delete.go.
+
+use std::sync::Arc;
+
+use prova_engine::api::{Kind, Object};
+use prova_engine::kernel::SimTime;
+use prova_engine::wire::api::{ApiCall, DeleteOptions, Propagation, Status, StatusReason};
+use prova_engine::wire::external::UpdatedObject;
+use prova_protocol::message::{Request, Response};
+use serde_json::Value;
+
+use super::{Call, Write, bad_request};
+use crate::route::Route;
+use crate::{Env, identity, list};
+
+/// A longer grace period, a century, is cut to this so that the deadline fits the virtual clock.
+const GRACE_SECONDS_MAX: i64 = 100 * 365 * 86_400;
+
+/// The `DeleteOptions` of a request.
+pub(super) struct Options {
+    pub(super) options: DeleteOptions,
+    pub(super) precondition: Option<Arc<dyn UpdatedObject>>,
+    pub(super) dry_run: bool,
+}
+
+/// The precondition `resourceVersion`.
+#[derive(Debug)]
+struct ResourceVersion(String);
+
+impl UpdatedObject for ResourceVersion {
+    fn updated(&self, current: &Object, _: SimTime) -> Result<Object, Status> {
+        let (wanted, stored) = (&self.0, current.meta().resource_version);
+        if *wanted == stored.to_string() {
+            return Ok(current.clone());
+        }
+        let (kind, name) = (current.kind().name(), &current.meta().name);
+        let message = format!(
+            "Operation cannot be fulfilled on {kind} \"{name}\": the ResourceVersion in the precondition ({wanted}) does not match the ResourceVersion in record ({stored}). The object might have been modified"
+        );
+        Err(Status::new(StatusReason::Conflict, message))
+    }
+}
+
+pub(super) fn delete(
+    env: Env<'_>,
+    route: &Route,
+    request: &Request,
+    json: Option<&Value>,
+) -> Result<Write, Response> {
+    let Options { options, precondition, dry_run } = options(route, json.unwrap_or(&Value::Null))?;
+    let kind = route.resource.kind;
+    let call = |key, spelled| Call {
+        call: ApiCall::Delete { kind, key, options: options.clone() },
+        spelled,
+        updated: precondition.clone(),
+    };
+    let calls = if !route.name.is_empty() {
+        vec![call(super::key(route), None)]
+    } else if kind == Kind::Namespace {
+        return Err(super::method_not_allowed());
+    } else {
+        let user = identity::authenticate(env, &request.caller)?;
+        identity::authorize(env, &user, &super::access(route, &request.method))?;
+        let objects = list::select(env, route)?;
+        objects.iter().map(|object| call(object.key(), Some(("deletecollection", "")))).collect()
+    };
+    Ok(Write { calls, dry_run, warnings: Vec::new() })
+}
+
+/// Reads the options from the body, or else from the query.
+pub(super) fn options(route: &Route, body: &Value) -> Result<Options, Response> {
+    let text = |name: &str| match &body[name] {
+        Value::Null => route.query.get(name).map(str::to_owned),
+        value => Some(value.as_str().map_or_else(|| value.to_string(), str::to_owned)),
+    };
+    let grace = text("gracePeriodSeconds").map(|text| text.parse::<i64>()).transpose();
+    let grace = grace.map_err(|_| bad_request("gracePeriodSeconds must be an integer"))?;
+    let orphans = text("orphanDependents").map(|text| text.eq_ignore_ascii_case("true"));
+    let propagation = match (text("propagationPolicy").as_deref(), orphans) {
+        (Some("Background"), None) | (None, Some(false)) => Propagation::Background,
+        (Some("Foreground"), None) => Propagation::Foreground,
+        (Some("Orphan"), None) | (None, Some(true)) => Propagation::Orphan,
+        // Source: kubernetes/kubernetes:pkg/registry/{batch/job,core/replicationcontroller}/strategy.go.
+        (None, None) if matches!(route.resource.kind, Kind::Job | Kind::ReplicationController) => {
+            Propagation::Orphan
+        }
+        (None, None) => Propagation::Background,
+        (Some(policy), orphans) => return Err(invalid_policy(policy, orphans.is_some())),
+    };
+    let preconditions = &body["preconditions"];
+    let uid = serde_json::from_value(preconditions["uid"].clone());
+    let uid = uid.map_err(|error| bad_request(&format!("preconditions.uid: {error}")))?;
+    let version = preconditions["resourceVersion"].as_str().map(str::to_owned);
+    let grace_period_seconds = grace.map(|seconds| seconds.min(GRACE_SECONDS_MAX));
+    Ok(Options {
+        options: DeleteOptions { grace_period_seconds, uid, propagation },
+        precondition: version.map(|it| Arc::new(ResourceVersion(it)) as Arc<dyn UpdatedObject>),
+        dry_run: body["dryRun"][0].as_str().map_or(Ok(false), super::is_dry_run)?,
+    })
+}
+
+/// Source: kubernetes/apimachinery:pkg/apis/meta/v1/validation/validation.go `ValidateDeleteOptions`.
+fn invalid_policy(policy: &str, also_orphans: bool) -> Response {
+    let why = if also_orphans {
+        format!("Invalid value: {policy:?}: orphanDependents and deletionPropagation cannot be both set")
+    } else {
+        format!(
+            "Unsupported value: {policy:?}: supported values: \"Foreground\", \"Background\", \"Orphan\", \"nil\""
+        )
+    };
+    let message = format!("DeleteOptions.meta.k8s.io \"\" is invalid: propagationPolicy: {why}");
+    Response::failure(422, "Invalid", &message)
+}

@@ -1,0 +1,205 @@
+//! The HTTP response to an answered write. It is rendered only when a client waits for it, not in a replay.
+
+use std::sync::Arc;
+
+use prova_engine::api::{Kind, Object};
+use prova_engine::cluster::Cluster;
+use prova_engine::kernel::SimTime;
+use prova_engine::wire::api::{ApiCall, ApiOk, Status, StatusReason};
+use prova_engine::wire::credentials::Claims;
+use prova_protocol::message::Response;
+use prova_protocol::time;
+use serde_json::{Value, json};
+
+use crate::identity::token;
+use crate::route::Route;
+use crate::{convert, status};
+
+/// Resources whose deletion returns the object; the others return a `Status`.
+/// Source: kubernetes/kubernetes:pkg/registry/*/*/storage/storage.go `ReturnDeletedObject`.
+const RETURN_DELETED: [&str; 18] = [
+    "csidrivers",
+    "csinodes",
+    "deviceclasses",
+    "namespaces",
+    "persistentvolumeclaims",
+    "persistentvolumes",
+    "pods",
+    "podtemplates",
+    "resourceclaims",
+    "resourceclaimtemplates",
+    "resourcequotas",
+    "resourceslices",
+    "serviceaccounts",
+    "services",
+    "storageclasses",
+    "volumeattachments",
+    "volumeattributesclasses",
+    "customresourcedefinitions",
+];
+
+/// What the API server did with a write.
+#[derive(Clone, Debug)]
+pub(super) enum Outcome {
+    Created(Object),
+    Updated(Object),
+    Deleted(Object),
+    Collection(Vec<Object>),
+    Token(Box<Claims>),
+    /// An eviction or a binding succeeded.
+    Accepted,
+    Failure(Status),
+}
+
+/// An answered write.
+#[derive(Clone, Debug)]
+pub struct Answered(Answer);
+
+#[derive(Clone, Debug)]
+enum Answer {
+    /// No API server was running, or it died before it answered.
+    ConnectionRefused,
+    /// The request never reached an API server.
+    Malformed(Response),
+    Served { route: Arc<Route>, outcome: Outcome, warnings: Vec<String>, at: SimTime },
+}
+
+impl Outcome {
+    pub(super) fn of(cluster: &Cluster, call: &ApiCall, ok: ApiOk, is_dry_run: bool) -> Outcome {
+        let mut object = match ok {
+            ApiOk::Object(object) => object,
+            ApiOk::Token(claims) => return Outcome::Token(claims),
+            ApiOk::List { .. } | ApiOk::Done => return Outcome::Accepted,
+        };
+        // A dry run ends before the transaction that would find the stored object.
+        let stored = is_dry_run.then(|| cluster.find(object.kind(), &object.key())).flatten();
+        if let Some(stored) = &stored {
+            object.meta_mut().resource_version = stored.meta().resource_version;
+        }
+        match (call.verb(), stored) {
+            ("create", Some(stored)) => Outcome::Failure(already_exists(stored.kind(), &stored)),
+            ("create", None) => Outcome::Created(object),
+            ("delete", _) => Outcome::Deleted(object),
+            _ => Outcome::Updated(object),
+        }
+    }
+}
+
+fn already_exists(kind: Kind, stored: &Object) -> Status {
+    let dot = if kind.group().is_empty() { "" } else { "." };
+    let (plural, group, name) = (kind.plural(), kind.group(), &stored.meta().name);
+    let message = format!("{plural}{dot}{group} \"{name}\" already exists");
+    Status::new(StatusReason::AlreadyExists, message)
+}
+
+impl From<Response> for Answered {
+    fn from(response: Response) -> Answered {
+        Answered(Answer::Malformed(response))
+    }
+}
+
+impl Answered {
+    pub(super) fn new(
+        route: Arc<Route>,
+        outcome: Outcome,
+        warnings: Vec<String>,
+        at: SimTime,
+    ) -> Answered {
+        Answered(Answer::Served { route, outcome, warnings, at })
+    }
+
+    pub(super) fn connection_refused() -> Answered {
+        Answered(Answer::ConnectionRefused)
+    }
+
+    /// The error message, if the write failed.
+    #[must_use]
+    pub fn error(&self) -> Option<String> {
+        match &self.0 {
+            Answer::ConnectionRefused => Some("connection refused".to_owned()),
+            Answer::Malformed(response) => {
+                let status: Value = serde_json::from_slice(&response.body).unwrap_or_default();
+                Some(status["message"].as_str().unwrap_or_default().to_owned())
+            }
+            Answer::Served { outcome: Outcome::Failure(it), .. } => Some(it.message.to_string()),
+            Answer::Served { .. } => None,
+        }
+    }
+
+    /// The response, with `time_offset` added to its timestamps; none when the connection was refused.
+    #[must_use]
+    pub fn response(&self, time_offset: i64) -> Option<Response> {
+        match &self.0 {
+            Answer::ConnectionRefused => None,
+            Answer::Malformed(response) => Some(response.clone()),
+            Answer::Served { route, outcome, warnings, at } => {
+                let response = render(route, outcome, *at, time_offset);
+                Some(Response { warnings: warnings.clone(), ..response })
+            }
+        }
+    }
+}
+
+fn render(route: &Route, outcome: &Outcome, at: SimTime, time_offset: i64) -> Response {
+    let resource = &route.resource;
+    let served = |object: &Object| convert::to_served(resource, object, time_offset);
+    let success = json!({"kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Success"});
+    match outcome {
+        Outcome::Created(object) => Response::json(201, &served(object)),
+        Outcome::Updated(object) if route.subresource == "scale" => {
+            Response::json(200, &convert::scale_of(resource, &served(object)).unwrap_or_default())
+        }
+        Outcome::Deleted(object)
+            if !object.meta().is_terminating()
+                && !RETURN_DELETED.contains(&resource.plural.as_str()) =>
+        {
+            let mut status = success;
+            status["details"] =
+                json!({"name": route.name, "kind": resource.plural, "uid": object.meta().uid});
+            if !resource.group.is_empty() {
+                status["details"]["group"] = resource.group.as_str().into();
+            }
+            Response::json(200, &status)
+        }
+        Outcome::Updated(object) | Outcome::Deleted(object) => Response::json(200, &served(object)),
+        Outcome::Collection(objects) => {
+            let items: Vec<Value> = objects.iter().map(served).collect();
+            let (kind, version) = (format!("{}List", resource.kind_name), resource.api_version());
+            let list = json!({"kind": kind, "apiVersion": version, "metadata": {}, "items": items});
+            Response::json(200, &list)
+        }
+        Outcome::Token(claims) => Response::json(201, &token_request(route, claims, at, time_offset)),
+        Outcome::Accepted => {
+            let mut status = success;
+            status["code"] = 201.into();
+            Response::json(201, &status)
+        }
+        Outcome::Failure(status) => failure(status, route),
+    }
+}
+
+fn token_request(route: &Route, claims: &Claims, at: SimTime, time_offset: i64) -> Value {
+    let timestamp = |at| time::format(token::unix_seconds(at, time_offset), None);
+    let seconds = claims.expires.as_secs().saturating_sub(at.as_secs());
+    json!({
+        "kind": "TokenRequest", "apiVersion": "authentication.k8s.io/v1",
+        "metadata": {"name": route.name, "namespace": route.namespace, "creationTimestamp": timestamp(at)},
+        "spec": {"audiences": claims.audiences, "expirationSeconds": seconds, "boundObjectRef": null},
+        "status": {
+            "token": token::encode(claims, at, time_offset),
+            "expirationTimestamp": timestamp(claims.expires),
+        },
+    })
+}
+
+/// The `Status` of a failed write. A conflict between field managers lists its causes.
+pub(super) fn failure(failure: &Status, route: &Route) -> Response {
+    let response = status::response(failure, route);
+    let causes = serde_json::from_str::<Value>(&failure.cause).ok();
+    let Some(causes) = causes.filter(|_| failure.reason == StatusReason::Conflict) else {
+        return response;
+    };
+    let mut body: Value = serde_json::from_slice(&response.body).unwrap_or_default();
+    body["details"] = json!({"causes": causes});
+    Response::json(response.status, &body)
+}
