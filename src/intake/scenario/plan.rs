@@ -362,6 +362,9 @@ impl NodePlan {
 
 /// The manifest that a step brings.
 pub(crate) fn applied(action: &Action) -> Option<&Spanned<Apply>> {
+    if let Action::Kubectl(kubectl) = action {
+        return kubectl.manifest.as_ref();
+    }
     if let Action::PutManifest(put) = action {
         return Some(&put.manifest);
     }

@@ -48,7 +48,8 @@ pub(super) fn decode(request: &Request) -> Result<(&'static str, Option<Value>),
         &[JSON, YAML, PROTOBUF]
     };
     let sent = if sent.is_empty() { JSON } else { sent };
-    let media_type = *accepted.iter().find(|it| **it == sent).ok_or_else(|| unsupported(accepted))?;
+    let media_type =
+        *accepted.iter().find(|it| **it == sent).ok_or_else(|| unsupported(accepted))?;
     let as_json = || serde_json::from_slice(&request.body).map_err(|error| error.to_string());
     let json = match media_type {
         PROTOBUF => protobuf::decode(&request.body),
@@ -58,7 +59,8 @@ pub(super) fn decode(request: &Request) -> Result<(&'static str, Option<Value>),
         }),
         _ => as_json(),
     };
-    let json = json.map_err(|why| bad_request(&format!("error decoding the request body: {why}")))?;
+    let json =
+        json.map_err(|why| bad_request(&format!("error decoding the request body: {why}")))?;
     Ok((if is_patch { media_type } else { JSON }, Some(json)))
 }
 
@@ -120,7 +122,8 @@ pub(super) fn match_url(route: &Route, json: &mut Value) -> Result<(), Status> {
         return refuse(format!("{found} in version {version:?} cannot be handled as a {kind}"));
     }
     if resource.namespaced && differs("/metadata/namespace", &route.namespace).is_some() {
-        let message = "the namespace of the provided object does not match the namespace sent on the request";
+        let message =
+            "the namespace of the provided object does not match the namespace sent on the request";
         return refuse(message.to_owned());
     }
     if let Some(found) = differs("/metadata/name", name).filter(|_| !name.is_empty()) {

@@ -22,7 +22,12 @@ pub(super) fn create(env: Env<'_>, route: &Route, mut json: Value) -> Result<Wri
     })?;
     let mut object = body::to_object(route, json).map_err(refuse)?;
     let mut defaulted = with_defaults(route, &object);
-    managed_fields::update(&route.resource.schema, None, &mut defaulted, &manager(route, env.sim.now()));
+    managed_fields::update(
+        &route.resource.schema,
+        None,
+        &mut defaulted,
+        &manager(route, env.sim.now()),
+    );
     take_managed_fields(&mut object, &defaulted);
     Ok(Write { warnings, ..creating(object) })
 }

@@ -104,7 +104,9 @@ pub(super) fn options(route: &Route, body: &Value) -> Result<Options, Response> 
 /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/validation/validation.go `ValidateDeleteOptions`.
 fn invalid_policy(policy: &str, also_orphans: bool) -> Response {
     let why = if also_orphans {
-        format!("Invalid value: {policy:?}: orphanDependents and deletionPropagation cannot be both set")
+        format!(
+            "Invalid value: {policy:?}: orphanDependents and deletionPropagation cannot be both set"
+        )
     } else {
         format!(
             "Unsupported value: {policy:?}: supported values: \"Foreground\", \"Background\", \"Orphan\", \"nil\""

@@ -64,7 +64,11 @@ impl Call {
 ///
 /// Errors: the response to a request that need not enter the simulation, because it is malformed or
 /// its caller is unknown. A known user's forbidden request does enter it, and is audited there.
-pub(crate) fn normalize(env: Env<'_>, route: Route, request: &Request) -> Result<Request, Response> {
+pub(crate) fn normalize(
+    env: Env<'_>,
+    route: Route,
+    request: &Request,
+) -> Result<Request, Response> {
     let user = identity::authenticate(env, &request.caller)?;
     let allowed = identity::authorize(env, &user, &access(&route, &request.method));
     if user.name == ANONYMOUS {

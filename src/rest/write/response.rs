@@ -61,7 +61,12 @@ enum Answer {
     ConnectionRefused,
     /// The request never reached an API server.
     Malformed(Response),
-    Served { route: Arc<Route>, outcome: Outcome, warnings: Vec<String>, at: SimTime },
+    Served {
+        route: Arc<Route>,
+        outcome: Outcome,
+        warnings: Vec<String>,
+        at: SimTime,
+    },
 }
 
 impl Outcome {
@@ -143,7 +148,8 @@ impl Answered {
 fn render(route: &Route, outcome: &Outcome, at: SimTime, time_offset: i64) -> Response {
     let resource = &route.resource;
     let served = |object: &Object| convert::to_served(resource, object, time_offset);
-    let success = json!({"kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Success"});
+    let success =
+        json!({"kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Success"});
     match outcome {
         Outcome::Created(object) => Response::json(201, &served(object)),
         Outcome::Updated(object) if route.subresource == "scale" => {
@@ -168,7 +174,9 @@ fn render(route: &Route, outcome: &Outcome, at: SimTime, time_offset: i64) -> Re
             let list = json!({"kind": kind, "apiVersion": version, "metadata": {}, "items": items});
             Response::json(200, &list)
         }
-        Outcome::Token(claims) => Response::json(201, &token_request(route, claims, at, time_offset)),
+        Outcome::Token(claims) => {
+            Response::json(201, &token_request(route, claims, at, time_offset))
+        }
         Outcome::Accepted => {
             let mut status = success;
             status["code"] = 201.into();

@@ -138,7 +138,8 @@ fn change(route: &Route, content_type: &str, mut json: Value) -> Result<Change, 
         let operations: Vec<_> =
             serde_json::from_value(json).map_err(|error| bad_request(&error.to_string()))?;
         if operations.len() > OPERATIONS_MAX {
-            let message = format!("The allowed maximum operations in a JSON patch is {OPERATIONS_MAX}");
+            let message =
+                format!("The allowed maximum operations in a JSON patch is {OPERATIONS_MAX}");
             return Err(Response::failure(413, "RequestEntityTooLarge", &message));
         }
         return Ok(Change::Json(operations));
@@ -225,10 +226,12 @@ impl Update {
         match &self.change {
             Change::Replace(json) => patched.clone_from(json),
             Change::Merge(patch) | Change::Apply(patch) => merge_patch::apply(&mut patched, patch),
-            Change::Json(operations) => json_patched(&mut patched, operations).ok_or_else(|| {
-                let message = "the server rejected our request due to an error in our request";
-                Status::new(StatusReason::Invalid, message)
-            })?,
+            Change::Json(operations) => {
+                json_patched(&mut patched, operations).ok_or_else(|| {
+                    let message = "the server rejected our request due to an error in our request";
+                    Status::new(StatusReason::Invalid, message)
+                })?
+            }
             Change::StrategicMerge(patch) => {
                 patched = strategic_merge::apply(schema, live, patch)
                     .map_err(|why| Status::new(StatusReason::BadRequest, why))?;

@@ -5,6 +5,8 @@ use std::sync::Arc;
 use crate::cluster::BuildError;
 use crate::scenario::plan::Plan;
 
+use super::run::Run;
+use super::seek::Goal;
 use super::timeline::Timeline;
 use super::user_actions::UserAction;
 
@@ -41,6 +43,25 @@ impl Change {
 }
 
 impl Timeline {
+    /// Drops the user actions that lie after the cursor. Returns the timeline as it was, if there were any.
+    pub(super) fn leave_later_actions(&mut self) -> Option<Timeline> {
+        let here = self.cursor();
+        let first_later = self.actions().iter().position(|(at, _)| at > here.at)?;
+        let (left, earlier) = (self.clone(), self.actions().until(here.at));
+        let is_before = |run: &Run| run.steps() <= here.step && run.actions().len() <= first_later;
+        let mut start = self.checkpoints.last(is_before).clone();
+        if is_before(&start) {
+            self.checkpoints.forget_after(start.steps());
+            start.take_actions(&earlier);
+            (self.cursor, self.frontier) = (start, None);
+        } else {
+            // A fork that began anew knows its actions from its first checkpoint on.
+            *self = self.again(start.plan().clone(), &earlier, start.sim().seed()).ok()?;
+        }
+        while !self.go_on(Goal::Back(here), u64::MAX) {}
+        Some(left)
+    }
+
     /// A timeline of its own with one thing changed, with its cursor at the same time.
     ///
     /// Errors: the changed cluster cannot be built.

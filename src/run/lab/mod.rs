@@ -17,6 +17,7 @@
 //! | `compare` `by_seed` | comparison of two states; one predicate over many seeds |
 //! | `sweep` `parallel` | many seeds on all cores, same result for any number of threads |
 //! | `former` | names from before 0.1.0 |
+//! | `clients` `kubectl_session` | API clients of a timeline; the built-in kubectl as one of them |
 //! | `shrink` | the fewest steps with which a seed still fails |
 //!
 //! A [`Run`] is a value: a clone is a checkpoint, and stepping a clone is a what-if.
@@ -26,6 +27,7 @@
 
 mod by_seed;
 mod checkpoints;
+mod clients;
 mod cluster_spec;
 mod compare;
 pub(crate) mod drains;
@@ -34,6 +36,7 @@ mod fork;
 mod former;
 mod host_failures;
 mod judge;
+mod kubectl_session;
 mod linearizable;
 mod measure;
 mod operating_cost;
@@ -51,6 +54,8 @@ mod user_actions;
 pub(crate) mod verdict;
 
 pub use by_seed::{RunsBySeed, SeedLine};
+#[doc(hidden)]
+pub use clients::{Clients, Output};
 pub use cluster_spec::stage;
 pub use compare::{Difference as FieldDifference, ObjectDifference, compare, differing_fields};
 pub use final_health::{Failure, Halt, Missing, Why, down, failed, halt};
@@ -59,6 +64,8 @@ pub use fork::Change;
 pub use former::{Entry, Journal, strip};
 pub use host_failures::{HostContainers, HostFailure, aboard, fallen, unanswered};
 pub use judge::{Finding, Judge, Outcome};
+#[doc(hidden)]
+pub use kubectl_session::{KubectlProgress, KubectlSession};
 pub use measure::{MEASURES, Measure, measure};
 pub use operating_cost::OperatingCost;
 pub use parallel::each;

@@ -6,6 +6,8 @@
 mod agenda;
 mod bookmarks;
 mod initial_applies;
+mod kubectl_step;
+mod requests;
 
 use std::sync::{Arc, OnceLock};
 
@@ -37,6 +39,7 @@ use super::user_actions::{UserAction, UserActions};
 use super::verdict::{Status, Verdict};
 use agenda::{Due, Rank};
 use bookmarks::Waiting;
+use requests::Requests;
 
 /// From so many nodes on only what a verdict needs is observed: the story of 150,000 pods is for
 /// nobody to read, and it would fill the memory.
@@ -73,6 +76,7 @@ pub struct Run {
     judge: Judge,
     bookmarks: OrderedMap<usize, SimTime>,
     waiting: Waiting,
+    requests: Requests,
     /// The report at the plan's end, once somebody has asked for it.
     final_report: OnceLock<Arc<Report>>,
     /// Agenda entries and deliveries so far: the address of this state.
@@ -157,6 +161,7 @@ impl Run {
             judge,
             bookmarks: OrderedMap::new(),
             waiting,
+            requests: Requests::default(),
             final_report: OnceLock::new(),
             steps: 0,
         };
@@ -351,6 +356,9 @@ impl Run {
     pub(super) fn step_until(&mut self, until: SimTime) -> bool {
         let moved = self.one_step(until);
         if moved {
+            if !self.requests.is_idle() {
+                self.advance_requests();
+            }
             self.steps += 1;
             self.final_report.take();
         }
@@ -380,7 +388,12 @@ impl Run {
     }
 
     fn hands<'r>(&'r mut self, objects: &'r [Object]) -> StepContext<'r> {
-        // Without them nobody watches for webhooks and policies, and the run is cheaper.
+        self.start_watchers_of(objects);
+        StepContext::new(&mut self.sim, &mut self.active, objects)
+    }
+
+    /// Components watch webhooks, policies and routes only once there are any: the run is cheaper so.
+    fn start_watchers_of(&mut self, objects: &[Object]) {
         if objects.iter().any(is_registration) {
             self.sim.world_mut().watch_registrations();
         }
@@ -402,7 +415,6 @@ impl Run {
                 }
             }
         }
-        StepContext::new(&mut self.sim, &mut self.active, objects)
     }
 
     fn flush(&mut self) {

@@ -77,6 +77,14 @@ impl UserActions {
         self.list.push((at, Arc::new(action)));
     }
 
+    /// The actions that take effect at `at` or before.
+    pub(super) fn until(&self, at: SimTime) -> UserActions {
+        let mut earlier = UserActions::default();
+        let all = self.list.iter().filter(|(own, _)| *own <= at);
+        all.for_each(|entry| earlier.list.push(entry.clone()));
+        earlier
+    }
+
     /// The same list without the action of this number.
     pub(super) fn without(&self, number: usize) -> UserActions {
         let mut rest = UserActions::default();

@@ -12,6 +12,7 @@ use crate::scenario::dump::Standing;
 use crate::scenario::file::{Addon, Cluster, NodeGroup, Scenario};
 use crate::scenario::manifest::Manifest;
 use crate::scenario::settings;
+use crate::scenario::steps::Action;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::values::Duration;
 
@@ -52,6 +53,24 @@ pub(crate) struct World {
     pub(crate) stands: bool,
     /// It is a running cluster, in which every object has its name.
     pub(crate) live: bool,
+    /// The words of `kubectl` and `request` steps, which may create objects of these names.
+    pub(crate) mentioned: OrderedSet<String>,
+}
+
+/// The words of a `kubectl` or `request` step that could be the name of an object, container or image.
+fn mentioned(action: &Action) -> Vec<String> {
+    let text = if let Action::Kubectl(kubectl) = action {
+        kubectl.command.value.as_str()
+    } else if let Action::Request(request) = action {
+        request.body.as_ref().map_or("", |body| body.value.as_str())
+    } else {
+        ""
+    };
+    let words = |also: &'static str| {
+        text.split(move |letter: char| !letter.is_alphanumeric() && !also.contains(letter))
+    };
+    let all = words("-._").chain(words("-._:/@")).filter(|word| !word.is_empty());
+    all.map(str::to_owned).collect()
 }
 
 fn is_authorization_mode(name: &str) -> bool {
@@ -114,6 +133,7 @@ impl World {
         let mut names = Names::default();
         scenario.steps.iter().for_each(|step| step.action.value.names(&mut names));
         world.images.extend(names.images);
+        world.mentioned.extend(scenario.steps.iter().flat_map(|it| mentioned(&it.action.value)));
         world.faults = names.faults;
         world.snapshots = names.snapshots;
         let items = || manifests.iter().flat_map(|manifest| &manifest.objects);

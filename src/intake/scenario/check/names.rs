@@ -151,7 +151,9 @@ impl Check<'_> {
             return self.node(&Spanned { value: name.clone(), span: of.span });
         }
         let key = (namespace.clone(), name.clone());
-        if self.world.objects.get(kind).is_some_and(|known| known.contains(&key)) {
+        if self.world.objects.get(kind).is_some_and(|known| known.contains(&key))
+            || self.world.mentioned.contains(name)
+        {
             return;
         }
         let word = kind.name().to_ascii_lowercase();
@@ -260,7 +262,8 @@ impl Check<'_> {
     pub fn service(&mut self, name: &Spanned<String>) {
         let (namespace, service) = split_service(&name.value);
         let key = (namespace.to_owned(), service.to_owned());
-        if !self.world.objects.get(&Kind::Service).is_some_and(|known| known.contains(&key)) {
+        let is_known = self.world.objects.get(&Kind::Service).is_some_and(|it| it.contains(&key));
+        if !is_known && !self.world.mentioned.contains(service) {
             let known = self.world.names_of(Kind::Service);
             let known = known.iter().map(String::as_str);
             self.unknown(&names::UNKNOWN_SERVICE, (&name.value, name.span), known);
@@ -302,7 +305,7 @@ impl Check<'_> {
     /// An image that some pod uses; a pattern must match one.
     pub fn image(&mut self, image: &Spanned<String>) {
         let images = &self.world.images;
-        if !images.iter().any(|name| matches_image(&image.value, name)) {
+        if !images.iter().chain(&self.world.mentioned).any(|it| matches_image(&image.value, it)) {
             let near = nearest(&image.value, images.iter().map(String::as_str));
             let found = Diagnostic::warning(&names::UNKNOWN_IMAGE, self.place(image.span));
             self.push(found.arg("name", image.value.as_str()).suggest(near));

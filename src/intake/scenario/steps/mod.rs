@@ -12,6 +12,7 @@ pub mod drain;
 pub mod encryption_config;
 pub mod etcdctl;
 pub mod flood;
+pub mod kubectl;
 pub mod load_change;
 mod menu_actions;
 pub mod pause_rollout;
@@ -19,6 +20,7 @@ pub mod put_manifest;
 pub mod remove_manifest;
 pub mod renew_certificates;
 pub mod replace;
+pub mod request;
 pub mod resize;
 pub mod restart;
 pub mod resume_rollout;
@@ -225,6 +227,8 @@ actions! {
         Etcdctl "etcdctl" (etcdctl::Etcdctl),
         PutManifest "put_manifest" (put_manifest::PutManifest),
         RemoveManifest "remove_manifest" (remove_manifest::RemoveManifest),
+        Kubectl "kubectl" (kubectl::RunKubectl),
+        Request "request" (request::SendRequest),
     }
 }
 

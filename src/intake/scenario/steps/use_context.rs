@@ -94,6 +94,17 @@ impl UseContext {
         self.groups.iter().map(|group| group.as_str().into()).collect()
     }
 
+    /// The credentials of this context, if it is set up at `now`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn login(&self, now: SimTime) -> Login {
+        let acts_as = self.acts_as.as_ref().map(|user| ActsAs {
+            user: user.as_str().into(),
+            groups: self.as_group.iter().map(|group| group.as_str().into()).collect(),
+        });
+        Login { credential: self.credential(now), acts_as }
+    }
+
     fn credential(&self, now: SimTime) -> Credential {
         let user: Str = self.user.as_str().into();
         let end = |given: Option<Duration>, usual| now + given.map_or(usual, |given| given.0);
@@ -136,15 +147,11 @@ impl Act for UseContext {
     }
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
-        let user = self.user.as_str().into();
+        let (user, groups) = (self.user.as_str().into(), self.groups());
         if self.with.is_none() && self.acts_as.is_none() {
-            return hands.types(Command::UseContext { user, groups: self.groups() });
+            return hands.types(Command::UseContext { user, groups });
         }
-        let acts_as = self.acts_as.as_ref().map(|user| ActsAs {
-            user: user.as_str().into(),
-            groups: self.as_group.iter().map(|group| group.as_str().into()).collect(),
-        });
-        let login = Arc::new(Login { credential: self.credential(hands.now()), acts_as });
-        hands.types(Command::SignIn { user, groups: self.groups(), login });
+        let login = Arc::new(self.login(hands.now()));
+        hands.types(Command::SignIn { user, groups, login });
     }
 }

@@ -103,6 +103,33 @@ super::codes! {
                etcd-1, etcd-2, …; `--endpoints` chooses them, `--cluster` asks all. For backups there are the steps \
                `snapshot_save` and `snapshot_restore`.";
     }
+    BAD_KUBECTL = "P0560" {
+        "kubectl bu komutu kabul etmiyor: {why}", "kubectl does not accept this command: {why}";
+        help: "örnek: `kubectl(\"scale deployment web --replicas=3\")`",
+              "example: `kubectl(\"scale deployment web --replicas=3\")`";
+        page: "`kubectl(\"…\")` adımı, yerleşik kubectl ile tek bir komut çalıştırır. Komut, çalıştırılmadan önce \
+               denetlenir; hata iletisi kubectl'in kendi iletisidir.",
+              "The step `kubectl(\"…\")` runs one command with the built-in kubectl. The command is checked \
+               before the run; the error message is kubectl's own.";
+    }
+    KUBECTL_INPUT = "P0561" {
+        "bir `kubectl` adımının tek girdisi bir manifest olabilir", "the only input of a `kubectl` step is one manifest";
+        help: "`-f DOSYA` ya da `-f -` ile `stdin: inline(…)` yazın; `--from-file` yerine `--from-literal`, `edit` yerine `patch` kullanın",
+              "write `-f FILE`, or `-f -` with `stdin: inline(…)`; use `--from-literal` for `--from-file`, and `patch` for `edit`";
+        page: "Senaryo, çalıştırılmadan önce bütün dosyalarıyla okunur. Bu yüzden bir `kubectl` adımı en çok bir manifest \
+               okur ve düzenleyici açamaz. Birden çok dosya için birden çok adım yazın.",
+              "A scenario is read with all its files before it runs. So a `kubectl` step reads at most one \
+               manifest and cannot open an editor. For several files, write several steps.";
+    }
+    BAD_REQUEST = "P0562" {
+        "geçersiz API isteği; beklenen: {expected}", "invalid API request; expected: {expected}";
+        help: "örnek: `request(\"DELETE\", \"/api/v1/namespaces/default/pods/web\")`",
+              "example: `request(\"DELETE\", \"/api/v1/namespaces/default/pods/web\")`";
+        page: "`request` adımı, Kubernetes API'sine bir yazma isteği gönderir: yöntem, yol ve JSON gövde. `prova serve`, \
+               istemcilerin yazma isteklerini bu biçimde kaydeder.",
+              "The step `request` sends one write to the Kubernetes API: a method, a path and a JSON body. \
+               `prova serve` saves the writes of its clients in this form.";
+    }
     ALREADY_BEGUN = "P0512" {
         "`{what}` {whom} için zaten sürüyor", "`{what}` already lasts for {whom}";
         page: "Çökmüş bir makine yeniden çökemez, yerleşime kapalı bir düğüm yeniden kapatılamaz. İkinci adımın \

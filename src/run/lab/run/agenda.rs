@@ -19,6 +19,8 @@ pub(super) enum Due {
     Bookmark(usize),
     /// Something that ends or goes on.
     Later(Later),
+    /// The end of a wait of a `kubectl` step.
+    Wake,
 }
 
 /// What comes first among the entries of one moment, however late they were entered: so a step
@@ -41,7 +43,7 @@ impl Due {
             Due::Apply(..) => Rank::Apply,
             Due::Step(_) | Due::Action(_) => Rank::Step,
             Due::Bookmark(_) => Rank::Bookmark,
-            Due::Later(_) => Rank::Later,
+            Due::Later(_) | Due::Wake => Rank::Later,
         }
     }
 }
@@ -78,16 +80,19 @@ impl Run {
             }
             Due::Step(number) => {
                 let step = &plan.steps[number];
+                self.begin_request((&step.action.value, &step.objects), None);
                 self.hands(&step.objects).act(&step.action.value)
             }
             Due::Action(number) => {
                 let done = self.actions.get(number).expect("the agenda names what was done");
+                self.begin_request((&done.action, &done.objects), Some(number));
                 self.hands(&done.objects).act(&done.action)
             }
             Due::Bookmark(number) => {
                 self.reach(number);
                 Vec::new()
             }
+            Due::Wake => Vec::new(),
             Due::Later(what) => self.hands(&[]).go_on(what),
         };
         for (span, what) in comes {

@@ -1,0 +1,156 @@
+//! The step that sends one write request to the Kubernetes API. Served sessions are saved as these.
+
+use std::fmt::Write as _;
+
+use prova_protocol::message::{Caller, Credential, JSON, Request};
+use serde::Deserialize;
+
+use crate::scenario::check::Check;
+use crate::scenario::context::StepContext;
+use crate::scenario::diagnostic::Diagnostic;
+use crate::scenario::steps::Act;
+use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::texts::Pair;
+use crate::texts::diagnostics::timeline::BAD_REQUEST;
+
+/// `request("DELETE", "/api/v1/namespaces/default/pods/web")`.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[non_exhaustive]
+pub struct SendRequest {
+    /// `POST`, `PUT`, `PATCH` or `DELETE`.
+    pub method: Spanned<String>,
+    /// The path with its query.
+    pub path: Spanned<String>,
+    /// The body, as JSON. Default: none.
+    #[serde(default)]
+    pub body: Option<Spanned<String>>,
+    /// The body's media type. Default: `application/json`.
+    #[serde(default)]
+    pub content_type: Option<String>,
+    /// The context: `kubernetes-admin` or the user of a `use_context` step. Default: the current one.
+    #[serde(default)]
+    pub user: Option<String>,
+    /// A service account token without its signature, in place of `user`; empty for no credentials.
+    #[serde(default)]
+    pub token: Option<String>,
+    /// The user to impersonate. Default: none.
+    #[serde(default, rename = "as")]
+    pub acts_as: Option<String>,
+    /// The groups to impersonate. Default: none.
+    #[serde(default)]
+    pub as_group: Vec<String>,
+}
+
+impl SendRequest {
+    /// The step for a request whose body is JSON.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn of(request: &Request) -> SendRequest {
+        let Caller { credential, impersonate_user, impersonate_groups } = request.caller.clone();
+        let (user, token) = match credential {
+            Credential::CurrentContext => (None, None),
+            Credential::Context(user) => (Some(user), None),
+            Credential::Token(token) => (None, Some(token)),
+            Credential::Anonymous => (None, Some(String::new())),
+        };
+        let body = String::from_utf8_lossy(&request.body).into_owned();
+        SendRequest {
+            method: Spanned::bare(request.method.clone()),
+            path: Spanned::bare(request.target.clone()),
+            body: (!body.is_empty()).then(|| Spanned::bare(body)),
+            content_type: Some(request.content_type.clone()).filter(|it| it != JSON),
+            user,
+            token,
+            acts_as: Some(impersonate_user).filter(|user| !user.is_empty()),
+            as_group: impersonate_groups,
+        }
+    }
+
+    /// The request that this step sends.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn request(&self) -> Request {
+        let credential = match (&self.token, &self.user) {
+            (Some(token), _) if token.is_empty() => Credential::Anonymous,
+            (Some(token), _) => Credential::Token(token.clone()),
+            (None, Some(user)) => Credential::Context(user.clone()),
+            (None, None) => Credential::CurrentContext,
+        };
+        let impersonate_user = self.acts_as.clone().unwrap_or_default();
+        Request {
+            content_type: self.content_type.clone().unwrap_or_else(|| JSON.to_owned()),
+            body: self.body.as_ref().map(|body| body.value.as_bytes().into()).unwrap_or_default(),
+            caller: Caller {
+                credential,
+                impersonate_user,
+                impersonate_groups: self.as_group.clone(),
+            },
+            ..Request::new(&self.method.value, self.path.value.as_str())
+        }
+    }
+
+    /// The step as a scenario writes it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn written(&self) -> String {
+        let mut text = format!("request({:?}, {:?}", self.method.value, self.path.value);
+        let named = [
+            ("content_type", &self.content_type),
+            ("user", &self.user),
+            ("token", &self.token),
+            ("as", &self.acts_as),
+        ];
+        for (name, value) in named {
+            if let Some(value) = value {
+                let _ = write!(text, ", {name}: {value:?}");
+            }
+        }
+        if !self.as_group.is_empty() {
+            let _ = write!(text, ", as_group: {:?}", self.as_group);
+        }
+        if let Some(body) = &self.body {
+            let _ = write!(text, ", body: {}", literal(&body.value));
+        }
+        text + ")"
+    }
+}
+
+/// A RON string: raw, so that JSON stays readable, unless the text has characters to escape.
+fn literal(text: &str) -> String {
+    let is_plain = |letter: char| letter.is_alphanumeric() || (' '..='~').contains(&letter);
+    if text.chars().all(is_plain) && !text.contains("\"#") {
+        format!("r#\"{text}\"#")
+    } else {
+        format!("{text:?}")
+    }
+}
+
+impl Act for SendRequest {
+    const NAME: Pair = Pair { tr: "API isteği", en: "API request" };
+
+    fn check(&self, check: &mut Check<'_>) {
+        let mut refuse = |wrong: &Spanned<String>, expected: String| {
+            let found = Diagnostic::error(&BAD_REQUEST, check.place(wrong.span));
+            check.push(found.arg("expected", expected));
+        };
+        if !["POST", "PUT", "PATCH", "DELETE"].contains(&self.method.value.as_str()) {
+            refuse(&self.method, "POST, PUT, PATCH, DELETE".to_owned());
+        }
+        if !self.path.value.starts_with("/api") {
+            refuse(&self.path, "/api/v1/…, /apis/…".to_owned());
+        }
+        if let Some(body) = &self.body
+            && let Err(error) = serde_json::from_str::<serde_json::Value>(&body.value)
+        {
+            refuse(body, format!("JSON ({error})"));
+        }
+    }
+
+    fn whom(&self) -> String {
+        let path = self.path.value.split('?').next().unwrap_or_default();
+        format!("{} {path}", self.method.value)
+    }
+
+    // The run sends it: the REST layer lies above this one.
+    fn carry_out(&self, _: &mut StepContext<'_>) {}
+}

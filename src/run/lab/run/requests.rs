@@ -1,0 +1,129 @@
+//! The `request` and `kubectl` steps of a run that are still in flight.
+//!
+//! Invariant: they advance only right after a step of the run, so that a replay sends each API call at
+//! the same moment as the live session did.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use prova_protocol::message::Request;
+use prova_rest::{Answered, Env, InFlight};
+
+use crate::api::{Object, Str};
+use crate::kernel::{EventId, Slot};
+use crate::scenario::steps::Action;
+use crate::wire::Note;
+
+use super::Run;
+use super::kubectl_step::KubectlStep;
+
+/// How many answers are kept for the clients that wait for them.
+const ANSWERS_MAX: usize = 1_024;
+
+/// The kind of intervention that begins or ends a request or a command.
+const INTERVENTION: u64 = 30;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Requests {
+    writes: Vec<Write>,
+    commands: Vec<KubectlStep>,
+    /// By the number of the user action, oldest first.
+    answers: VecDeque<(usize, Arc<Answered>)>,
+}
+
+/// A `request` step.
+#[derive(Clone, Debug)]
+struct Write {
+    text: Str,
+    /// The number of its user action; none for a step of the plan.
+    action: Option<usize>,
+    in_flight: InFlight,
+}
+
+impl Requests {
+    #[inline]
+    pub(super) fn is_idle(&self) -> bool {
+        self.writes.is_empty() && self.commands.is_empty()
+    }
+}
+
+impl Run {
+    /// What the REST layer reads, with `time_offset` seconds added to every timestamp.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn rest_env(&self, time_offset: i64) -> Env<'_> {
+        Env { sim: &self.sim, plan: &self.plan, time_offset }
+    }
+
+    /// The answer to the `request` that is the user action of this number.
+    pub(in crate::lab) fn answer(&self, action: usize) -> Option<&Answered> {
+        let mut answers = self.requests.answers.iter().rev();
+        answers.find(|(number, _)| *number == action).map(|(_, answer)| answer.as_ref())
+    }
+
+    /// Begins a `request` or `kubectl` step; any other step is left alone.
+    pub(super) fn begin_request(&mut self, step: (&Action, &[Object]), action: Option<usize>) {
+        if let (Action::Kubectl(kubectl), manifest) = step {
+            let text = Str::from(kubectl.line());
+            let cause = self.note_command(&text, None);
+            match KubectlStep::new(kubectl, manifest, (text.clone(), cause)) {
+                Ok(command) => self.requests.commands.push(command),
+                Err(usage) => drop(self.note_command(&text, Some(Err(usage.into())))),
+            }
+        } else if let (Action::Request(request), _) = step {
+            let text = Str::from(step.0.whom());
+            let cause = self.note_command(&text, None);
+            match self.submit(&request.request(), cause) {
+                Ok(in_flight) => self.requests.writes.push(Write { text, action, in_flight }),
+                Err(answer) => self.finish_request(&text, action, answer),
+            }
+        }
+    }
+
+    /// Sends a write to an API server.
+    pub(super) fn submit(
+        &mut self,
+        request: &Request,
+        cause: EventId,
+    ) -> Result<InFlight, Answered> {
+        let prepared = prova_rest::prepare(self.rest_env(0), request)?;
+        self.start_watchers_of(prepared.object().map(std::slice::from_ref).unwrap_or_default());
+        Ok(prepared.submit(&mut self.sim, cause))
+    }
+
+    /// Lets each request and command go on as far as it can at this moment.
+    pub(super) fn advance_requests(&mut self) {
+        let before = self.sim.last_event();
+        for mut write in std::mem::take(&mut self.requests.writes) {
+            match write.in_flight.poll(&mut self.sim) {
+                Some(answer) => self.finish_request(&write.text, write.action, answer),
+                None => self.requests.writes.push(write),
+            }
+        }
+        for mut command in std::mem::take(&mut self.requests.commands) {
+            match command.advance(self) {
+                Some(outcome) => drop(self.note_command(command.text(), Some(outcome))),
+                None => self.requests.commands.push(command),
+            }
+        }
+        if self.sim.last_event() != before {
+            self.flush();
+        }
+    }
+
+    fn finish_request(&mut self, text: &Str, action: Option<usize>, answer: Answered) {
+        let outcome = answer.error().map_or(Ok("ok".into()), |message| Err(message.into()));
+        self.note_command(text, Some(outcome));
+        let answers = &mut self.requests.answers;
+        answers.extend(action.map(|number| (number, Arc::new(answer))));
+        if answers.len() > ANSWERS_MAX {
+            answers.pop_front();
+        }
+    }
+
+    fn note_command(&mut self, command: &Str, outcome: Option<Result<Str, Str>>) -> EventId {
+        let event = self.sim.intervene(Slot::OUTSIDE, INTERVENTION);
+        self.sim.note(event, Note::Kubectl { command: command.clone(), outcome });
+        event
+    }
+}

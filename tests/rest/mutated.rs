@@ -1,0 +1,270 @@
+//! Seeded random and mutated requests never panic, and every error is a `Status`.
+//!
+//! `PROVA_REQUESTS` sets how many are sent, and `PROVA_SEED` the first seed.
+
+use prova::kernel::{Purpose, Slot, Stream};
+use prova::lab::Output;
+use prova_protocol::message::{Credential, JSON, Request};
+use serde_json::{Value, json};
+
+use crate::session::{APPLY, EMPTY, MERGE, Session, body, config_map, deployment};
+
+/// Requests to one cluster. Many succeed, and a cluster that has lost everything tests little.
+const BATCH: u64 = 500;
+
+const QUERIES: [&str; 20] = [
+    "dryRun=All",
+    "dryRun=",
+    "fieldManager=m",
+    "fieldManager=%ff",
+    "force=true",
+    "fieldValidation=Strict",
+    "watch=true",
+    "watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true",
+    "resourceVersion=1",
+    "resourceVersion=18446744073709551615",
+    "limit=1",
+    "limit=-1",
+    "continue=e30",
+    "labelSelector=app+in+(a,",
+    "labelSelector=app",
+    "fieldSelector=metadata.name%3Da",
+    "fieldSelector=%",
+    "gracePeriodSeconds=9223372036854775807",
+    "propagationPolicy=Foreground",
+    "command=env&tailLines=-1",
+];
+const SUBRESOURCES: [&str; 9] =
+    ["status", "scale", "eviction", "binding", "token", "log", "exec", "resize", "finalize"];
+const PATCHES: [&str; 4] =
+    [MERGE, APPLY, "application/strategic-merge-patch+json", "application/json-patch+json"];
+
+/// Valid objects of several kinds, each with its collection. All are called `a`.
+fn corpus() -> Vec<(&'static str, Value)> {
+    let object = |version: &str, kind: &str, spec: Value| json!({"apiVersion": version, "kind": kind, "metadata": {"name": "a", "labels": {"app": "a"}}, "spec": spec});
+    let probe = json!({"tcpSocket": {"port": 80}, "periodSeconds": 5, "timeoutSeconds": 1, "failureThreshold": 3, "initialDelaySeconds": 1});
+    let pod = json!({"restartPolicy": "Never", "terminationGracePeriodSeconds": 1, "activeDeadlineSeconds": 100,
+        "tolerations": [{"key": "k", "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 5}],
+        "containers": [{"name": "c", "image": "busybox", "command": ["sh", "-c", "sleep 5"], "livenessProbe": probe,
+            "ports": [{"containerPort": 80}], "resources": {"requests": {"cpu": "100m", "memory": "1Mi"}}}]});
+    let job = json!({"backoffLimit": 1, "completions": 2, "ttlSecondsAfterFinished": 5, "activeDeadlineSeconds": 50, "template": {"spec": pod}});
+    let mut workload = deployment("a", 1)["spec"].clone();
+    workload["minReadySeconds"] = 1.into();
+    let mut definition = object(
+        "apiextensions.k8s.io/v1",
+        "CustomResourceDefinition",
+        json!({
+        "group": "example.com", "scope": "Namespaced", "names": {"plural": "gears", "kind": "Gear"},
+        "versions": [{"name": "v1", "served": true, "storage": true,
+            "subresources": {"status": {}, "scale": {"specReplicasPath": ".spec.n", "statusReplicasPath": ".status.n"}},
+            "additionalPrinterColumns": [{"name": "N", "type": "integer", "jsonPath": ".spec.n"}],
+            "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}),
+    );
+    definition["metadata"]["name"] = "gears.example.com".into();
+    let target = json!({"apiVersion": "apps/v1", "kind": "Deployment", "name": "a"});
+    vec![
+        ("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition),
+        ("/api/v1/namespaces/default/configmaps", config_map("a", &json!({"k": "v"}))),
+        ("/api/v1/namespaces/default/pods", object("v1", "Pod", pod)),
+        (
+            "/api/v1/namespaces/default/services",
+            object(
+                "v1",
+                "Service",
+                json!({"type": "NodePort", "selector": {"app": "a"}, "ports": [{"port": 80, "targetPort": 80}]}),
+            ),
+        ),
+        (
+            "/api/v1/namespaces/default/serviceaccounts",
+            object("v1", "ServiceAccount", json!({"expirationSeconds": 600})),
+        ),
+        (
+            "/api/v1/namespaces/default/persistentvolumeclaims",
+            object(
+                "v1",
+                "PersistentVolumeClaim",
+                json!({"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}),
+            ),
+        ),
+        (
+            "/api/v1/namespaces/default/resourcequotas",
+            object("v1", "ResourceQuota", json!({"hard": {"pods": "40"}})),
+        ),
+        (
+            "/api/v1/nodes",
+            object("v1", "Node", json!({"taints": [{"key": "k", "effect": "NoExecute"}]})),
+        ),
+        ("/api/v1/namespaces", object("v1", "Namespace", json!({}))),
+        (
+            "/apis/apps/v1/namespaces/default/deployments",
+            object("apps/v1", "Deployment", workload.clone()),
+        ),
+        (
+            "/apis/apps/v1/namespaces/default/statefulsets",
+            object("apps/v1", "StatefulSet", workload.clone()),
+        ),
+        ("/apis/apps/v1/namespaces/default/daemonsets", object("apps/v1", "DaemonSet", workload)),
+        (
+            "/apis/batch/v1/namespaces/default/cronjobs",
+            object(
+                "batch/v1",
+                "CronJob",
+                json!({"schedule": "* * * * *", "startingDeadlineSeconds": 10, "jobTemplate": {"spec": job}}),
+            ),
+        ),
+        ("/apis/batch/v1/namespaces/default/jobs", object("batch/v1", "Job", job)),
+        (
+            "/apis/policy/v1/namespaces/default/poddisruptionbudgets",
+            object("policy/v1", "PodDisruptionBudget", json!({"minAvailable": 1, "selector": {}})),
+        ),
+        (
+            "/apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers",
+            object(
+                "autoscaling/v1",
+                "HorizontalPodAutoscaler",
+                json!({"minReplicas": 1, "maxReplicas": 2, "targetCPUUtilizationPercentage": 50, "scaleTargetRef": target}),
+            ),
+        ),
+        (
+            "/apis/coordination.k8s.io/v1/namespaces/default/leases",
+            object(
+                "coordination.k8s.io/v1",
+                "Lease",
+                json!({"leaseDurationSeconds": 5, "renewTime": "2026-01-01T00:00:00.000000Z"}),
+            ),
+        ),
+        (
+            "/apis/example.com/v1/namespaces/default/gears",
+            object("example.com/v1", "Gear", json!({"n": 1})),
+        ),
+    ]
+}
+
+fn pick<'a, T>(random: &mut Stream, items: &'a [T]) -> &'a T {
+    &items[random.index(items.len())]
+}
+
+fn odd_value(random: &mut Stream) -> Value {
+    let numbers =
+        [0, -1, 1, 2, 65_536, i64::from(i32::MAX), i64::from(i32::MIN), i64::MAX, i64::MIN];
+    let texts = [
+        "",
+        "a",
+        "ğ\u{0}",
+        "100%",
+        "-1",
+        "9e99",
+        "8Ei",
+        "9999-12-31T23:59:59Z",
+        "0001-01-01T00:00:00Z",
+        "../..",
+    ];
+    match random.index(8) {
+        0..=2 => (*pick(random, &numbers)).into(),
+        3..=5 => (*pick(random, &texts)).into(),
+        _ => pick(
+            random,
+            &[
+                json!(null),
+                json!([]),
+                json!({}),
+                json!([null]),
+                json!(true),
+                json!(1.5),
+                json!({"$patch": "delete"}),
+            ],
+        )
+        .clone(),
+    }
+}
+
+/// Replaces one value, most often a leaf.
+fn mutate(random: &mut Stream, value: &mut Value) {
+    let children: Vec<&mut Value> = match value {
+        Value::Object(fields) => fields.values_mut().collect(),
+        Value::Array(items) => items.iter_mut().collect(),
+        Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => Vec::new(),
+    };
+    if children.is_empty() || random.index(16) == 0 {
+        return *value = odd_value(random);
+    }
+    let place = random.index(children.len());
+    children.into_iter().skip(place).take(1).for_each(|child| mutate(random, child));
+}
+
+fn request(random: &mut Stream, session: &mut Session, corpus: &[(&str, Value)]) -> Request {
+    let (collection, valid) = pick(random, corpus);
+    let method = *pick(
+        random,
+        &["GET", "POST", "POST", "PUT", "PUT", "PATCH", "PATCH", "PATCH", "DELETE", "HEAD"],
+    );
+    let named = format!("{collection}/{}", valid["metadata"]["name"].as_str().unwrap_or_default());
+    let mut json = valid.clone();
+    if method == "PUT"
+        && let Some(Output::Response(stored)) = session.output(Request::new("GET", &named))
+    {
+        json = body(&stored);
+    }
+    for _ in 0..random.index(3) {
+        let part = *pick(random, &["/spec", "/spec", "/spec", "/status", "/metadata", ""]);
+        json.pointer_mut(part).into_iter().for_each(|part| mutate(random, part));
+    }
+    let mut target = match (method, random.index(8)) {
+        (_, 0 | 1) => format!("{named}/{}", pick(random, &SUBRESOURCES)),
+        ("POST", _) | ("GET", 2..=5) => (*collection).to_owned(),
+        _ => named,
+    };
+    target += "?fieldManager=test";
+    (0..random.index(3)).for_each(|_| target += &format!("&{}", pick(random, &QUERIES)));
+    let content_type = if method == "PATCH" { pick(random, &PATCHES) } else { JSON };
+    if content_type == PATCHES[3] {
+        let paths = ["", "/spec", "/spec/x/-", "/metadata/name", "/metadata", "/status"];
+        let operation = pick(random, &["add", "copy", "move", "remove", "replace", "test"]);
+        json = json!([{"op": operation, "path": pick(random, &paths), "from": pick(random, &paths), "value": odd_value(random)}]);
+    }
+    let mut request = Request::new(method, target).with_body(content_type, &json);
+    match random.index(24) {
+        0 => request.body.truncate(random.index(request.body.len())),
+        1 => request.target.truncate(random.index(request.target.len())),
+        2 => request.content_type = "application/vnd.kubernetes.protobuf".into(),
+        3 => {
+            request.caller.impersonate_user =
+                (*pick(random, &["system:node:n1", "system:kube-scheduler", "/"])).into()
+        }
+        4 => request.caller.credential = Credential::Anonymous,
+        5..=9 => request.accept = "application/json;as=Table;v=v1;g=meta.k8s.io".into(),
+        _ => {}
+    }
+    request
+}
+
+#[test]
+fn mutated_requests_never_panic() {
+    let number = |name: &str, default: u64| {
+        std::env::var(name).map_or(default, |it| it.parse().expect(name))
+    };
+    let (count, first_seed, corpus) =
+        (number("PROVA_REQUESTS", 3_000), number("PROVA_SEED", 1), corpus());
+    let (mut accepted, mut refused) = (0, 0);
+    for seed in first_seed..first_seed + count.div_ceil(BATCH) {
+        eprintln!("PROVA_SEED={seed}");
+        let mut random = Stream::new(seed, Slot(0), Purpose::named("requests"));
+        let mut session = Session::of(EMPTY);
+        for (collection, object) in &corpus {
+            assert_eq!(session.send("POST", collection, object).0, 201, "{collection}");
+        }
+        for sent in 0..BATCH {
+            let request = request(&mut random, &mut session, &corpus);
+            if let Some(Output::Response(response)) = session.output(request.clone()) {
+                let is_error = response.status >= 400;
+                assert!(!is_error || body(&response)["kind"] == "Status", "{request:?}");
+                *(if is_error { &mut refused } else { &mut accepted }) += 1;
+            }
+            session.hang_up();
+            if sent % 25 == 0 {
+                session.play(4);
+            }
+        }
+    }
+    assert!(accepted > count / 8 && refused > count / 8, "{accepted} accepted, {refused} refused");
+}

@@ -1,0 +1,130 @@
+//! A paused cluster with API clients, for the tests of writes.
+
+use std::sync::Arc;
+
+use prova::kernel::{SimTime, Span};
+use prova::lab::{Clients, KubectlProgress, KubectlSession, Options, Output, Run, Timeline};
+use prova::scenario::source::Texts;
+use prova::scenario::{Overrides, Plan, load};
+use prova_protocol::message::{JSON, Request, Response};
+use serde_json::{Value, json};
+
+pub(crate) const EMPTY: &str =
+    r#"(title: "empty", until: "30m", cluster: (nodes: [(name: "n", count: 3)]), steps: [])"#;
+pub(crate) const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
+pub(crate) const DEPLOYMENTS: &str = "/apis/apps/v1/namespaces/default/deployments";
+pub(crate) const MERGE: &str = "application/merge-patch+json";
+pub(crate) const APPLY: &str = "application/apply-patch+yaml";
+
+pub(crate) struct Session {
+    pub(crate) timeline: Timeline,
+    pub(crate) clients: Clients,
+    scenario: String,
+    /// What has arrived for other requests than the last.
+    pub(crate) others: Vec<(u64, Output)>,
+    last: u64,
+}
+
+pub(crate) fn plan(scenario: &str) -> Arc<Plan> {
+    let loaded = load(&["s.ron"], &Overrides::default(), &Texts::new().with("s.ron", scenario));
+    Arc::new(loaded.value.unwrap_or_else(|| panic!("{:?}\n{scenario}", loaded.diagnostics)))
+}
+
+pub(crate) fn deployment(name: &str, replicas: u32) -> Value {
+    json!({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": name}, "spec": {
+        "replicas": replicas, "selector": {"matchLabels": {"app": name}},
+        "template": {"metadata": {"labels": {"app": name}}, "spec": {
+            "containers": [{"name": "main", "image": "registry.k8s.io/pause:3.9"}]}}}})
+}
+
+pub(crate) fn config_map(name: &str, data: &Value) -> Value {
+    json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}, "data": data})
+}
+
+pub(crate) fn body(response: &Response) -> Value {
+    serde_json::from_slice(&response.body).expect("a JSON body")
+}
+
+impl Session {
+    /// The scenario, paused at 30 s.
+    pub(crate) fn of(scenario: &str) -> Session {
+        let mut timeline = Timeline::new(plan(scenario), Options::default()).expect("a cluster");
+        timeline.seek(SimTime::from_secs(30));
+        let (clients, scenario) = (Clients::default(), scenario.to_owned());
+        Session { timeline, clients, scenario, others: Vec::new(), last: 0 }
+    }
+
+    /// The first output for a request; none when it hangs.
+    pub(crate) fn output(&mut self, request: Request) -> Option<Output> {
+        self.last += 1;
+        self.clients.accept(self.last, request);
+        self.others.extend(self.clients.poll(&mut self.timeline, true));
+        let place = self.others.iter().position(|(id, _)| *id == self.last)?;
+        Some(self.others.remove(place).1)
+    }
+
+    /// Forgets the last request, and all output that nobody has read.
+    pub(crate) fn hang_up(&mut self) {
+        self.clients.cancel(self.last);
+        self.others.clear();
+    }
+
+    pub(crate) fn response(&mut self, request: Request) -> Response {
+        match self.output(request) {
+            Some(Output::Response(response)) => response,
+            other => panic!("no response: {other:?}"),
+        }
+    }
+
+    /// The status code and the body.
+    pub(crate) fn send(&mut self, method: &str, target: &str, json: &Value) -> (u16, Value) {
+        self.send_as(method, target, (JSON, json))
+    }
+
+    pub(crate) fn send_as(
+        &mut self,
+        method: &str,
+        target: &str,
+        sent: (&str, &Value),
+    ) -> (u16, Value) {
+        let response = self.response(Request::new(method, target).with_body(sent.0, sent.1));
+        (response.status, body(&response))
+    }
+
+    pub(crate) fn get(&mut self, target: &str) -> (u16, Value) {
+        let response = self.response(Request::new("GET", target));
+        (response.status, body(&response))
+    }
+
+    pub(crate) fn play(&mut self, seconds: u64) {
+        self.timeline.seek(self.timeline.run().now() + Span::secs(seconds));
+    }
+
+    /// The exit code of a command line, and all that it printed. The clock plays while it waits.
+    pub(crate) fn kubectl(&mut self, line: &str) -> (i32, String) {
+        let words = prova_kubectl::split(line).expect("a command line");
+        let mut command = KubectlSession::new(&words).expect("a command");
+        loop {
+            match command.poll(&mut self.timeline) {
+                KubectlProgress::Exited(code) => {
+                    let (stdout, stderr) = command.take_output();
+                    return (code, stdout + &stderr);
+                }
+                KubectlProgress::Waits if !self.timeline.run().is_over() => self.play(1),
+                other => panic!("{line}: {other:?}"),
+            }
+        }
+    }
+
+    /// Asserts that the saved session replays to the present digest.
+    pub(crate) fn assert_replays(&self) {
+        let saved = self.timeline.actions().written_into(&self.scenario).expect("a scenario");
+        let mut replay =
+            Run::new(plan(&saved), Options { seed: None, observe: false }).expect("a run");
+        let until = self.timeline.run().now() + Span::secs(1);
+        let mut live = self.timeline.run().clone();
+        live.play_until(until);
+        replay.play_until(until);
+        assert_eq!(replay.sim().digest(), live.sim().digest(), "{saved}");
+    }
+}

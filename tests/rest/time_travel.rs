@@ -1,0 +1,124 @@
+//! Clients and the clock: pauses, rewinds, branches, a dead control plane, and the `kubectl` step.
+
+use prova::kernel::{SimTime, Span};
+use prova::lab::{Options, Output, Run, Status};
+use prova_protocol::message::{JSON, Request};
+use serde_json::json;
+
+use crate::session::{CONFIG_MAPS, EMPTY, MERGE, Session, config_map, plan};
+
+fn with_steps(steps: &str) -> String {
+    EMPTY.replace("steps: []", steps)
+}
+
+#[test]
+fn a_write_while_paused_advances_the_clock_only_until_it_is_answered() {
+    let mut session = Session::of(EMPTY);
+    let before = session.timeline.run().now();
+    session.get("/api/v1/pods");
+    assert_eq!(session.timeline.run().now(), before);
+    assert_eq!(session.send("POST", CONFIG_MAPS, &config_map("a", &json!({}))).0, 201);
+    let took = session.timeline.run().now().since(before);
+    assert!(Span::ZERO < took && took < Span::millis(100), "{took:?}");
+}
+
+#[test]
+fn a_write_in_the_past_starts_a_branch_and_loses_nothing() {
+    let mut session = Session::of(EMPTY);
+    session.send("POST", CONFIG_MAPS, &config_map("first", &json!({})));
+    session.play(20);
+    session.send("POST", CONFIG_MAPS, &config_map("left", &json!({})));
+    session.timeline.seek(SimTime::from_secs(40));
+    assert_eq!(session.get(&format!("{CONFIG_MAPS}/left")).0, 404);
+    session.send("POST", CONFIG_MAPS, &config_map("new", &json!({})));
+    session.play(30);
+    let codes = |session: &mut Session| {
+        ["first", "left", "new"].map(|name| session.get(&format!("{CONFIG_MAPS}/{name}")).0)
+    };
+    assert_eq!(codes(&mut session), [200, 404, 200]);
+    session.assert_replays();
+    let [left] = session.clients.take_branches().try_into().expect("one branch");
+    session.timeline = left;
+    session.play(30);
+    assert_eq!(codes(&mut session), [200, 200, 404]);
+    session.assert_replays();
+}
+
+#[test]
+fn after_a_rewind_a_watch_ends_with_410() {
+    let mut session = Session::of(EMPTY);
+    let head = session.output(Request::new("GET", format!("{CONFIG_MAPS}?watch=true")));
+    assert!(matches!(head, Some(Output::Head(_))), "{head:?}");
+    session.others.clear();
+    session.timeline.seek(SimTime::from_secs(20));
+    let outputs = session.clients.poll(&mut session.timeline, true);
+    let [(_, Output::Data(event)), (_, Output::End)] = &outputs[..] else { panic!("{outputs:?}") };
+    let event: serde_json::Value = serde_json::from_slice(event).expect("an event");
+    assert_eq!((&event["type"], &event["object"]["code"]), (&json!("ERROR"), &json!(410)));
+}
+
+#[test]
+fn a_dead_api_server_refuses_a_write() {
+    let mut session = Session::of(&with_steps(r#"steps: [(at: "20s", do: crash(apiserver(1)))]"#));
+    let create = Request::new("POST", CONFIG_MAPS).with_body(JSON, &config_map("a", &json!({})));
+    assert_eq!(session.output(create), Some(Output::Refused));
+}
+
+#[test]
+fn a_text_of_any_characters_survives_the_saved_session() {
+    let mut session = Session::of(EMPTY);
+    let text = "ğ \"# \\ \n\t\u{0}\u{a0}\u{200b}\u{feff}\u{2028} “x” 🙂 )] // */ r#\"";
+    session.send("POST", CONFIG_MAPS, &config_map("a", &json!({"k": text})));
+    session.send_as("PATCH", &format!("{CONFIG_MAPS}/a"), (MERGE, &json!({"data": {"l": "ğ\\"}})));
+    assert_eq!(session.get(&format!("{CONFIG_MAPS}/a")).1["data"], json!({"k": text, "l": "ğ\\"}));
+    session.assert_replays();
+}
+
+#[test]
+fn the_commands_of_a_prompt_replay() {
+    let mut session = Session::of(EMPTY);
+    for line in [
+        "create deployment web --image=nginx --replicas=3",
+        "rollout status deployment/web",
+        "drain n2 --ignore-daemonsets",
+        "scale deployment web --replicas=4",
+        "rollout status deployment/web",
+    ] {
+        let (code, output) = session.kubectl(line);
+        assert_eq!(code, 0, "{line}: {output}");
+    }
+    let (_, nodes) = session.kubectl("get pods -o jsonpath={.items[*].spec.nodeName}");
+    assert!(nodes.split(' ').count() == 4 && !nodes.contains("n2"), "{nodes}");
+    session.assert_replays();
+}
+
+#[test]
+fn kubectl_steps_act_on_the_cluster_and_their_output_can_be_expected() {
+    let scenario = |replicas: u32| {
+        with_steps(&format!(
+            r##"steps: [
+                (at: "10s", do: kubectl("create deployment web --image=nginx --replicas=2")),
+                (at: "11s", do: kubectl("rollout status deployment/web")),
+                (at: "20s", do: kubectl("apply -n kube-public -f -", stdin: inline(r#"{{apiVersion: v1, kind: ConfigMap, metadata: {{name: c}}}}"#))),
+                (at: "21s", do: kubectl("get configmap c -n kube-public -o name")),
+                (at: "22s", do: kubectl("delete pod nobody")),
+                (at: "60s", do: scale("deployment/web", 3)),
+            ], expect: [
+                eventually(that: answer("kubectl rollout status", says: "successfully rolled out"), within: "60s"),
+                eventually(that: answer("kubectl get configmap", says: "configmap/c"), within: "60s"),
+                eventually(that: answer("kubectl delete", says: "NotFound", failed: true), within: "60s"),
+                eventually(that: ready("deployment/web", {replicas}), within: "2m"),
+            ]"##
+        ))
+        .replace("30m", "2m")
+    };
+    let finish = |replicas, observe| {
+        Run::new(plan(&scenario(replicas)), Options { seed: None, observe })
+            .expect("a run")
+            .finish()
+    };
+    let report = finish(3, true);
+    assert_eq!(report.verdict.status, Status::Passed, "{:?}", report.verdict);
+    assert_eq!(report.digest, finish(3, false).digest);
+    assert_eq!(finish(4, true).verdict.status, Status::Failed);
+}
