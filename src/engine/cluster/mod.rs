@@ -19,6 +19,7 @@
 //! | `snapshot` | starting from an existing cluster |
 //! | `queries` | read-only queries over the cluster |
 //! | `read_access` | what the REST layer reads: etcd's revisions, API servers, metrics |
+//! | `external` | the API servers, for clients outside the simulation |
 //! | `etcd_data` | etcd's disks: encryption, snapshots, restore |
 //!
 //! Layer: 4
@@ -30,6 +31,7 @@ mod cloud;
 mod dispatch;
 mod dns_lookups;
 mod etcd_data;
+mod external;
 mod kubeadm;
 mod queries;
 mod read_access;
