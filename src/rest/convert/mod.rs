@@ -23,7 +23,21 @@ use crate::resources::Resource;
 pub(crate) fn present(resource: &Resource, object: &Object, time_offset: i64) -> Value {
     let mut json = in_served_version(resource, object);
     rewrite_times(&resource.schema, &mut json, time_offset, false);
+    if !matches!(resource.kind, Kind::Custom(_)) {
+        normalize_status(&resource.schema, &mut json);
+    }
     json
+}
+
+/// Gives the status exactly the empty values that the Go type prints.
+///
+/// Simplified: the spec stays as it was written. A client that sends it back must not change it,
+/// because a change of a pod template starts a rollout.
+fn normalize_status(schema: &Schema, json: &mut Value) {
+    let Some(fields) = json.as_object_mut() else { return };
+    let mut alone = Value::Object(fields.remove_entry("status").into_iter().collect());
+    schema.normalize(&mut alone);
+    fields.extend(alone.as_object_mut().and_then(|own| own.remove_entry("status")));
 }
 
 /// An object in the served version, with the fields that clients require. Timestamps keep their
@@ -52,8 +66,8 @@ pub(crate) fn from_served(resource: &Resource, mut json: Value) -> Result<Object
     if !json.is_object() {
         return Err(format!("a {} must be a JSON object", resource.kind_name));
     }
-    // In a custom resource, the schema decides what a null means.
-    if !matches!(resource.kind, Kind::Custom(_)) {
+    // In a custom resource and in its schema, a null can be a value.
+    if !matches!(resource.kind, Kind::Custom(_) | Kind::CustomResourceDefinition) {
         json::remove_nulls(&mut json);
     } else if let Some(metadata) = json.get_mut("metadata") {
         json::remove_nulls(metadata);

@@ -1,0 +1,88 @@
+//! Authorization of reads, and the reviews.
+
+use prova_protocol::message::{Caller, Credential, JSON, Request};
+use serde_json::{Value, json};
+
+use super::{CORE, Cluster, GEARS, body, items};
+
+const AUTHORIZATION: &str = "/apis/authorization.k8s.io/v1";
+
+fn jane() -> Caller {
+    Caller { impersonate_user: "jane".to_owned(), ..Caller::default() }
+}
+
+fn status_for(cluster: &Cluster, caller: &Caller, target: &str) -> u16 {
+    cluster.send(&Request { caller: caller.clone(), ..Request::new("GET", target) }).status
+}
+
+fn review(cluster: &Cluster, caller: Caller, target: &str, spec: &Value) -> Value {
+    let request = Request::new("POST", target).with_body(JSON, &json!({"spec": spec}));
+    let response = cluster.send(&Request { caller, ..request });
+    assert_eq!(response.status, 201, "{}", body(&response));
+    body(&response)["status"].take()
+}
+
+#[test]
+fn an_anonymous_caller_learns_the_version_and_the_health_and_nothing_else() {
+    let cluster = Cluster::new();
+    let anonymous = Caller { credential: Credential::Anonymous, ..Caller::default() };
+    for target in ["/version", "/healthz", "/livez", "/readyz"] {
+        assert_eq!(status_for(&cluster, &anonymous, target), 200, "{target}");
+    }
+    let missing = "/apis/example.com/v1/bolts";
+    for target in ["/", "/api", "/openapi/v3", "/api/v1/secrets?watch=1", GEARS, missing] {
+        assert_eq!(status_for(&cluster, &anonymous, target), 403, "{target}");
+    }
+}
+
+#[test]
+fn a_rule_for_one_name_allows_lists_that_select_that_name() {
+    let cluster = Cluster::new();
+    for (rest, expected) in [
+        ("/one", 200),
+        ("/two", 403),
+        ("", 403),
+        ("?fieldSelector=metadata.name=one", 200),
+        ("?fieldSelector=metadata.name!=one", 403),
+    ] {
+        assert_eq!(
+            status_for(&cluster, &jane(), &format!("{CORE}/configmaps{rest}")),
+            expected,
+            "{rest}"
+        );
+    }
+}
+
+#[test]
+fn access_reviews_agree_with_the_authorizer() {
+    let cluster = Cluster::new();
+    for (name, allowed) in [("one", true), ("two", false)] {
+        let attributes =
+            json!({"verb": "get", "resource": "configmaps", "namespace": "default", "name": name});
+        let own = json!({"resourceAttributes": attributes});
+        let other = json!({"user": "jane", "resourceAttributes": attributes});
+        for (caller, path, spec) in [
+            (jane(), "selfsubjectaccessreviews", &own),
+            (Caller::default(), "subjectaccessreviews", &other),
+            (Caller::default(), "namespaces/default/localsubjectaccessreviews", &other),
+        ] {
+            let status = review(&cluster, caller, &format!("{AUTHORIZATION}/{path}"), spec);
+            assert_eq!(status["allowed"], allowed, "{path} {name}");
+        }
+    }
+}
+
+#[test]
+fn a_caller_can_review_its_rules_its_identity_and_a_token() {
+    let cluster = Cluster::new();
+    let target = format!("{AUTHORIZATION}/selfsubjectrulesreviews");
+    let rules = review(&cluster, jane(), &target, &json!({"namespace": "default"}));
+    assert!(
+        items(&rules["resourceRules"]).iter().any(|rule| rule["resourceNames"] == json!(["one"]))
+    );
+    let target = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
+    assert_eq!(review(&cluster, jane(), target, &json!({}))["userInfo"]["username"], "jane");
+    let target = "/apis/authentication.k8s.io/v1/tokenreviews";
+    let token = review(&cluster, Caller::default(), target, &json!({"token": "forged"}));
+    assert_eq!(token, json!({"user": {}, "error": "invalid bearer token"}));
+}

@@ -1,0 +1,4 @@
+apiVersion: example.com/v1
+kind: Gear
+metadata: {name: small}
+spec: {teeth: 12}

@@ -1,0 +1,171 @@
+//! Reads: discovery, gets, lists, watches, reviews and metrics.
+
+mod access;
+mod availability;
+mod discovery;
+mod lists;
+mod objects;
+mod watches;
+
+use std::sync::Arc;
+
+use prova::kernel::SimTime;
+use prova::lab::{Options, Run};
+use prova::scenario::source::Texts;
+use prova::scenario::{Overrides, load};
+use prova_protocol::message::{Request, Response};
+use prova_rest::{Env, Handled, Stream, handle};
+use serde_json::Value;
+
+const CORE: &str = "/api/v1/namespaces/default";
+const GEARS: &str = "/apis/example.com/v1/namespaces/default/gears";
+const TABLE: &str = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
+
+/// A run with the objects of `objects.yaml` and `gear.yaml`.
+#[derive(Clone)]
+struct Cluster {
+    run: Run,
+    time_offset: i64,
+}
+
+impl Cluster {
+    /// A cluster with these fields and these steps, at 50 s.
+    fn with(cluster: &str, steps: &str) -> Cluster {
+        let scenario = format!(
+            r#"(title: "reads", until: "5m", cluster: ({cluster}), apply: ["objects.yaml"],
+                steps: [(at: "10s", do: apply("gear.yaml")), {steps}])"#
+        );
+        let texts = Texts::new()
+            .with("reads.ron", scenario)
+            .with("objects.yaml", include_str!("objects.yaml"))
+            .with("gear.yaml", include_str!("gear.yaml"))
+            .with("relabel.yaml", include_str!("relabel.yaml"));
+        let loaded = load(&["reads.ron"], &Overrides::default(), &texts);
+        let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
+        let run = Run::new(Arc::new(plan), Options::default()).expect("a cluster");
+        let mut cluster = Cluster { run, time_offset: 0 };
+        cluster.play_until(50);
+        cluster
+    }
+
+    fn new() -> Cluster {
+        Cluster::with("", "")
+    }
+
+    fn play_until(&mut self, seconds: u64) {
+        self.run.play_until(SimTime::from_secs(seconds));
+    }
+
+    fn env(&self) -> Env<'_> {
+        Env { sim: self.run.sim(), plan: self.run.plan(), time_offset: self.time_offset }
+    }
+
+    fn handle(&self, target: &str) -> Handled {
+        handle(self.env(), &Request::new("GET", target))
+    }
+
+    fn send(&self, request: &Request) -> Response {
+        let handled = handle(self.env(), request);
+        let Handled::Response(response) = handled else { panic!("{request:?}: {handled:?}") };
+        response
+    }
+
+    fn response(&self, target: &str) -> Response {
+        self.send(&Request::new("GET", target))
+    }
+
+    /// The body of a successful GET.
+    fn get_as(&self, target: &str, accept: &str) -> Value {
+        let response = self.send(&accepting(target, accept));
+        assert_eq!(response.status, 200, "{target}: {}", String::from_utf8_lossy(&response.body));
+        body(&response)
+    }
+
+    fn get(&self, target: &str) -> Value {
+        self.get_as(target, "application/json")
+    }
+
+    fn watch_as(&self, target: &str, accept: &str) -> Stream {
+        let handled = handle(self.env(), &accepting(target, accept));
+        let Handled::Stream(_, stream) = handled else { panic!("{target}: {handled:?}") };
+        stream
+    }
+
+    fn watch(&self, target: &str) -> Stream {
+        self.watch_as(target, "application/json")
+    }
+
+    /// The events that are ready, and whether the watch ends with them.
+    fn events(&self, stream: &mut Stream) -> (Vec<Value>, bool) {
+        let mut events = Vec::new();
+        loop {
+            let chunk = stream.poll(self.env());
+            let lines = serde_json::Deserializer::from_slice(&chunk.bytes).into_iter::<Value>();
+            events.extend(lines.map(|event| event.expect("a JSON event")));
+            if chunk.is_last || chunk.bytes.is_empty() {
+                return (events, chunk.is_last);
+            }
+        }
+    }
+}
+
+fn accepting(target: &str, accept: &str) -> Request {
+    Request { accept: accept.to_owned(), ..Request::new("GET", target) }
+}
+
+fn body(response: &Response) -> Value {
+    serde_json::from_slice(&response.body).expect("a JSON body")
+}
+
+fn items(list: &Value) -> &[Value] {
+    list.as_array().unwrap_or_else(|| panic!("not a list: {list}"))
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_else(|| panic!("not a string: {value}"))
+}
+
+/// The string at a JSON pointer in each item of a list.
+fn texts<'a>(list: &'a Value, pointer: &str) -> Vec<&'a str> {
+    items(list).iter().map(|item| text(item.pointer(pointer).unwrap_or(item))).collect()
+}
+
+fn names(list: &Value) -> Vec<&str> {
+    texts(&list["items"], "/metadata/name")
+}
+
+#[test]
+fn refusals_read_as_the_api_server_words_them() {
+    crate::dialogue::hold("rest", Cluster::new, |cluster, line| {
+        let (method, target) = line.split_once(' ').expect("a method and a target");
+        let response = cluster.send(&Request::new(method, target));
+        let Ok(status) = serde_json::from_slice::<Value>(&response.body) else {
+            return format!(
+                "{} {}\n",
+                response.status,
+                String::from_utf8_lossy(&response.body).trim()
+            );
+        };
+        let details = status.get("details").map(|own| format!("\n{own}")).unwrap_or_default();
+        format!(
+            "{} {}: {}{details}\n",
+            response.status,
+            text(&status["reason"]),
+            text(&status["message"])
+        )
+    });
+}
+
+#[test]
+fn reads_leave_the_run_as_it_is() {
+    let (mut read, mut unread) = (Cluster::new(), Cluster::new());
+    let mut watch = read.watch("/api/v1/pods?watch=true");
+    for second in 51..70 {
+        read.get_as("/api/v1/pods", TABLE);
+        read.get("/apis/metrics.k8s.io/v1beta1/nodes");
+        read.events(&mut watch);
+        read.play_until(second);
+    }
+    unread.play_until(69);
+    assert_eq!(read.run.sim().digest(), unread.run.sim().digest());
+}

@@ -1,0 +1,101 @@
+//! Watches: events, bookmarks, Tables and the ways in which a watch ends.
+
+use serde_json::Value;
+
+use super::{CORE, Cluster, GEARS, TABLE, text};
+
+const RELABEL: &str =
+    r#"(at: "55s", do: apply("relabel.yaml")), (at: "60s", do: delete("configmap/two"))"#;
+
+fn summary(events: &[Value]) -> Vec<String> {
+    let name =
+        |event: &Value| event["object"]["metadata"]["name"].as_str().unwrap_or("-").to_owned();
+    events.iter().map(|event| format!("{} {}", text(&event["type"]), name(event))).collect()
+}
+
+fn version(object: &Value) -> u64 {
+    text(&object["metadata"]["resourceVersion"]).parse().expect("a number")
+}
+
+#[test]
+fn objects_that_enter_and_leave_a_selector_are_added_and_deleted() {
+    let mut cluster = Cluster::with("", RELABEL);
+    let mut watch = cluster.watch(&format!("{CORE}/configmaps?watch=1&labelSelector=tier=a"));
+    assert_eq!(summary(&cluster.events(&mut watch).0), ["ADDED one"]);
+    assert_eq!(cluster.events(&mut watch), (Vec::new(), false));
+    cluster.play_until(65);
+    let (events, is_over) = cluster.events(&mut watch);
+    assert_eq!(summary(&events), ["DELETED one", "ADDED two", "DELETED two"]);
+    assert!(
+        !is_over
+            && events.is_sorted_by(|one, next| version(&one["object"]) < version(&next["object"]))
+    );
+}
+
+#[test]
+fn a_watch_from_the_version_of_a_list_misses_and_repeats_nothing() {
+    let mut cluster = Cluster::with("", RELABEL);
+    let list = format!("{CORE}/configmaps?labelSelector=set");
+    let from = version(&cluster.get(&list));
+    cluster.play_until(65);
+    let mut watch = cluster.watch(&format!("{list}&watch=true&resourceVersion={from}"));
+    assert_eq!(
+        summary(&cluster.events(&mut watch).0),
+        ["MODIFIED one", "MODIFIED two", "DELETED two"]
+    );
+}
+
+#[test]
+fn bookmarks_end_the_initial_events_and_then_report_progress() {
+    let mut cluster = Cluster::new();
+    let options =
+        "sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
+    let mut watch = cluster.watch(&format!("{GEARS}?watch=true&{options}"));
+    let (initial, _) = cluster.events(&mut watch);
+    assert_eq!(summary(&initial), ["ADDED small", "BOOKMARK -"]);
+    assert_eq!(
+        initial[1]["object"]["metadata"]["annotations"]["k8s.io/initial-events-end"],
+        "true"
+    );
+    cluster.play_until(115);
+    let (later, _) = cluster.events(&mut watch);
+    assert_eq!(summary(&later), ["BOOKMARK -"]);
+    assert_eq!(version(&later[0]["object"]), version(&cluster.get(GEARS)));
+}
+
+#[test]
+fn only_the_first_table_of_a_watch_defines_columns() {
+    let cluster = Cluster::new();
+    let mut watch = cluster.watch_as(&format!("{CORE}/pods?watch=true"), TABLE);
+    let (events, _) = cluster.events(&mut watch);
+    let has_columns = events.iter().map(|event| event["object"]["columnDefinitions"].is_array());
+    assert_eq!(has_columns.collect::<Vec<_>>(), [true, false, false]);
+    assert!(events.iter().all(|event| event["object"]["rows"][0]["cells"][2] == "Running"));
+}
+
+#[test]
+fn a_compacted_or_future_revision_ends_a_watch_with_410() {
+    let mut cluster = Cluster::with("", r#"(at: "70s", do: etcdctl("compact $rev"))"#);
+    let past = cluster.clone();
+    let target = format!("{CORE}/pods?watch=true&resourceVersion={}", version(&cluster.get(GEARS)));
+    cluster.play_until(75);
+    let mut ahead = cluster.watch(&format!("{CORE}/pods?watch=true"));
+    let expiry: Value = serde_json::from_slice(&ahead.expire()).expect("an event");
+    assert_eq!(expiry["object"]["code"], 410);
+    for (events, is_over) in [cluster.events(&mut cluster.watch(&target)), past.events(&mut ahead)]
+    {
+        assert!(is_over);
+        assert_eq!(summary(&events), ["ERROR -"]);
+        assert_eq!(events[0]["object"]["code"], 410);
+    }
+}
+
+#[test]
+fn a_watch_ends_with_the_definition_of_its_kind() {
+    let mut cluster = Cluster::with("", r#"(at: "55s", do: delete("crd/gears.example.com"))"#);
+    let mut watch = cluster.watch(&format!("{GEARS}?watch=true"));
+    assert!(!cluster.events(&mut watch).1);
+    cluster.play_until(80);
+    assert!(cluster.events(&mut watch).1);
+    assert_eq!(cluster.response(GEARS).status, 404);
+}
