@@ -1,0 +1,289 @@
+//! Parses words into a verb, its flags and its operands, with the errors of kubectl's parser.
+
+use crate::error::{Error, Result, fail, not_built_in};
+use crate::text::{parse_duration, quote};
+use crate::verbs::{self, Verb};
+
+/// The flags of every verb, in the notation of [`Flag`].
+pub(crate) const GLOBAL: &str = "n/namespace= as= as-group= context= token= h/help !as-uid= \
+    !cache-dir= !certificate-authority= !client-certificate= !client-key= !cluster= \
+    !disable-compression !insecure-skip-tls-verify !kubeconfig= !kuberc= !log-flush-frequency= \
+    !match-server-version !password= !profile= !profile-output= !request-timeout= !s/server= \
+    !tls-server-name= !user= !username= !v/v= !vmodule= !warnings-as-errors";
+
+/// A flag, written as `[!][x/]name[=TYPE]`.
+///
+/// `!` marks a flag of kubectl that is not built in, and `x/` is the shorthand. Without `=` the flag
+/// is a boolean. TYPE is empty for text, `int`, `duration`, or `?VALUE` for a flag that means VALUE
+/// when it stands alone.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Flag {
+    pub(crate) name: &'static str,
+    pub(crate) short: Option<char>,
+    pub(crate) value_type: Option<&'static str>,
+    pub(crate) is_built_in: bool,
+}
+
+impl Flag {
+    /// The flags of one list.
+    pub(crate) fn all(notation: &'static str) -> impl Iterator<Item = Flag> {
+        notation.split_whitespace().map(|word| {
+            let rest = word.trim_start_matches('!');
+            let (short, rest) = rest.split_once('/').unwrap_or(("", rest));
+            let (name, value_type) =
+                rest.split_once('=').map_or((rest, None), |(n, t)| (n, Some(t)));
+            let is_built_in = !word.starts_with('!');
+            Flag { name, short: short.chars().next(), value_type, is_built_in }
+        })
+    }
+
+    /// The flags that a verb accepts.
+    pub(crate) fn of(verb: Option<&Verb>) -> Vec<Flag> {
+        let own = verb.map_or(&[][..], |verb| verb.flags);
+        own.iter().copied().chain([GLOBAL]).flat_map(Flag::all).collect()
+    }
+
+    /// The value of the flag when it stands alone; `None` when it takes the next word.
+    pub(crate) fn implied(self) -> Option<&'static str> {
+        self.value_type.map_or(Some("true"), |value_type| value_type.strip_prefix('?'))
+    }
+
+    fn check(self, value: &str) -> std::result::Result<(), String> {
+        let syntax =
+            |function| format!("strconv.{function}: parsing {}: invalid syntax", quote(value));
+        let problem = match self.value_type {
+            None if parse_bool(value).is_none() => Some(syntax("ParseBool")),
+            Some("int") if value.parse::<i64>().is_err() => Some(syntax("ParseInt")),
+            Some("duration") => parse_duration(value).err(),
+            _ => None,
+        };
+        problem.map_or(Ok(()), |problem| {
+            let short = self.short.map(|short| format!("-{short}, ")).unwrap_or_default();
+            let (value, name) = (quote(value), self.name);
+            Err(format!("invalid argument {value} for \"{short}--{name}\" flag: {problem}"))
+        })
+    }
+}
+
+fn parse_bool(text: &str) -> Option<bool> {
+    match text {
+        "1" | "t" | "T" | "true" | "TRUE" | "True" => Some(true),
+        "0" | "f" | "F" | "false" | "FALSE" | "False" => Some(false),
+        _ => None,
+    }
+}
+
+/// A parsed command line.
+#[derive(Debug)]
+pub(crate) struct Arguments {
+    /// The verb's words, such as `rollout status`, or those of a group, such as `rollout`.
+    pub(crate) path: String,
+    /// `None` for a group of verbs.
+    pub(crate) verb: Option<&'static Verb>,
+    /// The words that are not flags, including those after `--`.
+    pub(crate) operands: Vec<String>,
+    /// How many operands stand before `--`.
+    pub(crate) dash: Option<usize>,
+    flags: Vec<(Flag, String)>,
+}
+
+/// Takes the words of the verb out of a command line. Flags may stand before and between them.
+pub(crate) fn find_verb(words: &[String]) -> (String, Vec<&str>) {
+    let (mut path, mut rest) = (String::new(), Vec::new());
+    let mut words = words.iter().map(String::as_str);
+    while let Some(word) = words.next() {
+        if word.starts_with('-') && word != "--" {
+            rest.push(word);
+            let name = word.trim_start_matches('-');
+            let is_named =
+                |flag: &&Flag| flag.name == name || flag.short.into_iter().eq(name.chars());
+            let flags = Flag::of(verbs::find(&path));
+            let stands_alone =
+                flags.iter().find(is_named).and_then(|flag| flag.implied()).is_some();
+            if !stands_alone && !word.contains('=') && (word.starts_with("--") || word.len() == 2) {
+                rest.extend(words.next());
+            }
+        } else if let Some(longer) = verbs::extend(&path, word) {
+            path = longer;
+        } else {
+            rest.push(word);
+            break;
+        }
+    }
+    rest.extend(words);
+    (path, rest)
+}
+
+impl Arguments {
+    pub(crate) fn parse(words: &[String]) -> std::result::Result<Arguments, String> {
+        let is_help = words.first().is_some_and(|word| word == "help");
+        let (path, mut rest) = find_verb(&words[usize::from(is_help)..]);
+        if is_help {
+            rest.insert(0, "--help");
+        }
+        let verb = verbs::find(&path);
+        let mut args =
+            Arguments { path, verb, operands: Vec::new(), dash: None, flags: Vec::new() };
+        let parsed = args.read(&rest);
+        let unknown = args.operands.first().filter(|word| match verb {
+            None => true,
+            Some(_) => verbs::is_absent(&format!("{} {word}", args.path)),
+        });
+        if let Some(word) = unknown {
+            return Err(crate::help::unknown_verb(&args.path, word));
+        }
+        let command = args.command();
+        parsed.map_err(|problem| format!("error: {problem}\nSee '{command} --help' for usage."))?;
+        match args.flags.iter().find(|(flag, _)| !flag.is_built_in) {
+            Some((flag, _)) => {
+                Err(format!("error: {}", not_built_in(&format!("{command} --{}", flag.name))))
+            }
+            None => Ok(args),
+        }
+    }
+
+    fn read(&mut self, words: &[&str]) -> std::result::Result<(), String> {
+        let known = Flag::of(self.verb);
+        let mut words = words.iter().copied();
+        while let Some(word) = words.next() {
+            if self.dash.is_some() || word == "-" || !word.starts_with('-') {
+                self.operands.push(word.to_owned());
+            } else if word == "--" {
+                self.dash = Some(self.operands.len());
+            } else if let Some(long) = word.strip_prefix("--") {
+                let (name, value) =
+                    long.split_once('=').map_or((long, None), |(n, v)| (n, Some(v)));
+                let flag = known.iter().find(|flag| flag.name == name);
+                let flag = *flag.ok_or_else(|| format!("unknown flag: --{name}"))?;
+                let value = value.or(flag.implied()).or_else(|| words.next());
+                self.add(flag, value.ok_or_else(|| format!("flag needs an argument: {word}"))?)?;
+            } else {
+                let mut rest = &word[1..];
+                while let Some(short) = rest.chars().next() {
+                    let place = format!("'{short}' in -{rest}");
+                    let flag = known.iter().find(|flag| flag.short == Some(short));
+                    let flag = *flag.ok_or_else(|| format!("unknown shorthand flag: {place}"))?;
+                    rest = &rest[short.len_utf8()..];
+                    let value = match flag.implied() {
+                        _ if rest.starts_with('=') => Some(&std::mem::take(&mut rest)[1..]),
+                        None if rest.is_empty() => words.next(),
+                        None => Some(std::mem::take(&mut rest)),
+                        implied => implied,
+                    };
+                    self.add(flag, value.ok_or(format!("flag needs an argument: {place}"))?)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, flag: Flag, value: &str) -> std::result::Result<(), String> {
+        flag.check(value)?;
+        self.flags.push((flag, value.to_owned()));
+        Ok(())
+    }
+
+    /// `kubectl` with the words of the verb.
+    pub(crate) fn command(&self) -> String {
+        format!("kubectl {}", self.path).trim_end().to_owned()
+    }
+
+    /// Every value of a flag that may be repeated.
+    pub(crate) fn every(&self, name: &str) -> Vec<&str> {
+        let given = self.flags.iter().filter(|(flag, _)| flag.name == name);
+        given.map(|(_, value)| value.as_str()).collect()
+    }
+
+    /// Every value of a flag that may be repeated or hold a comma-separated list.
+    pub(crate) fn list(&self, name: &str) -> Vec<&str> {
+        self.every(name).iter().flat_map(|value| value.split_terminator(',')).collect()
+    }
+
+    pub(crate) fn get(&self, name: &str) -> Option<&str> {
+        self.every(name).pop()
+    }
+
+    pub(crate) fn text(&self, name: &str) -> &str {
+        self.get(name).unwrap_or_default()
+    }
+
+    pub(crate) fn boolean(&self, name: &str) -> Option<bool> {
+        self.get(name).and_then(parse_bool)
+    }
+
+    pub(crate) fn is_on(&self, name: &str) -> bool {
+        self.boolean(name) == Some(true)
+    }
+
+    /// Whether a flag that is on by default was turned off.
+    pub(crate) fn is_off(&self, name: &str) -> bool {
+        self.boolean(name) == Some(false)
+    }
+
+    pub(crate) fn int(&self, name: &str) -> Option<i64> {
+        self.get(name)?.parse().ok()
+    }
+
+    pub(crate) fn duration_nanos(&self, name: &str) -> Option<i64> {
+        parse_duration(self.get(name)?).ok()
+    }
+
+    pub(crate) fn namespace(&self) -> &str {
+        crate::text::or(self.text("namespace"), "default")
+    }
+
+    /// The namespace to list in; empty with `--all-namespaces`.
+    pub(crate) fn scope(&self) -> &str {
+        if self.is_on("all-namespaces") { "" } else { self.namespace() }
+    }
+
+    /// The operands before and after `--`.
+    pub(crate) fn around_dash(&self) -> (&[String], &[String]) {
+        self.operands.split_at(self.dash.unwrap_or(self.operands.len()))
+    }
+
+    /// Fails with a message and a pointer to the verb's help.
+    pub(crate) fn usage<T>(&self, message: impl AsRef<str>) -> Result<T> {
+        let (message, command) = (message.as_ref(), self.command());
+        fail(format!("{message}\nSee '{command} -h' for help and examples"))
+    }
+
+    /// Fails as kubectl does without one of the flags that the verb requires.
+    pub(crate) fn require(&self, names: &[&str]) -> Result {
+        let missing = names.iter().filter(|name| self.get(name).is_none());
+        match crate::text::join(missing.map(|name| quote(name)), ", ") {
+            list if list.is_empty() => Ok(()),
+            list => fail(format!("required flag(s) {list} not set")),
+        }
+    }
+
+    pub(crate) fn dry_run(&self) -> Result<DryRun> {
+        match self.get("dry-run") {
+            None | Some("none" | "false") => Ok(DryRun::None),
+            Some("client" | "unchanged" | "true") => Ok(DryRun::Client),
+            Some("server") => Ok(DryRun::Server),
+            Some(other) => Err(Error::Message(format!(
+                "Invalid dry-run value ({other}). Must be \"none\", \"server\", or \"client\"."
+            ))),
+        }
+    }
+}
+
+/// The value of `--dry-run`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum DryRun {
+    None,
+    Client,
+    Server,
+}
+
+impl DryRun {
+    /// What follows the report of a change.
+    pub(crate) fn suffix(self) -> &'static str {
+        match self {
+            DryRun::None => "",
+            DryRun::Client => " (dry run)",
+            DryRun::Server => " (server dry run)",
+        }
+    }
+}

@@ -1,0 +1,180 @@
+//! Requests to the API server.
+
+use prova_protocol::message::{Caller, Credential, JSON, Request, Response};
+use serde_json::{Value, json};
+
+use crate::arguments::DryRun;
+use crate::context::{Context, unexpected_answer};
+use crate::error::{Error, Result, fail};
+use crate::invocation::{Answer, Need};
+use crate::json::Json;
+use crate::text::{quote, url_encode};
+
+pub(crate) const MERGE_PATCH: &str = "application/merge-patch+json";
+pub(crate) const STRATEGIC_PATCH: &str = "application/strategic-merge-patch+json";
+pub(crate) const JSON_PATCH: &str = "application/json-patch+json";
+
+/// The release of kubectl whose behaviour is reproduced.
+pub(crate) const VERSION: &str = "v1.34.3";
+
+/// How often client-go follows `Retry-After`.
+const RETRIES_MAX: u32 = 10;
+
+/// Appends the parameters that are not empty.
+pub(crate) fn with_query(target: &str, parameters: &[(&str, &str)]) -> String {
+    let mut target = target.to_owned();
+    for (name, value) in parameters.iter().filter(|(_, value)| !value.is_empty()) {
+        let separator = if target.contains('?') { '&' } else { '?' };
+        target += &format!("{separator}{name}={}", url_encode(value));
+    }
+    target
+}
+
+pub(crate) fn decode(body: &[u8]) -> Result<Value> {
+    serde_json::from_slice(body)
+        .or_else(|error| fail(format!("cannot decode the response: {error}")))
+}
+
+/// The items of a list, each with the `apiVersion` and `kind` that the server leaves out.
+pub(crate) fn items_of(mut list: Value) -> Vec<Value> {
+    let kind = list.text("kind").strip_suffix("List").unwrap_or_default().to_owned();
+    let api_version = list.text("apiVersion").to_owned();
+    let mut items: Vec<Value> = list.list_mut("items").iter_mut().map(Value::take).collect();
+    for item in items.iter_mut().filter(|item| !item.has("kind") && !kind.is_empty()) {
+        item.set("apiVersion", api_version.as_str());
+        item.set("kind", kind.as_str());
+    }
+    items
+}
+
+fn failure(response: &Response) -> Error {
+    let status = decode(&response.body).ok().filter(|body| body["kind"] == "Status");
+    Error::Status(status.unwrap_or_else(|| {
+        let body = String::from_utf8_lossy(&response.body);
+        let (reason, message) = match response.status {
+            400 => ("BadRequest", "the server rejected our request for an unknown reason".into()),
+            401 => (
+                "Unauthorized",
+                "the server has asked for the client to provide credentials".into(),
+            ),
+            403 => ("Forbidden", body.trim().to_owned()),
+            404 => ("NotFound", "the server could not find the requested resource".into()),
+            503 => (
+                "ServiceUnavailable",
+                "the server is currently unable to handle the request".into(),
+            ),
+            _ => {
+                let body = quote(body.trim());
+                let what = "has prevented the request from succeeding";
+                ("InternalError", format!("an error on the server ({body}) {what}"))
+            }
+        };
+        json!({"code": response.status, "reason": reason, "message": message})
+    }))
+}
+
+impl Context<'_> {
+    fn caller(&self) -> Caller {
+        let credential = match (self.args.text("token"), self.args.text("context")) {
+            ("", "") => Credential::CurrentContext,
+            ("", context) => Credential::Context(context.to_owned()),
+            (token, _) => Credential::Token(crate::text::join(token.split('.').take(2), ".")),
+        };
+        let groups = self.args.every("as-group").into_iter().map(str::to_owned);
+        let impersonate_user = self.args.text("as").to_owned();
+        Caller { credential, impersonate_user, impersonate_groups: groups.collect() }
+    }
+
+    /// Sends a request once, as `Need::Send` or `Need::Open`. A failure is an error.
+    fn attempt(&mut self, request: &Request, need: fn(Request) -> Need) -> Result<Response> {
+        let (caller, user_agent) = (self.caller(), format!("kubectl/{VERSION} (prova)"));
+        let answer = self.ask(|| need(Request { caller, user_agent, ..request.clone() }))?;
+        if *answer == Answer::Refused {
+            let text = "The connection to the server 127.0.0.1:6443 was refused - did you specify \
+                the right host or port?";
+            return Err(Error::Exit(text.to_owned(), 1));
+        }
+        let Answer::Response(response) = &*answer else { return Err(unexpected_answer()) };
+        response.warnings.iter().for_each(|warning| self.warn(warning));
+        Ok(response.clone())
+    }
+
+    /// Sends a request, as `Need::Send` or `Need::Open`, and again while the server asks for it.
+    pub(crate) fn exchange(
+        &mut self,
+        request: &Request,
+        need: fn(Request) -> Need,
+    ) -> Result<Response> {
+        let mut retries = 0;
+        loop {
+            let response = self.attempt(request, need)?;
+            match (response.status, response.retry_after) {
+                (200..300, _) => return Ok(response),
+                (429 | 500.., Some(seconds)) if retries < RETRIES_MAX => {
+                    self.sleep(u64::from(seconds) * 1000)?;
+                }
+                _ => return Err(failure(&response)),
+            }
+            retries += 1;
+        }
+    }
+
+    pub(crate) fn send(&mut self, request: Request) -> Result<Value> {
+        decode(&self.exchange(&request, Need::Send)?.body)
+    }
+
+    pub(crate) fn get(&mut self, target: &str) -> Result<Value> {
+        self.send(Request::new("GET", target))
+    }
+
+    /// The objects of a collection that match a label selector and a field selector.
+    pub(crate) fn list(&mut self, path: &str, labels: &str, fields: &str) -> Result<Vec<Value>> {
+        let target = with_query(path, &[("fieldSelector", fields), ("labelSelector", labels)]);
+        Ok(items_of(self.get(&target)?))
+    }
+
+    /// The query of a write, from `--dry-run`, `--field-manager` and `--validate`.
+    fn write_target(&self, target: &str, manager: &str) -> Result<String> {
+        let flags = crate::arguments::Flag::of(self.args.verb);
+        let validation = match self.args.get("validate") {
+            None if !flags.iter().any(|flag| flag.name == "validate") => "",
+            None | Some("strict" | "true") => "Strict",
+            Some("warn") => "Warn",
+            Some("ignore" | "false") => "Ignore",
+            Some(other) => {
+                return fail(format!(
+                    "invalid - validate option {}; must be one of: strict (or true), warn, ignore \
+                     (or false)",
+                    quote(other)
+                ));
+            }
+        };
+        let dry_run = if self.args.dry_run()? == DryRun::Server { "All" } else { "" };
+        let manager = self.args.get("field-manager").unwrap_or(manager);
+        let query =
+            [("dryRun", dry_run), ("fieldManager", manager), ("fieldValidation", validation)];
+        Ok(with_query(target, &query))
+    }
+
+    /// A POST or a PUT. `manager` is the verb's default field manager.
+    pub(crate) fn write(
+        &mut self,
+        method: &str,
+        target: &str,
+        manager: &str,
+        body: &Value,
+    ) -> Result<Value> {
+        self.send(Request::new(method, self.write_target(target, manager)?).with_body(JSON, body))
+    }
+
+    pub(crate) fn patch(
+        &mut self,
+        target: &str,
+        manager: &str,
+        patch_type: &str,
+        patch: &Value,
+    ) -> Result<Value> {
+        let target = self.write_target(target, manager)?;
+        self.send(Request::new("PATCH", target).with_body(patch_type, patch))
+    }
+}

@@ -1,0 +1,171 @@
+//! The server's resource types, and the spellings that name them.
+
+use std::sync::Arc;
+
+use prova_protocol::message::Request;
+use serde_json::Value;
+
+use crate::context::Context;
+use crate::error::{Result, fail};
+use crate::json::Json;
+use crate::text::{quote, url_encode};
+
+const AGGREGATED: &str =
+    "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json";
+
+/// One version of a resource type.
+#[derive(Debug, Default)]
+pub(crate) struct Resource {
+    pub(crate) group: String,
+    pub(crate) version: String,
+    pub(crate) kind: String,
+    pub(crate) plural: String,
+    pub(crate) singular: String,
+    pub(crate) is_namespaced: bool,
+    pub(crate) short_names: Vec<String>,
+    pub(crate) categories: Vec<String>,
+    pub(crate) verbs: Vec<String>,
+}
+
+/// The path of a collection, or of an object when `name` is not empty.
+pub(crate) fn path(api_version: &str, plural: &str, namespace: &str, name: &str) -> String {
+    let root = if api_version.contains('/') { "apis" } else { "api" };
+    let mut path = format!("/{root}/{api_version}");
+    if !namespace.is_empty() {
+        path += &format!("/namespaces/{}", url_encode(namespace));
+    }
+    path += &format!("/{plural}");
+    if !name.is_empty() {
+        path += &format!("/{}", url_encode(name));
+    }
+    path
+}
+
+/// `name.group`, or `name` in the core group.
+pub(crate) fn qualified(name: &str, group: &str) -> String {
+    if group.is_empty() { name.to_owned() } else { format!("{name}.{group}") }
+}
+
+impl Resource {
+    pub(crate) fn api_version(&self) -> String {
+        format!("{}/{}", self.group, self.version).trim_start_matches('/').to_owned()
+    }
+
+    pub(crate) fn path(&self, namespace: &str, name: &str) -> String {
+        let namespace = if self.is_namespaced { namespace } else { "" };
+        path(&self.api_version(), &self.plural, namespace, name)
+    }
+
+    /// As in `deployment.apps`.
+    pub(crate) fn qualified_kind(&self) -> String {
+        qualified(&self.kind.to_lowercase(), &self.group)
+    }
+
+    /// As in `apps/v1, Resource=deployments`.
+    pub(crate) fn long_name(&self) -> String {
+        format!("{}/{}, Resource={}", self.group, self.version, self.plural)
+    }
+
+    /// As in `apps/v1, Kind=Deployment`.
+    pub(crate) fn long_kind(&self) -> String {
+        format!("{}/{}, Kind={}", self.group, self.version, self.kind)
+    }
+}
+
+/// All resource types, in the server's order of preference.
+#[derive(Debug, Default)]
+pub(crate) struct Discovery {
+    pub(crate) resources: Vec<Arc<Resource>>,
+    pub(crate) api_versions: Vec<String>,
+}
+
+impl Discovery {
+    fn add(&mut self, list: &Value) {
+        for group in list.list("items") {
+            for version in group.list("versions") {
+                let api_version = format!("{}/{}", group.name(), version.text("version"));
+                self.api_versions.push(api_version.trim_start_matches('/').to_owned());
+                let resources = version.list("resources").iter();
+                for entry in resources.filter(|entry| !entry.text("responseKind.kind").is_empty()) {
+                    let texts = |key| entry.texts(key).into_iter().map(str::to_owned).collect();
+                    self.resources.push(Arc::new(Resource {
+                        group: group.name().to_owned(),
+                        version: version.text("version").to_owned(),
+                        kind: entry.text("responseKind.kind").to_owned(),
+                        plural: entry.text("resource").to_owned(),
+                        singular: entry.text("singularResource").to_owned(),
+                        is_namespaced: entry.text("scope") == "Namespaced",
+                        short_names: texts("shortNames"),
+                        categories: texts("categories"),
+                        verbs: texts("verbs"),
+                    }));
+                }
+            }
+        }
+    }
+
+    /// Every resource type once, in its preferred version.
+    pub(crate) fn preferred(&self) -> Vec<&Arc<Resource>> {
+        let mut seen = std::collections::BTreeSet::new();
+        self.resources.iter().filter(|r| seen.insert((&r.group, &r.plural))).collect()
+    }
+
+    /// Resolves `NAME`, `NAME.GROUP` or `NAME.VERSION.GROUP`. NAME is a plural, a singular, a kind or
+    /// a short name, and GROUP may be cut short.
+    pub(crate) fn find(&self, spelling: &str) -> Result<Arc<Resource>> {
+        let lower = spelling.to_lowercase();
+        let (name, rest) = lower.split_once('.').unwrap_or((&lower, ""));
+        let is_full = |r: &Resource| {
+            [&r.plural, &r.singular, &r.kind.to_lowercase()].contains(&&name.to_owned())
+        };
+        let full = self.resources.iter().filter(|r| is_full(r));
+        let short = self.resources.iter().filter(|r| r.short_names.iter().any(|s| s == name));
+        let named: Vec<_> = full.chain(short).collect();
+        let exact = |r: &Resource| rest.split_once('.') == Some((&r.version, &r.group));
+        let found = (named.iter().find(|r| exact(r)))
+            .or_else(|| named.iter().find(|r| r.group == rest))
+            .or_else(|| named.iter().find(|r| r.group.starts_with(rest)));
+        match found {
+            Some(resource) => Ok(Arc::clone(resource)),
+            None => {
+                let name = spelling.split('.').next().unwrap_or_default();
+                fail(format!("the server doesn't have a resource type {}", quote(name)))
+            }
+        }
+    }
+
+    pub(crate) fn of_kind(&self, api_version: &str, kind: &str) -> Option<Arc<Resource>> {
+        self.resources.iter().find(|r| r.kind == kind && r.api_version() == api_version).cloned()
+    }
+
+    /// Resolves a comma-separated list of resource types and categories, such as `all,ing`.
+    pub(crate) fn find_all(&self, spellings: &str) -> Result<Vec<Arc<Resource>>> {
+        let mut found: Vec<Arc<Resource>> = Vec::new();
+        for spelling in spellings.split(',') {
+            let mut members: Vec<_> = self.preferred().into_iter().cloned().collect();
+            members.retain(|resource| resource.categories.iter().any(|c| c == spelling));
+            if members.is_empty() {
+                members.push(self.find(spelling)?);
+            }
+            members.retain(|new| !found.iter().any(|old| Arc::ptr_eq(old, new)));
+            found.extend(members);
+        }
+        Ok(found)
+    }
+}
+
+impl Context<'_> {
+    /// The server's resource types, requested once for each invocation.
+    pub(crate) fn discovery(&mut self) -> Result<Arc<Discovery>> {
+        if let Some(discovery) = &self.memory.discovery {
+            return Ok(discovery.clone());
+        }
+        let lists = self.unlogged(|cx| {
+            let request = |path| Request { accept: AGGREGATED.into(), ..Request::new("GET", path) };
+            Ok([cx.send(request("/api"))?, cx.send(request("/apis"))?])
+        })?;
+        let mut discovery = Discovery::default();
+        lists.iter().for_each(|list| discovery.add(list));
+        Ok(self.memory.discovery.insert(Arc::new(discovery)).clone())
+    }
+}

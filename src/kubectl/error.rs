@@ -1,0 +1,174 @@
+//! Failures, and how kubectl words them.
+//!
+//! Source: kubernetes/kubectl:pkg/cmd/util/helpers.go `checkErr`.
+
+use std::fmt;
+
+use serde_json::Value;
+
+use crate::invocation::Need;
+use crate::json::Json;
+use crate::text::quote;
+
+pub(crate) type Result<T = ()> = std::result::Result<T, Error>;
+
+/// Why a verb does not go on.
+#[derive(Clone, Debug)]
+pub(crate) enum Error {
+    /// Not a failure: the verb waits for an answer. See [`Catch`].
+    Suspended(Box<Need>),
+    /// A `Status` from the server.
+    Status(Value),
+    Message(String),
+    /// A text that is printed as it is, and an exit code.
+    Exit(String, i32),
+    Many(Vec<Error>),
+}
+
+/// Separates failures, which a verb may handle, from a suspension, which it must pass on.
+pub(crate) trait Catch<T> {
+    fn caught(self) -> Result<Result<T>>;
+    /// Rewords a failure.
+    fn or_say(self, reword: impl FnOnce(Error) -> String) -> Result<T>;
+    /// `None` for a 404.
+    fn if_found(self) -> Result<Option<T>>;
+}
+
+impl<T> Catch<T> for Result<T> {
+    fn caught(self) -> Result<Result<T>> {
+        match self {
+            Err(Error::Suspended(need)) => Err(Error::Suspended(need)),
+            other => Ok(other),
+        }
+    }
+
+    fn or_say(self, reword: impl FnOnce(Error) -> String) -> Result<T> {
+        self.caught()?.map_err(|error| Error::Message(reword(error)))
+    }
+
+    fn if_found(self) -> Result<Option<T>> {
+        match self {
+            Err(error) if error.code() == 404 => Ok(None),
+            other => other.map(Some),
+        }
+    }
+}
+
+pub(crate) fn fail<T>(message: impl Into<String>) -> Result<T> {
+    Err(Error::Message(message.into()))
+}
+
+/// The message for something that only the real kubectl has.
+pub(crate) fn not_built_in(what: &str) -> String {
+    format!("{what} is not built in; use kubectl with `prova serve`")
+}
+
+/// Succeeds when the list is empty.
+pub(crate) fn all_of(mut errors: Vec<Error>) -> Result {
+    match errors.len() {
+        0 => Ok(()),
+        1 => Err(errors.remove(0)),
+        _ => Err(Error::Many(errors)),
+    }
+}
+
+impl From<String> for Error {
+    fn from(message: String) -> Error {
+        Error::Message(message)
+    }
+}
+
+impl Error {
+    /// The HTTP status code, or 0.
+    pub(crate) fn code(&self) -> i64 {
+        if let Error::Status(status) = self { status.int("code") } else { 0 }
+    }
+
+    pub(crate) fn exit_code(&self) -> i32 {
+        if let Error::Exit(_, code) = self { *code } else { 1 }
+    }
+
+    /// Puts a text before the message. A `Status` keeps its reason.
+    pub(crate) fn prefixed(mut self, prefix: &str) -> Error {
+        match &mut self {
+            Error::Suspended(_) | Error::Exit(..) => {}
+            Error::Status(status) => {
+                status.set("message", format!("{prefix}{}", status.text("message")));
+            }
+            Error::Message(_) | Error::Many(_) => return format!("{prefix}{self}").into(),
+        }
+        self
+    }
+
+    /// Says what was being done with which file.
+    pub(crate) fn when(self, action: &str, source: &str) -> Error {
+        if source.is_empty() {
+            return self;
+        }
+        self.prefixed(&format!("error when {action} {}: ", quote(source)))
+    }
+
+    /// The text for standard error.
+    pub(crate) fn report(&self) -> String {
+        let text = match self {
+            Error::Status(status) if status.text("reason") == "Invalid" => invalid(status),
+            Error::Message(text) if !text.starts_with("error: ") => format!("error: {text}"),
+            Error::Suspended(_)
+            | Error::Status(_)
+            | Error::Message(_)
+            | Error::Exit(..)
+            | Error::Many(_) => self.line(),
+        };
+        if text.is_empty() || text.ends_with('\n') { text } else { text + "\n" }
+    }
+
+    /// The text as one of several errors.
+    fn line(&self) -> String {
+        match self {
+            Error::Status(status) => match status.text("reason") {
+                "Unauthorized" => format!("error: You must be logged in to the server ({self})"),
+                "" => format!("Error from server: {self}"),
+                reason => format!("Error from server ({reason}): {self}"),
+            },
+            Error::Many(errors) => errors.iter().map(Error::line).collect::<Vec<_>>().join("\n"),
+            Error::Suspended(_) | Error::Message(_) | Error::Exit(..) => self.to_string(),
+        }
+    }
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Error::Suspended(_) => Ok(()),
+            Error::Status(status) => f.write_str(status.text("message")),
+            Error::Message(text) | Error::Exit(text, _) => f.write_str(text),
+            Error::Many(errors) => match &distinct(errors.iter().map(Error::to_string))[..] {
+                [only] => f.write_str(only),
+                several => write!(f, "[{}]", several.join(", ")),
+            },
+        }
+    }
+}
+
+fn distinct(texts: impl Iterator<Item = String>) -> Vec<String> {
+    let mut seen = std::collections::BTreeSet::new();
+    texts.filter(|text| seen.insert(text.clone())).collect()
+}
+
+fn invalid(status: &Value) -> String {
+    let (kind, name) = (status.text("details.kind"), status.text("details.name"));
+    let causes = status.list("details.causes").iter();
+    let causes = distinct(causes.map(|c| format!("{}: {}", c.text("field"), c.text("message"))));
+    let subject = if !kind.is_empty() || !name.is_empty() {
+        format!("The {kind} {} is invalid", quote(name))
+    } else if causes.is_empty() && !status.text("message").is_empty() {
+        format!("The request is invalid: {}", status.text("message"))
+    } else {
+        "The request is invalid".to_owned()
+    };
+    match &causes[..] {
+        [] => subject,
+        [only] => format!("{subject}: {only}"),
+        several => format!("{subject}: \n* {}", several.join("\n* ")),
+    }
+}

@@ -1,0 +1,76 @@
+//! Help texts, derived from the list of verbs.
+
+use crate::arguments::{Arguments, Flag, GLOBAL};
+use crate::error::not_built_in;
+use crate::tabs;
+use crate::text::{join, quote};
+use crate::verbs::{self, ABSENT, VERBS};
+
+/// The help of a verb, of a group of verbs, or of kubectl.
+pub(crate) fn text(args: &Arguments) -> String {
+    let mut text = String::new();
+    if let Some(verb) = args.verb {
+        let usage = format!("kubectl {} {}", verb.name, verb.usage);
+        text += &format!("{}\n\nUsage:\n  {}\n\n", verb.summary, usage.trim_end());
+        text += &flags("Options", verb.flags.iter().copied().flat_map(Flag::all));
+    }
+    let prefix = format!("{} ", args.path);
+    let below = VERBS.iter().filter(|verb| verb.name.starts_with(prefix.trim_start()));
+    let below: String = below.map(|verb| format!("  {}\t{}\n", verb.name, verb.summary)).collect();
+    if !below.is_empty() {
+        text += &format!("Commands:\n{}\n", tabs::table(&below));
+    }
+    text += &flags("Options of all commands", Flag::all(GLOBAL));
+    text + "This is Prova's built-in kubectl. For anything else, use kubectl with `prova serve`.\n"
+}
+
+fn flags(title: &str, flags: impl Iterator<Item = Flag>) -> String {
+    let line = |flag: Flag| {
+        let short = flag.short.map_or("    ".to_owned(), |short| format!("-{short}, "));
+        let value = match flag.value_type {
+            None => "",
+            Some("int") => "=NUMBER",
+            Some("duration") => "=DURATION",
+            Some(_) => "=VALUE",
+        };
+        format!("  {short}--{}{value}\n", flag.name)
+    };
+    let mut flags: Vec<Flag> = flags.filter(|flag| flag.is_built_in).collect();
+    flags.sort_by_key(|flag| flag.name);
+    let lines: String = flags.into_iter().map(line).collect();
+    if lines.is_empty() { lines } else { format!("{title}:\n{lines}\n") }
+}
+
+/// The error for a word that is no verb below `path`.
+pub(crate) fn unknown_verb(path: &str, word: &str) -> String {
+    let full = format!("{path} {word}");
+    if verbs::is_absent(full.trim_start()) {
+        return format!("error: {}", not_built_in(&format!("kubectl {}", full.trim_start())));
+    }
+    if !path.is_empty() {
+        let hint = format!("See 'kubectl {path} -h' for help and examples");
+        return format!("error: unknown command {}\n{hint}", quote(word));
+    }
+    let mut similar = verbs::children("");
+    similar.extend(ABSENT.iter().filter(|name| !name.contains(' ')));
+    let typed = word.to_lowercase();
+    similar.retain(|name| distance(&typed, name) <= 2 || name.starts_with(&typed));
+    let message = format!("error: unknown command {} for \"kubectl\"", quote(word));
+    match similar.is_empty() {
+        true => message,
+        false => format!("{message}\n\nDid you mean this?\n\t{}", join(similar, "\n\t")),
+    }
+}
+
+/// The Levenshtein distance.
+fn distance(from: &str, to: &str) -> usize {
+    let mut row: Vec<usize> = (0..=to.len()).collect();
+    for (i, a) in from.bytes().enumerate() {
+        let mut diagonal = std::mem::replace(&mut row[0], i + 1);
+        for (j, b) in to.bytes().enumerate() {
+            let cost = (diagonal + usize::from(a != b)).min(row[j] + 1).min(row[j + 1] + 1);
+            diagonal = std::mem::replace(&mut row[j + 1], cost);
+        }
+    }
+    row[to.len()]
+}

@@ -1,0 +1,138 @@
+//! Reading and changing JSON objects by dotted paths, without a panic on any shape.
+
+use serde_json::{Map, Value};
+
+/// A missing field, or one of another type, reads as Go's zero value.
+pub(crate) trait Json {
+    /// The value at a path; the empty path is the value itself.
+    fn at(&self, path: &str) -> &Value;
+    /// The value at a path, created as null when it is missing.
+    fn slot(&mut self, path: &str) -> &mut Value;
+
+    fn has(&self, path: &str) -> bool {
+        !self.at(path).is_null()
+    }
+
+    fn text(&self, path: &str) -> &str {
+        self.at(path).as_str().unwrap_or_default()
+    }
+
+    fn int(&self, path: &str) -> i64 {
+        self.at(path).as_i64().unwrap_or_default()
+    }
+
+    fn is_true(&self, path: &str) -> bool {
+        self.at(path) == true
+    }
+
+    fn list(&self, path: &str) -> &[Value] {
+        self.at(path).as_array().map_or(&[], Vec::as_slice)
+    }
+
+    fn texts(&self, path: &str) -> Vec<&str> {
+        self.list(path).iter().filter_map(Value::as_str).collect()
+    }
+
+    /// The entries of a map of strings, sorted by key.
+    fn pairs(&self, path: &str) -> Vec<(&str, &str)> {
+        let entries = self.at(path).as_object().into_iter().flatten();
+        entries.map(|(key, value)| (key.as_str(), value.text(""))).collect()
+    }
+
+    /// A scalar as text, such as a port that is a number or a name; empty when it is missing.
+    fn shown(&self, path: &str) -> String {
+        if self.has(path) { go_format(self.at(path)) } else { String::new() }
+    }
+
+    fn name(&self) -> &str {
+        self.text("metadata.name")
+    }
+
+    fn namespace(&self) -> &str {
+        self.text("metadata.namespace")
+    }
+
+    fn annotation(&self, key: &str) -> Option<&str> {
+        self.at("metadata.annotations")[key].as_str()
+    }
+
+    fn set(&mut self, path: &str, value: impl Into<Value>) {
+        *self.slot(path) = value.into();
+    }
+
+    /// Sets a field unless the value is empty, as Go's `omitempty` does.
+    fn set_unless_empty(&mut self, path: &str, value: impl Into<Value>) {
+        let value = value.into();
+        if !is_empty(&value) {
+            self.set(path, value);
+        }
+    }
+
+    /// Sets an entry of a map whose keys may contain dots.
+    fn insert(&mut self, path: &str, key: &str, value: impl Into<Value>) {
+        *child(self.slot(path), key) = value.into();
+    }
+
+    fn remove(&mut self, path: &str, key: &str) -> Option<Value> {
+        self.at(path).get(key)?;
+        self.slot(path).as_object_mut()?.remove(key)
+    }
+
+    fn list_mut(&mut self, path: &str) -> &mut [Value] {
+        if !self.at(path).is_array() {
+            return &mut [];
+        }
+        self.slot(path).as_array_mut().map_or(&mut [], Vec::as_mut_slice)
+    }
+}
+
+impl Json for Value {
+    fn at(&self, path: &str) -> &Value {
+        path.split_terminator('.').fold(self, |value, key| &value[key])
+    }
+
+    fn slot(&mut self, path: &str) -> &mut Value {
+        path.split_terminator('.').fold(self, child)
+    }
+}
+
+fn child<'a>(value: &'a mut Value, key: &str) -> &'a mut Value {
+    if !value.is_object() {
+        *value = Value::Object(Map::new());
+    }
+    &mut value[key]
+}
+
+pub(crate) fn is_empty(value: &Value) -> bool {
+    match value {
+        Value::Null => true,
+        Value::Bool(is_true) => !is_true,
+        Value::Number(number) => number.as_i64() == Some(0),
+        Value::String(text) => text.is_empty(),
+        Value::Array(items) => items.is_empty(),
+        Value::Object(fields) => fields.is_empty(),
+    }
+}
+
+/// What Go's `%v` prints for decoded JSON.
+pub(crate) fn go_format(value: &Value) -> String {
+    match value {
+        Value::Null => "<nil>".to_owned(),
+        Value::String(text) => text.clone(),
+        Value::Bool(_) | Value::Number(_) => value.to_string(),
+        Value::Array(items) => {
+            format!("[{}]", items.iter().map(go_format).collect::<Vec<_>>().join(" "))
+        }
+        Value::Object(fields) => {
+            let fields = fields.iter().map(|(key, value)| format!("{key}:{}", go_format(value)));
+            format!("map[{}]", fields.collect::<Vec<_>>().join(" "))
+        }
+    }
+}
+
+/// Compact JSON as Go writes it, with the characters of HTML escaped.
+pub(crate) fn go_json(value: &Value) -> String {
+    let escapes = ['<', '>', '&', '\u{2028}', '\u{2029}'];
+    let escape = |text: String, c| text.replace(c, &format!("\\u{:04x}", u32::from(c)));
+    escapes.into_iter().fold(value.to_string(), escape)
+}

@@ -1,0 +1,102 @@
+//! Label sets and label selectors as text.
+
+use serde_json::{Value, json};
+
+use crate::json::Json;
+use crate::text::{join, or};
+
+/// `a=b,c=d`; empty for no labels.
+pub(crate) fn set_text(labels: &Value) -> String {
+    join(labels.pairs("").iter().map(|(key, value)| format!("{key}={value}")), ",")
+}
+
+/// Like [`set_text`], with `<none>` for no labels.
+pub(crate) fn set_or_none(labels: &Value) -> String {
+    or(&set_text(labels), "<none>").to_owned()
+}
+
+/// A `LabelSelector` in the syntax of `-l`.
+pub(crate) fn selector_text(selector: &Value) -> String {
+    let equal = selector.pairs("matchLabels").into_iter();
+    let mut terms: Vec<_> = equal.map(|(key, value)| (key, format!("{key}={value}"))).collect();
+    for expression in selector.list("matchExpressions") {
+        let (key, mut values) = (expression.text("key"), expression.texts("values"));
+        values.sort_unstable();
+        let term = match expression.text("operator") {
+            "Exists" => key.to_owned(),
+            "DoesNotExist" => format!("!{key}"),
+            operator => format!("{key} {} ({})", operator.to_lowercase(), values.join(",")),
+        };
+        terms.push((key, term));
+    }
+    terms.sort_by_key(|(key, _)| *key);
+    join(terms.iter().map(|(_, term)| term), ",")
+}
+
+/// The selector with which a workload or a Service finds its pods.
+pub(crate) fn pod_selector(object: &Value) -> String {
+    match object.text("kind") {
+        "Service" | "ReplicationController" => set_text(object.at("spec.selector")),
+        _ => selector_text(object.at("spec.selector")),
+    }
+}
+
+/// Parses the syntax of `-l` into a `LabelSelector`.
+pub(crate) fn parse_selector(text: &str) -> Result<Value, String> {
+    let (mut selector, mut expressions, mut depth) = (json!({}), Vec::new(), 0_i32);
+    let terms = text.split(|c| {
+        depth += i32::from(c == '(') - i32::from(c == ')');
+        c == ',' && depth == 0
+    });
+    for term in terms.map(str::trim).filter(|term| !term.is_empty()) {
+        let set = |word| {
+            let (key, values) = term.split_once(word)?;
+            let values = values.trim().strip_prefix('(')?.strip_suffix(')')?;
+            Some((key.trim(), values.split(',').map(str::trim).collect::<Vec<_>>()))
+        };
+        if let Some((key, value)) = term.split_once("!=") {
+            let values = [value.trim()];
+            expressions.push(json!({"key": key.trim(), "operator": "NotIn", "values": values}));
+        } else if let Some((key, value)) = term.split_once("==").or(term.split_once('=')) {
+            selector.insert("matchLabels", key.trim(), value.trim());
+        } else if let Some((key, values)) = set(" notin") {
+            expressions.push(json!({"key": key, "operator": "NotIn", "values": values}));
+        } else if let Some((key, values)) = set(" in") {
+            expressions.push(json!({"key": key, "operator": "In", "values": values}));
+        } else if term.contains([' ', '(', ')', '<', '>']) {
+            return Err(format!("unable to parse requirement: {term}"));
+        } else if let Some(key) = term.strip_prefix('!') {
+            expressions.push(json!({"key": key, "operator": "DoesNotExist"}));
+        } else {
+            expressions.push(json!({"key": term, "operator": "Exists"}));
+        }
+    }
+    selector.set_unless_empty("matchExpressions", expressions);
+    Ok(selector)
+}
+
+pub(crate) fn matches(selector: &Value, labels: &Value) -> bool {
+    let holds = |expression: &Value| {
+        let label = &labels[expression.text("key")];
+        match expression.text("operator") {
+            "In" => expression.list("values").contains(label),
+            "NotIn" => !expression.list("values").contains(label),
+            operator => label.is_null() == (operator == "DoesNotExist"),
+        }
+    };
+    selector.pairs("matchLabels").iter().all(|(key, value)| labels[key] == *value)
+        && selector.list("matchExpressions").iter().all(holds)
+}
+
+/// Parses `a=b,c=d`, as the flags of `run` and `expose` take it.
+pub(crate) fn parse_set(text: &str) -> Result<Value, String> {
+    let mut labels = json!({});
+    for pair in text.split(',') {
+        match pair.split('=').collect::<Vec<_>>()[..] {
+            ["", _] => return Err("unexpected empty label key".to_owned()),
+            [key, value] => labels.insert("", key, value),
+            _ => return Err(format!("unexpected label spec: {pair}")),
+        }
+    }
+    Ok(labels)
+}

@@ -1,0 +1,196 @@
+//! The output formats of `-o`.
+
+use prova_protocol::{jsonpath, yaml};
+use serde_json::{Value, json};
+
+use crate::arguments::{Arguments, DryRun};
+use crate::context::Context;
+use crate::discovery::qualified;
+use crate::error::{Result, fail, not_built_in};
+use crate::json::{Json, go_json};
+use crate::text::{or, quote};
+
+/// The flags of a verb that prints objects.
+pub(crate) const FLAGS: &str =
+    "o/output= template= allow-missing-template-keys show-managed-fields";
+
+const FORMATS: &str = "go-template,go-template-file,json,jsonpath,jsonpath-as-json,jsonpath-file,\
+    name,template,templatefile,yaml";
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Format {
+    /// No `-o`: the name and what was done.
+    Report,
+    Name,
+    Json,
+    Yaml,
+    JsonPath(String),
+    JsonPathAsJson(String),
+}
+
+/// Prints objects as the flags ask.
+#[derive(Clone, Debug)]
+pub(crate) struct Printer {
+    pub(crate) format: Format,
+    pub(crate) dry_run: DryRun,
+    allows_missing_keys: bool,
+    shows_managed_fields: bool,
+    /// Whether JSON has the field order of Go's types, as for objects that kubectl builds itself.
+    pub(crate) is_typed: bool,
+}
+
+/// As in `deployment.apps/web`.
+pub(crate) fn kind_and_name(object: &Value) -> String {
+    let group = object.text("apiVersion").rsplit_once('/').map_or("", |(group, _)| group);
+    let kind = qualified(&object.text("kind").to_lowercase(), group);
+    format!("{kind}/{}", or(object.name(), "<unknown>"))
+}
+
+/// Several objects as one.
+pub(crate) fn list_of(items: Vec<Value>) -> Value {
+    let mut list = json!({"apiVersion": "v1", "kind": "List", "metadata": {"resourceVersion": ""}});
+    list.set("items", items);
+    list
+}
+
+fn unknown_format(args: &Arguments) -> String {
+    let formats = match args.path.as_str() {
+        "get" => {
+            format!("custom-columns,custom-columns-file,{}", FORMATS.replace("yaml", "wide,yaml"))
+        }
+        _ => FORMATS.to_owned(),
+    };
+    let output = quote(args.text("output"));
+    format!(
+        "unable to match a printer suitable for the output format {output}, allowed formats are: {formats}"
+    )
+}
+
+impl Printer {
+    pub(crate) fn new(cx: &mut Context<'_>) -> Result<Printer> {
+        let args = cx.args;
+        let output = args.text("output");
+        let (name, template) = output.split_once('=').unwrap_or((output, args.text("template")));
+        let format = match name.to_lowercase().as_str() {
+            "" if template.is_empty() => Format::Report,
+            "name" => Format::Name,
+            "json" => Format::Json,
+            "yaml" => Format::Yaml,
+            "jsonpath" | "jsonpath-file" | "jsonpath-as-json" if template.is_empty() => {
+                return fail("template format specified but no template given");
+            }
+            "jsonpath" => Format::JsonPath(template.to_owned()),
+            "jsonpath-as-json" => Format::JsonPathAsJson(template.to_owned()),
+            "jsonpath-file" => {
+                Format::JsonPath(String::from_utf8_lossy(&cx.file(template)?).into())
+            }
+            "" | "go-template" | "go-template-file" | "template" | "templatefile" | "kyaml" => {
+                return fail(not_built_in(&format!("-o {}", or(name, "go-template"))));
+            }
+            _ => return fail(unknown_format(args)),
+        };
+        if args.get("dry-run") == Some("unchanged") {
+            cx.warn("--dry-run is deprecated and can be replaced with --dry-run=client.");
+        }
+        Ok(Printer {
+            format,
+            dry_run: args.dry_run()?,
+            allows_missing_keys: !args.is_off("allow-missing-template-keys"),
+            shows_managed_fields: args.is_on("show-managed-fields"),
+            is_typed: false,
+        })
+    }
+
+    /// A printer for objects that kubectl decodes into Go's types.
+    pub(crate) fn typed(cx: &mut Context<'_>) -> Result<Printer> {
+        Ok(Printer { is_typed: true, ..Printer::new(cx)? })
+    }
+
+    pub(crate) fn is_client_dry_run(&self) -> bool {
+        self.dry_run == DryRun::Client
+    }
+
+    /// Prints an object; without `-o`, its name and `operation`.
+    pub(crate) fn print(&self, cx: &mut Context<'_>, object: &Value, operation: &str) -> Result {
+        let text = self.render(object, operation)?;
+        cx.print(text)
+    }
+
+    pub(crate) fn render(&self, object: &Value, operation: &str) -> Result<String> {
+        let is_list = object.text("kind").ends_with("List") && object.has("items");
+        let members = if is_list { object.list("items") } else { std::slice::from_ref(object) };
+        let names =
+            |suffix: &str| members.iter().map(|o| kind_and_name(o) + suffix + "\n").collect();
+        let visible = || {
+            let mut object = object.clone();
+            if !self.shows_managed_fields {
+                object.remove("metadata", "managedFields");
+                for item in object.list_mut("items") {
+                    item.remove("metadata", "managedFields");
+                }
+            }
+            object
+        };
+        Ok(match &self.format {
+            Format::Report if operation.is_empty() => names(""),
+            Format::Report => names(&format!(" {operation}{}", self.dry_run.suffix())),
+            Format::Name => names(""),
+            Format::Json => pretty(&visible(), self.is_typed),
+            Format::Yaml => yaml::to_string(&visible()),
+            Format::JsonPath(template) => {
+                jsonpath::render(template, object, self.allows_missing_keys)
+                    .map_err(|problem| template_error(template, &problem))?
+            }
+            Format::JsonPathAsJson(template) => {
+                let found = jsonpath::find(template, object);
+                let found = found.map_err(|problem| template_error(template, &problem))?;
+                pretty(&found.into_iter().cloned().collect(), false)
+            }
+        })
+    }
+}
+
+/// Simplified: kubectl adds a dump of the object in Go's syntax to an error of execution.
+fn template_error(template: &str, problem: &str) -> String {
+    let is_syntax = ["unclosed", "unterminated", "unrecognized", "invalid", "cannot parse"];
+    match is_syntax.iter().any(|start| problem.starts_with(start)) {
+        true => format!("error parsing jsonpath {template}, {problem}"),
+        false => format!("error executing jsonpath {}: {problem}", quote(template)),
+    }
+}
+
+/// The order of fields in Go's types, for the objects that kubectl generates. Other fields follow.
+const FIELD_ORDER: &str = "kind apiVersion metadata name namespace uid resourceVersion generation \
+    creationTimestamp labels annotations spec status protocol port targetPort nodePort image \
+    command args ports env resources replicas minAvailable selector template strategy containers \
+    restartPolicy dnsPolicy schedule jobTemplate verbs apiGroups subjects roleRef";
+
+/// Indented JSON, as `-o json` prints it.
+pub(crate) fn pretty(value: &Value, is_typed: bool) -> String {
+    let mut text = String::new();
+    write_pretty(&mut text, value, 0, is_typed);
+    text + "\n"
+}
+
+fn write_pretty(text: &mut String, value: &Value, depth: usize, is_typed: bool) {
+    let items = value.list("").iter().map(|item| (None, item));
+    let fields = value.as_object().into_iter().flatten().map(|(key, field)| (Some(key), field));
+    let mut members: Vec<_> = items.chain(fields).collect();
+    if members.is_empty() {
+        return text.push_str(&go_json(value));
+    }
+    if is_typed {
+        let rank = |key: &String| FIELD_ORDER.split_whitespace().position(|known| known == key);
+        members.sort_by_key(|(key, _)| key.and_then(rank).unwrap_or(usize::MAX));
+    }
+    let (open, close) = if value.is_array() { ('[', ']') } else { ('{', '}') };
+    for (index, (key, member)) in members.into_iter().enumerate() {
+        text.extend([if index == 0 { open } else { ',' }, '\n']);
+        text.push_str(&"    ".repeat(depth + 1));
+        text.extend(key.map(|key| go_json(&key.as_str().into()) + ": "));
+        let is_map = key
+            .is_some_and(|key| ["labels", "annotations", "data", "matchLabels"].contains(&&**key));
+        write_pretty(text, member, depth + 1, is_typed && !is_map);
+    }
+    text.push_str(&format!("\n{}{close}", "    ".repeat(depth)));
+}

@@ -1,0 +1,184 @@
+//! Tables: those of the server, custom columns, and sorting by a JSONPath.
+
+use std::cmp::Ordering;
+
+use prova_protocol::jsonpath;
+use serde_json::{Value, json};
+
+use crate::arguments::Arguments;
+use crate::client::items_of;
+use crate::context::Context;
+use crate::error::{Result, fail};
+use crate::json::{Json, go_format};
+use crate::labels;
+use crate::quantity::Quantity;
+use crate::text::{age, escape_terminal, join, quote};
+
+/// Turns the server's tables into tab-separated lines.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct TablePrinter {
+    pub(crate) with_namespace: bool,
+    /// What precedes each name, such as `pod/`.
+    pub(crate) name_prefix: String,
+    /// Later events of a watch come without column definitions.
+    columns: Vec<Value>,
+    has_printed_header: bool,
+}
+
+impl TablePrinter {
+    pub(crate) fn new(with_namespace: bool, name_prefix: String) -> TablePrinter {
+        TablePrinter { with_namespace, name_prefix, ..TablePrinter::default() }
+    }
+
+    /// The lines of a table. `event` fills the column EVENT unless it is empty.
+    pub(crate) fn lines(&mut self, args: &Arguments, table: &Value, event: &str) -> String {
+        if !table.list("columnDefinitions").is_empty() {
+            self.columns = table.list("columnDefinitions").to_vec();
+        }
+        let is_wide = args.text("output") == "wide";
+        let shown = self.columns.iter().enumerate();
+        let shown: Vec<_> = shown.filter(|(_, c)| is_wide || c.int("priority") == 0).collect();
+        let name_column = self.columns.iter().position(|column| column.text("format") == "name");
+        let (keys, shows_labels) = (args.list("label-columns"), args.is_on("show-labels"));
+        let mut text = String::new();
+        for row in table.list("rows") {
+            let (mut cells, object) = (Vec::new(), &row["object"]);
+            cells.extend((!event.is_empty()).then(|| ("EVENT", format!("{event:<8}"))));
+            cells.extend(self.with_namespace.then(|| ("NAMESPACE", object.namespace().to_owned())));
+            for (index, column) in &shown {
+                let prefix = if name_column == Some(*index) { &self.name_prefix } else { "" };
+                let cell = row["cells"][index].shown("");
+                let cut =
+                    cell.split_once(['\x0c', '\n', '\r']).map(|(first, _)| format!("{first}..."));
+                cells.push((column.text("name"), format!("{prefix}{}", cut.unwrap_or(cell))));
+            }
+            let labels = object.at("metadata.labels");
+            for key in &keys {
+                cells.push((key.rsplit('/').next().unwrap_or(key), labels[key].shown("")));
+            }
+            cells.extend(shows_labels.then(|| ("LABELS", labels::set_or_none(labels))));
+            if !args.is_on("no-headers") && !std::mem::replace(&mut self.has_printed_header, true) {
+                text += &(join(cells.iter().map(|(title, _)| title.to_uppercase()), "\t") + "\n");
+            }
+            text += &(join(cells.iter().map(|(_, cell)| escape_terminal(cell)), "\t") + "\n");
+        }
+        text
+    }
+}
+
+/// The response as a table. Objects that the server did not convert get a name and an age.
+pub(crate) fn as_table(response: &Value, now_nanos: i64) -> Value {
+    if response.text("kind") == "Table" {
+        return response.clone();
+    }
+    let objects =
+        if response.has("items") { items_of(response.clone()) } else { vec![response.clone()] };
+    let row = |object: &Value| {
+        let age = age(object.text("metadata.creationTimestamp"), now_nanos);
+        json!({"cells": [object.name(), age], "object": object})
+    };
+    let rows: Vec<Value> = objects.iter().map(row).collect();
+    json!({"columnDefinitions": [{"name": "Name", "format": "name"}, {"name": "Age"}], "rows": rows})
+}
+
+/// Accepts `a.b`, `.a.b`, `{a.b}` and `{.a.b}`.
+pub(crate) fn relaxed_path(path: &str) -> Result<String> {
+    let inner = path.strip_prefix('{').and_then(|rest| rest.strip_suffix('}')).unwrap_or(path);
+    if inner.contains(['{', '}']) {
+        return fail(
+            "unexpected path string, expected a 'name1.name2' or '.name1.name2' or '{name1.name2}' \
+             or '{.name1.name2}'",
+        );
+    }
+    Ok(format!("{{.{}}}", inner.strip_prefix('.').unwrap_or(inner)))
+}
+
+/// The titles and paths of `-o custom-columns`; `None` for another format.
+pub(crate) fn custom_columns(cx: &mut Context<'_>) -> Result<Option<Vec<(String, String)>>> {
+    let output = cx.args.text("output");
+    let (format, spec) = output.split_once('=').unwrap_or((output, ""));
+    let column = |(title, path): (&str, &str)| Ok((title.to_owned(), relaxed_path(path)?));
+    let columns: Result<Vec<_>> = match format {
+        "custom-columns" | "custom-columns-file" if spec.is_empty() => {
+            fail("custom-columns format specified but no custom columns given")
+        }
+        "custom-columns" => (spec.split(','))
+            .map(|part| match part.split_once(':') {
+                Some(pair) => column(pair),
+                None => fail(format!(
+                    "unexpected custom-columns spec: {part}, expected <header>:<json-path-expr>"
+                )),
+            })
+            .collect(),
+        "custom-columns-file" => {
+            let text = String::from_utf8_lossy(&cx.file(spec)?).into_owned();
+            let line = |n| text.lines().nth(n).unwrap_or_default().split_whitespace();
+            let (titles, paths) = (line(0).count(), line(1).count());
+            if titles != paths {
+                return fail(format!(
+                    "number of headers ({titles}) and field specifications ({paths}) don't match"
+                ));
+            }
+            line(0).zip(line(1)).map(column).collect()
+        }
+        _ => return Ok(None),
+    };
+    columns.map(Some)
+}
+
+/// The tab-separated lines of custom columns.
+pub(crate) fn custom_lines(
+    columns: &[(String, String)],
+    objects: &[Value],
+    with_header: bool,
+) -> Result<String> {
+    let mut text = String::new();
+    if with_header {
+        text = join(columns.iter().map(|(title, _)| title), "\t") + "\n";
+    }
+    for object in objects {
+        let mut cells = Vec::new();
+        for (_, path) in columns {
+            cells.push(match &jsonpath::find(path, object)?[..] {
+                [] => "<none>".to_owned(),
+                found => escape_terminal(&join(found.iter().map(|value| go_format(value)), ",")),
+            });
+        }
+        text += &(cells.join("\t") + "\n");
+    }
+    Ok(text)
+}
+
+/// Sorts by the field at `path` of the object that each item has at `object_path`.
+pub(crate) fn sort_by(items: &mut [Value], object_path: &str, path: &str) -> Result {
+    if path.is_empty() || items.is_empty() {
+        return Ok(());
+    }
+    let path = relaxed_path(path)?;
+    let mut keyed = Vec::new();
+    for item in items.iter_mut() {
+        let key = jsonpath::find(&path, item.at(object_path))?.first().map(|key| (*key).clone());
+        keyed.push((key, item.take()));
+    }
+    if keyed.iter().all(|(key, _)| key.is_none()) {
+        return fail(format!(
+            "couldn't find any field with path {} in the list of objects",
+            quote(&path)
+        ));
+    }
+    // kubectl calls an object without the field less than any other, which reverses such objects.
+    let (mut sorted, mut present): (Vec<_>, Vec<_>) =
+        keyed.into_iter().partition(|(key, _)| key.is_none());
+    sorted.reverse();
+    let key = |entry: &(Option<Value>, Value)| entry.0.as_ref().map(go_format).unwrap_or_default();
+    let are_quantities = present.iter().all(|entry| Quantity::parse(&key(entry)).is_some());
+    present.sort_by(|a, b| compare(&key(a), &key(b), are_quantities));
+    for (slot, (_, item)) in items.iter_mut().zip(sorted.into_iter().chain(present)) {
+        *slot = item;
+    }
+    Ok(())
+}
+
+fn compare(a: &str, b: &str, are_quantities: bool) -> Ordering {
+    if are_quantities { Quantity::of(a).nanos.cmp(&Quantity::of(b).nanos) } else { a.cmp(b) }
+}

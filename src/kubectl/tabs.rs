@@ -1,0 +1,57 @@
+//! Column layout of tab-separated text, by the rules of Go's `text/tabwriter`.
+
+/// Aligns columns. A column is as wide as its widest cell among adjacent lines that have it.
+#[derive(Clone, Debug)]
+pub(crate) struct Tabs {
+    width_min: usize,
+    padding: usize,
+    /// The widths so far, in a table that grows while it is printed.
+    remembered: Option<Vec<usize>>,
+}
+
+/// The layout of `kubectl get`.
+pub(crate) fn table(text: &str) -> String {
+    Tabs::for_table().align(text)
+}
+
+/// The layout of `kubectl describe`.
+pub(crate) fn description(text: &str) -> String {
+    Tabs { width_min: 0, padding: 2, remembered: None }.align(text)
+}
+
+impl Tabs {
+    pub(crate) fn for_table() -> Tabs {
+        Tabs { width_min: 6, padding: 3, remembered: Some(Vec::new()) }
+    }
+
+    pub(crate) fn align(&mut self, text: &str) -> String {
+        let lines: Vec<Vec<&str>> = text.split('\n').map(|l| l.split('\t').collect()).collect();
+        let mut widths: Vec<Vec<usize>> = vec![Vec::new(); lines.len()];
+        let mut aligned = String::new();
+        for (row, cells) in lines.iter().enumerate() {
+            for column in widths[row].len()..cells.len() - 1 {
+                let block = lines[row..].iter().take_while(|cells| column + 1 < cells.len());
+                let block: Vec<usize> = block.map(|cells| cells[column].chars().count()).collect();
+                let width = self.width(column, block.iter().copied().max().unwrap_or_default());
+                widths[row..row + block.len()].iter_mut().for_each(|line| line.push(width));
+            }
+            if row > 0 {
+                aligned.push('\n');
+            }
+            for (column, cell) in cells.iter().enumerate() {
+                let width = widths[row].get(column).copied().unwrap_or_default();
+                aligned.push_str(cell);
+                aligned.push_str(&" ".repeat(width.saturating_sub(cell.chars().count())));
+            }
+        }
+        aligned
+    }
+
+    fn width(&mut self, column: usize, widest: usize) -> usize {
+        let width = self.width_min.max(widest + self.padding);
+        let Some(remembered) = &mut self.remembered else { return width };
+        remembered.resize(remembered.len().max(column + 1), 0);
+        remembered[column] = remembered[column].max(width);
+        remembered[column]
+    }
+}

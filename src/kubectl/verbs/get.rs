@@ -1,0 +1,281 @@
+//! `kubectl get`.
+
+use prova_protocol::message::Request;
+use serde_json::{Value, json};
+
+use crate::client::{decode, items_of, with_query};
+use crate::context::Context;
+use crate::error::{Error, Result, all_of, fail};
+use crate::invocation::Need;
+use crate::json::{Json, go_json};
+use crate::print::{self, Format, Printer};
+use crate::selection::{Item, Select};
+use crate::table::{self, TablePrinter};
+use crate::tabs::{self, Tabs};
+use crate::verbs::{FILES, Verb};
+
+pub(super) const VERB: Verb = Verb {
+    name: "get",
+    aliases: &[],
+    usage: "(TYPE [NAME...] | TYPE/NAME... | -f FILE)",
+    summary: "Display one or many resources",
+    flags: &[
+        FILES,
+        print::FLAGS,
+        "A/all-namespaces l/selector= field-selector= L/label-columns= show-labels show-kind \
+         no-headers sort-by= ignore-not-found raw= subresource= w/watch watch-only \
+         output-watch-events chunk-size=int !server-print",
+    ],
+    run,
+};
+
+enum Output {
+    Table,
+    Columns(Vec<(String, String)>),
+    Objects(Printer),
+}
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    let is_watch = args.is_on("watch") || args.is_on("watch-only");
+    let format = args.text("output");
+    if !args.text("raw").is_empty() {
+        return raw(cx, is_watch);
+    }
+    if !is_watch && args.operands.is_empty() && args.get("filename").is_none() {
+        cx.note(MISSING_TYPE.replace("VERB", "get") + "\n");
+        return args.usage(
+            "Required resource not specified.\nUse \"kubectl explain <resource>\" for a detailed \
+             description of that resource (e.g. kubectl explain pods).",
+        );
+    }
+    let as_table = format == "wide" || format.is_empty() && args.text("template").is_empty();
+    if args.is_on("show-labels") && !as_table {
+        return fail(format!("--show-labels option cannot be used with {format} printer"));
+    }
+    if args.is_on("output-watch-events") && !is_watch {
+        return fail("--output-watch-events option can only be used with --watch or --watch-only");
+    }
+    let select =
+        Select { as_table, keeps_lists: as_table || is_watch, ..Select::listed(&args.operands) };
+    let selection = cx.select(select)?;
+    let mut errors = selection.errors.clone();
+    errors.retain(|error| !(args.is_on("ignore-not-found") && error.code() == 404));
+    let output = match table::custom_columns(cx)? {
+        Some(columns) => Output::Columns(columns),
+        None if as_table => Output::Table,
+        None => Output::Objects(Printer::new(cx)?),
+    };
+    if is_watch {
+        all_of(errors)?;
+        return watch(cx, select, &selection.items, &output);
+    }
+    if as_table {
+        return print_tables(cx, &selection.items, errors);
+    }
+    if selection.items.is_empty() && (selection.is_single || args.is_on("ignore-not-found")) {
+        return all_of(errors);
+    }
+    let mut objects: Vec<Value> = selection.items.iter().map(|item| item.object.clone()).collect();
+    table::sort_by(&mut objects, "", args.text("sort-by"))?;
+    match (&output, &objects[..]) {
+        (Output::Objects(printer), [only]) if selection.is_single => printer.print(cx, only, "")?,
+        (Output::Objects(printer), _) => printer.print(cx, &print::list_of(objects), "")?,
+        (Output::Columns(columns), _) => {
+            let lines = table::custom_lines(columns, &objects, !args.is_on("no-headers"))?;
+            cx.print(tabs::table(&lines))?;
+        }
+        (Output::Table, _) => {}
+    }
+    all_of(errors)
+}
+
+pub(super) const MISSING_TYPE: &str = "You must specify the type of resource to VERB. Use \
+    \"kubectl api-resources\" for a complete list of supported resources.";
+
+/// Says that a list is empty.
+pub(super) fn note_nothing_found(cx: &mut Context<'_>, is_namespaced: bool) {
+    match cx.args.scope() {
+        namespace if is_namespaced && !namespace.is_empty() => {
+            cx.note(format!("No resources found in {namespace} namespace."));
+        }
+        _ => cx.note("No resources found"),
+    }
+}
+
+fn raw(cx: &mut Context<'_>, is_watch: bool) -> Result {
+    let (args, target) = (cx.args, cx.args.text("raw"));
+    if !args.operands.is_empty() {
+        return fail("arguments may not be passed when --raw is specified");
+    } else if is_watch || !args.text("selector").is_empty() {
+        return fail(
+            "--raw may not be specified with other flags that filter the server request or alter the output",
+        );
+    } else if !args.text("output").is_empty() {
+        return fail("--raw and --output are mutually exclusive");
+    } else if !target.starts_with('/') {
+        let target = crate::text::quote(target);
+        return fail(format!(
+            "--raw must be a valid URL path: parse {target}: invalid URI for request"
+        ));
+    }
+    let request = Request { accept: "application/json, */*".into(), ..Request::new("GET", target) };
+    let streams = ["watch=true", "watch=1", "follow=true", "follow=1"];
+    if target.split(['?', '&']).any(|parameter| streams.contains(&parameter)) {
+        let print = |cx: &mut Context<'_>, (): &mut (), line: &[u8]| {
+            cx.print(String::from_utf8_lossy(line)).map(|()| false)
+        };
+        return cx.stream(&request, None, (), print).map(drop);
+    }
+    let response = cx.exchange(&request, Need::Send)?;
+    cx.print(String::from_utf8_lossy(&response.body))
+}
+
+fn table_printer(cx: &Context<'_>, item: &Item, with_kind: bool) -> TablePrinter {
+    let with_kind = with_kind || cx.args.is_on("show-kind");
+    let prefix = if with_kind { item.resource.qualified_kind() + "/" } else { String::new() };
+    TablePrinter::new(cx.args.is_on("all-namespaces") && item.resource.is_namespaced, prefix)
+}
+
+fn sorted_table(cx: &Context<'_>, response: &Value) -> Result<Value> {
+    let mut table = table::as_table(response, cx.now_nanos);
+    table::sort_by(table.list_mut("rows"), "object", cx.args.text("sort-by"))?;
+    Ok(table)
+}
+
+fn print_tables(cx: &mut Context<'_>, items: &[Item], errors: Vec<Error>) -> Result {
+    let groups: Vec<&[Item]> =
+        items.chunk_by(|a, b| a.resource.long_name() == b.resource.long_name()).collect();
+    let mut tables = Vec::new();
+    for group in &groups {
+        let mut printer = table_printer(cx, &group[0], groups.len() > 1);
+        let mut lines = String::new();
+        for item in *group {
+            lines += &printer.lines(cx.args, &sorted_table(cx, &item.object)?, "");
+        }
+        tables.extend((!lines.is_empty()).then(|| tabs::table(&lines)));
+    }
+    if tables.is_empty() && errors.is_empty() && !cx.args.is_on("ignore-not-found") {
+        note_nothing_found(cx, items.iter().all(|item| item.resource.is_namespaced));
+    }
+    cx.print(tables.join(if cx.args.is_on("no-headers") { "" } else { "\n" }))?;
+    all_of(errors)
+}
+
+/// What a watch remembers about its output.
+#[derive(Clone)]
+struct Watcher {
+    table: TablePrinter,
+    tabs: Tabs,
+    has_printed: bool,
+}
+
+impl Watcher {
+    fn print(
+        &mut self,
+        cx: &mut Context<'_>,
+        output: &Output,
+        event: &str,
+        objects: &[Value],
+    ) -> Result {
+        let event = if cx.args.is_on("output-watch-events") { event } else { "" };
+        let mut text = String::new();
+        for object in objects {
+            let is_first = !std::mem::replace(&mut self.has_printed, true);
+            let wrapped = if event.is_empty() {
+                object.clone()
+            } else {
+                json!({"type": event, "object": object})
+            };
+            text += &match output {
+                Output::Table => {
+                    self.table.lines(cx.args, &table::as_table(object, cx.now_nanos), event)
+                }
+                Output::Columns(columns) => table::custom_lines(
+                    columns,
+                    &[wrapped],
+                    is_first && !cx.args.is_on("no-headers"),
+                )?,
+                Output::Objects(printer) if printer.format == Format::Json && !event.is_empty() => {
+                    let object = go_json(&decode(printer.render(object, "")?.as_bytes())?);
+                    format!("{{\"type\":\"{event}\",\"object\":{object}}}\n")
+                }
+                Output::Objects(printer) if printer.format == Format::Name => {
+                    printer.render(object, "")?
+                }
+                Output::Objects(printer) if printer.format == Format::Yaml && !is_first => {
+                    format!("---\n{}", printer.render(&wrapped, "")?)
+                }
+                Output::Objects(printer) => printer.render(&wrapped, "")?,
+            };
+        }
+        cx.print(if matches!(output, Output::Objects(_)) { text } else { self.tabs.align(&text) })
+    }
+}
+
+fn watch(cx: &mut Context<'_>, select: Select<'_>, items: &[Item], output: &Output) -> Result {
+    let args = cx.args;
+    let item = match items {
+        [] => return Ok(()),
+        [only] => only,
+        [first, rest @ ..] if rest.iter().any(|item| item.resource.kind != first.resource.kind) => {
+            return fail("you may only specify a single resource type");
+        }
+        _ => {
+            return fail(format!(
+                "watch is only supported on individual resources and resource collections, but {} \
+                 resources were found",
+                items.len()
+            ));
+        }
+    };
+    let watcher = (*cx.once(|cx| {
+        let table = table_printer(cx, item, false);
+        let mut watcher = Watcher { table, tabs: Tabs::for_table(), has_printed: false };
+        if !args.text("sort-by").is_empty() {
+            cx.note(
+                "warning: --watch requested, --sort-by will be ignored for watch events received",
+            );
+        }
+        let first = match output {
+            _ if args.is_on("watch-only") => Vec::new(),
+            Output::Table => vec![sorted_table(cx, &item.object)?],
+            Output::Columns(_) | Output::Objects(_) if item.name.is_empty() => {
+                items_of(item.object.clone())
+            }
+            Output::Columns(_) | Output::Objects(_) => vec![item.object.clone()],
+        };
+        watcher.print(cx, output, "ADDED", &first)?;
+        Ok(watcher)
+    })?)
+    .clone();
+    let by_name = format!("metadata.name={}", item.name);
+    // The watch of one object starts with that object, which was printed already.
+    let (fields, version, skips_first) = match item.name.is_empty() {
+        true => (args.text("field-selector"), item.object.text("metadata.resourceVersion"), false),
+        false => (by_name.as_str(), "0", true),
+    };
+    let query = [
+        ("fieldSelector", fields),
+        ("labelSelector", args.text("selector")),
+        ("resourceVersion", version),
+        ("watch", "true"),
+    ];
+    let request = cx.read_request(select, &with_query(&item.collection(), &query));
+    cx.stream(&request, None, (watcher, skips_first), |cx, (watcher, skips), line| {
+        let event = decode(line)?;
+        if event["type"] == "ERROR" {
+            return Err(Error::Status(event["object"].clone()));
+        }
+        if !std::mem::take(skips) && event["type"] != "BOOKMARK" {
+            watcher.print(
+                cx,
+                output,
+                event.text("type"),
+                std::slice::from_ref(&event["object"]),
+            )?;
+        }
+        Ok(false)
+    })
+    .map(drop)
+}
