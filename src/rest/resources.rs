@@ -99,7 +99,7 @@ impl Resource {
     }
 
     /// A kind that needs no CustomResourceDefinition, in one of its versions.
-    fn known(kind: Kind, api_version: &str) -> Resource {
+    pub(crate) fn known(kind: Kind, api_version: &str) -> Resource {
         let (group, version) = split_api_version(api_version);
         let listed_in = |table: &'static [(&'static str, &'static str)]| {
             let is_listed =

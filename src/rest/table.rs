@@ -103,7 +103,7 @@ pub(crate) fn cells(env: Env<'_>, resource: &Resource, object: &Object) -> Vec<V
             }
             _ => None,
         };
-        // kubectl prints a boolean in lower case, where the column `Suspend` has a capital.
+        // `Suspend` is declared as a boolean, and holds the text `True` or `False`.
         typed.filter(|_| heading.name != "Suspend").unwrap_or(Value::String(text))
     });
     cells.collect()

@@ -11,6 +11,8 @@
 mod required_fields;
 mod versions;
 
+use std::ops::Range;
+
 use prova_engine::api::{CustomKind, Kind, LabelSelector, Object, columns, json};
 use prova_protocol::schema::Schema;
 use prova_protocol::time;
@@ -19,14 +21,31 @@ use serde_json::{Value, json};
 use self::required_fields::Direction;
 use crate::resources::Resource;
 
-/// An object as a response shows it: [`to_served`], with every `Time` in whole seconds.
+/// The times that are shifted, from 1971 to the year 9000. Others stand for "never" or "always".
+/// Unit: Unix seconds.
+const SHIFTED: Range<i64> = 31_536_000..221_845_392_000;
+
+/// An object as a response shows it: [`to_served`], with every `Time` in whole seconds and the empty
+/// values of a real status.
 pub(crate) fn present(resource: &Resource, object: &Object, time_offset: i64) -> Value {
-    let mut json = in_served_version(resource, object);
-    rewrite_times(&resource.schema, &mut json, time_offset, false);
-    if !matches!(resource.kind, Kind::Custom(_)) {
+    let mut json = to_served(resource, object, time_offset);
+    if matches!(resource.kind, Kind::Custom(_)) {
+        for field in ["/metadata/creationTimestamp", "/metadata/deletionTimestamp"] {
+            if let Some(Value::String(text)) = json.pointer_mut(field) {
+                canonical_time(text, false);
+            }
+        }
+    } else {
+        resource.schema.visit_times(&mut json, &mut canonical_time);
         normalize_status(&resource.schema, &mut json);
     }
     json
+}
+
+fn canonical_time(text: &mut String, is_micro_time: bool) {
+    if let Some((at, nanos)) = time::parse(text) {
+        *text = time::format(at, is_micro_time.then_some(nanos / 1_000));
+    }
 }
 
 /// Gives the status exactly the empty values that the Go type prints.
@@ -43,16 +62,11 @@ fn normalize_status(schema: &Schema, json: &mut Value) {
 /// An object in the served version, with the fields that clients require. Timestamps keep their
 /// microseconds, so that [`from_served`] restores them.
 pub(crate) fn to_served(resource: &Resource, object: &Object, time_offset: i64) -> Value {
-    let mut json = in_served_version(resource, object);
-    shift_times(&resource.schema, &mut json, time_offset);
-    json
-}
-
-fn in_served_version(resource: &Resource, object: &Object) -> Value {
     let mut json = object.to_json();
     required_fields::apply(resource.kind, Direction::Fill, &mut json);
     versions::to_served(resource, &mut json);
     json["apiVersion"] = resource.api_version().into();
+    shift_times(&resource.schema, &mut json, time_offset);
     json
 }
 
@@ -106,16 +120,20 @@ fn check_referenced_kinds(kind: Kind, json: &Value) -> Result<(), String> {
     Ok(())
 }
 
-/// Adds `seconds` to every timestamp, and gives every `MicroTime` its six decimals.
+/// Adds `seconds` to every timestamp, and gives a `MicroTime` on a whole second its six decimals.
+///
+/// Invariant: other decimals and the time zone stay as they were written, so the fields of a custom
+/// resource come back unchanged from a shift there and back.
 pub(crate) fn shift_times(schema: &Schema, json: &mut Value, seconds: i64) {
-    rewrite_times(schema, json, seconds, true);
-}
-
-fn rewrite_times(schema: &Schema, json: &mut Value, seconds: i64, keeps_fractions: bool) {
     schema.visit_times(json, &mut |text, is_micro_time| {
-        if let Some((at, nanos)) = time::parse(text) {
-            let has_decimals = is_micro_time || keeps_fractions && nanos > 0;
-            *text = time::format(at.saturating_add(seconds), has_decimals.then_some(nanos / 1_000));
+        let Some((clock, suffix)) = text.split_at_checked("2026-01-01T00:00:00".len()) else {
+            return;
+        };
+        let suffix = if is_micro_time && suffix == "Z" { ".000000Z" } else { suffix };
+        let parsed = time::parse(&format!("{clock}Z"));
+        if let Some((at, _)) = parsed.filter(|(at, _)| SHIFTED.contains(at)) {
+            let shifted = time::format(at.saturating_add(seconds), None);
+            *text = format!("{}{suffix}", shifted.trim_end_matches('Z'));
         }
     });
 }
@@ -164,3 +182,6 @@ fn selector_text(kind: Kind, selector: &Value) -> Option<String> {
     };
     (!selector.is_empty()).then(|| columns::selector(&selector))
 }
+
+#[cfg(test)]
+mod tests;
