@@ -51,8 +51,8 @@ fn is_connection(route: &Route) -> bool {
     matches!(route.subresource.as_str(), "attach" | "exec" | "log" | "portforward" | "proxy")
 }
 
-fn write(_env: Env<'_>, _route: Route, request: &Request) -> Result<Handled, Response> {
-    Ok(Handled::Write(request.clone()))
+fn write(env: Env<'_>, route: Route, request: &Request) -> Result<Handled, Response> {
+    crate::write::normalize(env, route, request).map(Handled::Write)
 }
 
 fn read(

@@ -21,6 +21,7 @@
 //! | `status` | `Status` responses |
 //! | `reviews` | access and token reviews |
 //! | `resource_metrics` | `metrics.k8s.io` |
+//! | `write` | the verbs create, update, patch and delete |
 //! | `pods` | the subresources `log` and `exec` |
 
 mod availability;
@@ -44,6 +45,7 @@ mod storage;
 mod table;
 mod target;
 mod watch;
+mod write;
 
 use prova_engine::cluster::Cluster;
 use prova_engine::kernel::Sim;
@@ -51,6 +53,8 @@ use prova_intake::scenario::Plan;
 use prova_protocol::message::{Request, Response};
 
 pub use dispatch::handle;
+pub use identity::contexts;
+pub use write::{Answered, InFlight, Prepared, documents, prepare};
 
 /// The cluster that requests are answered from.
 #[derive(Clone, Copy)]

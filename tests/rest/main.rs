@@ -2,4 +2,8 @@
 
 #[path = "../dialogue/mod.rs"]
 mod dialogue;
+mod mutated;
 mod reads;
+mod session;
+mod time_travel;
+mod writes;

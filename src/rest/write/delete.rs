@@ -57,7 +57,7 @@ pub(super) fn delete(
         updated: precondition.clone(),
     };
     let calls = if !route.name.is_empty() {
-        vec![call(super::key(route), None)]
+        vec![call(route.key(), None)]
     } else if kind == Kind::Namespace {
         return Err(super::method_not_allowed());
     } else {
@@ -71,9 +71,9 @@ pub(super) fn delete(
 
 /// Reads the options from the body, or else from the query.
 pub(super) fn options(route: &Route, body: &Value) -> Result<Options, Response> {
-    let text = |name: &str| match &body[name] {
-        Value::Null => route.query.get(name).map(str::to_owned),
-        value => Some(value.as_str().map_or_else(|| value.to_string(), str::to_owned)),
+    let text = |name: &str| match body.get(name).filter(|value| !value.is_null()) {
+        Some(value) => Some(value.as_str().map_or_else(|| value.to_string(), str::to_owned)),
+        None => route.query.get(name).map(str::to_owned),
     };
     let grace = text("gracePeriodSeconds").map(|text| text.parse::<i64>()).transpose();
     let grace = grace.map_err(|_| bad_request("gracePeriodSeconds must be an integer"))?;

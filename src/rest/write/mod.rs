@@ -22,7 +22,6 @@ mod update;
 
 use std::sync::Arc;
 
-use prova_engine::api::ObjectKey;
 use prova_engine::wire::api::{ApiCall, Spelling};
 use prova_engine::wire::external::UpdatedObject;
 use prova_protocol::message::{Request, Response};
@@ -30,6 +29,7 @@ use serde_json::Value;
 
 use crate::identity::{self, ANONYMOUS, Access};
 use crate::route::Route;
+use crate::status::{bad_request, method_not_allowed};
 use crate::{Env, convert};
 
 pub use body::documents;
@@ -165,17 +165,4 @@ fn is_dry_run(value: &str) -> Result<bool, Response> {
 
 fn required(json: Option<Value>) -> Result<Value, Response> {
     json.ok_or_else(|| bad_request("the request has no body"))
-}
-
-fn key(route: &Route) -> ObjectKey {
-    ObjectKey::new(route.namespace.as_str(), route.name.as_str())
-}
-
-fn bad_request(message: &str) -> Response {
-    Response::failure(400, "BadRequest", message)
-}
-
-fn method_not_allowed() -> Response {
-    let message = "the server does not allow this method on the requested resource";
-    Response::failure(405, "MethodNotAllowed", message)
 }

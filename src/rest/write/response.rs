@@ -147,7 +147,7 @@ impl Answered {
 
 fn render(route: &Route, outcome: &Outcome, at: SimTime, time_offset: i64) -> Response {
     let resource = &route.resource;
-    let served = |object: &Object| convert::to_served(resource, object, time_offset);
+    let served = |object: &Object| convert::present(resource, object, time_offset);
     let success =
         json!({"kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Success"});
     match outcome {

@@ -10,7 +10,7 @@ use prova_protocol::message::Response;
 use serde_json::Value;
 
 use super::delete::{Options, options};
-use super::{Call, Write, bad_request, key};
+use super::{Call, Write, bad_request};
 use crate::route::Route;
 
 /// Source: kubernetes/kubernetes:pkg/apis/authentication/validation/validation.go.
@@ -33,7 +33,7 @@ fn eviction(route: &Route, body: &Value) -> Result<Write, Response> {
         return Err(bad_request("name in URL does not match name in Eviction object"));
     }
     let Options { options, precondition, dry_run } = options(route, &body["deleteOptions"])?;
-    let call = ApiCall::Evict { pod: key(route), options };
+    let call = ApiCall::Evict { pod: route.key(), options };
     let calls = vec![Call { call, spelled: None, updated: precondition }];
     Ok(Write { calls, dry_run, warnings: Vec::new() })
 }
@@ -47,7 +47,7 @@ fn binding(route: &Route, body: &Value) -> Result<Write, Response> {
     };
     let uid = serde_json::from_value::<Option<_>>(body["metadata"]["uid"].clone());
     let uid = uid.map_err(|error| bad_request(&format!("metadata.uid: {error}")))?;
-    let call = ApiCall::Bind { pod: key(route), uid: uid.unwrap_or_default(), node: node.into() };
+    let call = ApiCall::Bind { pod: route.key(), uid: uid.unwrap_or_default(), node: node.into() };
     Ok(Write { calls: vec![Call::plain(call)], ..Write::default() })
 }
 
@@ -61,7 +61,7 @@ fn token(route: &Route, body: &Value) -> Result<Write, Response> {
     let bound = &spec["boundObjectRef"];
     if !bound.is_null() && bound["kind"] != "Pod" {
         let message = "tokens bound to anything but a Pod are not simulated";
-        return Err(Response::failure(501, "NotImplemented", message));
+        return Err(bad_request(message));
     }
     let audiences = spec["audiences"].as_array().into_iter().flatten();
     let request = TokenRequest {
@@ -69,6 +69,6 @@ fn token(route: &Route, body: &Value) -> Result<Write, Response> {
         lifetime: seconds.map(Span::secs),
         pod: bound["name"].as_str().map(Str::from),
     };
-    let call = ApiCall::Token { account: key(route), request: Box::new(request) };
+    let call = ApiCall::Token { account: route.key(), request: Box::new(request) };
     Ok(Write { calls: vec![Call::plain(call)], ..Write::default() })
 }

@@ -67,7 +67,7 @@ pub(super) fn update(
     let (subresource, part) = part(route)?;
     let refuse = |status: Status| response::failure(&status, route);
     let change = change(route, content_type, json)?;
-    let current = env.sim.world().find(route.resource.kind, &super::key(route));
+    let current = env.sim.world().find(route.resource.kind, &route.key());
     let update = Update { route: route.clone(), change };
     // A caller who may not update learns nothing about the object: the API server refuses the update.
     let may_create = || {
@@ -113,7 +113,7 @@ fn part(route: &Route) -> Result<(&'static str, Part), Response> {
         "resize" => ("resize", Part::Resize),
         "ephemeralcontainers" => {
             let message = "ephemeral containers are not simulated";
-            return Err(Response::failure(501, "NotImplemented", message));
+            return Err(bad_request(message));
         }
         _ => return Err(super::method_not_allowed()),
     })
