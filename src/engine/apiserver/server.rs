@@ -11,6 +11,7 @@ use crate::wire::api::StatusReason;
 use crate::wire::apiserver::{ApiServerIn, ApiServerTimer, Outside};
 use crate::wire::balancer::BalancerIn;
 use crate::wire::etcd::{EtcdIn, EtcdReply, EtcdRequest, Key, WatchRequest};
+use crate::wire::external::ExternalResult;
 
 use super::admission::{REGISTRATIONS, Registrations, Tolerations};
 use super::authorize::Remembered;
@@ -90,6 +91,8 @@ pub struct ApiServer {
     /// The numbers of watches at etcd that were given out, and what each is for.
     pub(super) etcd_watches: FixedMap<i64, super::watches::Fed>,
     pub(super) next_etcd_watch: i64,
+    /// Responses that outside clients have not collected yet, by request number.
+    pub(super) external_results: OrderedMap<u64, ExternalResult>,
 }
 
 impl ApiServer {
@@ -124,6 +127,7 @@ impl ApiServer {
             registrations: Arc::default(),
             etcd_watches: FixedMap::default(),
             next_etcd_watch: 1,
+            external_results: OrderedMap::new(),
         }
         .with_caches()
     }
@@ -182,6 +186,13 @@ impl ApiServer {
         &self.config.encryption
     }
 
+    /// Whether its feature gates let it serve a kind.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn serves_kind(&self, kind: Kind) -> bool {
+        self.config.gates.serve(kind)
+    }
+
     /// Whether the caches have had their first lists. A health check then depends on etcd alone.
     ///
     /// Source: kubernetes/apiserver:pkg/server/healthz (`etcd`, `informer-sync`).
@@ -209,6 +220,7 @@ impl ApiServer {
                     self.arrive(cx, Some(from), request);
                 }
             }
+            ApiServerIn::External(write) => self.external_write(cx, write),
             ApiServerIn::Watch(start) => {
                 if self.connections.receive(cx, from) {
                     self.start_watch(cx, from, *start);

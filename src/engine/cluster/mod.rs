@@ -18,6 +18,8 @@
 //! | `kubeadm` | the workloads in `kube-system` |
 //! | `snapshot` | starting from an existing cluster |
 //! | `queries` | read-only queries over the cluster |
+//! | `read_access` | what the REST layer reads: etcd's revisions, API servers, metrics |
+//! | `external` | the API servers, for clients outside the simulation |
 //! | `etcd_data` | etcd's disks: encryption, snapshots, restore |
 //!
 //! Layer: 4
@@ -29,8 +31,10 @@ mod cloud;
 mod dispatch;
 mod dns_lookups;
 mod etcd_data;
+mod external;
 mod kubeadm;
 mod queries;
+mod read_access;
 mod settings;
 mod snapshot;
 mod spec;

@@ -1,0 +1,9 @@
+//! The REST layer, against whole simulated clusters.
+
+#[path = "../dialogue/mod.rs"]
+mod dialogue;
+mod mutated;
+mod reads;
+mod session;
+mod time_travel;
+mod writes;
