@@ -1,30 +1,25 @@
 //! A small HTTP server for the built book, on localhost only.
 
 use std::path::{Component, Path, PathBuf};
+use std::time::Duration;
 
-use tiny_http::{Header, Response, Server};
+use prova_http::{Event, Server};
+use prova_protocol::message::Response;
 
 /// Serves `folder` on 127.0.0.1 until the process ends.
 ///
 /// Errors: the reason, when the port is taken.
 pub fn serve(folder: &Path, port: u16) -> Result<(), String> {
-    let server = Server::http(("127.0.0.1", port)).map_err(|why| why.to_string())?;
-    for request in server.incoming_requests() {
-        let file = inside(folder, request.url());
-        let answered = match std::fs::read(&file) {
-            Ok(bytes) => {
-                let kind = format!("Content-Type: {}", content_type(&file));
-                let header = kind.parse::<Header>();
-                let response = Response::from_data(bytes);
-                request.respond(match header {
-                    Ok(header) => response.with_header(header),
-                    Err(()) => response,
-                })
-            }
-            Err(_) => request.respond(Response::from_string("404").with_status_code(404)),
+    let mut server = Server::plain(port).map_err(|why| why.to_string())?;
+    while let Some(event) = server.receive(Duration::MAX) {
+        let Event::Request(id, request) = event else { continue };
+        let file = inside(folder, &request.target);
+        let (status, content_type, body) = match std::fs::read(&file) {
+            Ok(bytes) => (200, content_type(&file), bytes),
+            Err(_) => (404, "text/plain", b"404".to_vec()),
         };
-        // A reader who went away is no trouble.
-        drop(answered);
+        let content_type = content_type.to_owned();
+        server.respond(id, Response { status, content_type, body, ..Response::default() });
     }
     Ok(())
 }

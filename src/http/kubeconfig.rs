@@ -1,0 +1,77 @@
+//! The kubeconfig of a server: its address, its certificate authority and its users' tokens.
+
+use std::fmt::{self, Write as _};
+use std::net::SocketAddr;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use serde_json::Value;
+
+/// The name of the cluster and of the extension that marks a kubeconfig as ours. Unlike a comment,
+/// an extension survives `kubectl config use-context`.
+const NAME: &str = "prova";
+
+/// What a client needs to reach a server.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Kubeconfig {
+    /// The URL of the server.
+    pub server: String,
+    /// The certificate of the authority, in PEM.
+    pub authority: String,
+    /// Each user with its token; the administrator is first.
+    pub users: Vec<(String, String)>,
+}
+
+impl fmt::Debug for Kubeconfig {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Kubeconfig").field("server", &self.server).finish_non_exhaustive()
+    }
+}
+
+impl Kubeconfig {
+    pub(crate) fn new(address: SocketAddr, authority: &[u8], users: Vec<(String, String)>) -> Self {
+        let lines: Vec<String> = authority.chunks(48).map(|line| STANDARD.encode(line)).collect();
+        let lines = lines.join("\n");
+        let authority =
+            format!("-----BEGIN CERTIFICATE-----\n{lines}\n-----END CERTIFICATE-----\n");
+        Kubeconfig { server: format!("https://{address}"), authority, users }
+    }
+
+    /// The file's text, with a context for each user, named like the user.
+    #[must_use]
+    pub fn to_yaml(&self) -> String {
+        let (mut contexts, mut users) = (String::new(), String::new());
+        for (user, token) in &self.users {
+            // A JSON string is a YAML scalar.
+            let (user, token) = (Value::from(user.as_str()), Value::from(token.as_str()));
+            let _ = writeln!(contexts, "- name: {user}\n  context:");
+            let _ = writeln!(contexts, "    cluster: {NAME}\n    user: {user}");
+            let _ = writeln!(users, "- name: {user}\n  user:\n    token: {token}");
+        }
+        let first = Value::from(self.users.first().map_or("", |(user, _)| user));
+        let (server, authority) = (&self.server, STANDARD.encode(&self.authority));
+        format!(
+            "apiVersion: v1\nkind: Config\nclusters:\n- name: {NAME}\n  cluster:\n    \
+             server: {server}\n    certificate-authority-data: {authority}\n    extensions:\n    \
+             - name: {NAME}\n      extension:\n        administrator: {first}\n\
+             contexts:\n{contexts}current-context: {first}\nusers:\n{users}"
+        )
+    }
+
+    /// Reads a parsed kubeconfig. None unless a server wrote it and it names no other cluster.
+    #[must_use]
+    pub fn from_json(file: &Value) -> Option<Kubeconfig> {
+        let text = |value: &Value, path: &str| Some(value.pointer(path)?.as_str()?.to_owned());
+        let [cluster] = file.get("clusters")?.as_array()?.as_slice() else { return None };
+        let extensions = cluster.pointer("/cluster/extensions")?.as_array()?;
+        let own = extensions.iter().find(|it| text(it, "/name").as_deref() == Some(NAME))?;
+        let administrator = text(own, "/extension/administrator")?;
+        let authority = STANDARD.decode(text(cluster, "/cluster/certificate-authority-data")?);
+        let user = |entry: &Value| Some((text(entry, "/name")?, text(entry, "/user/token")?));
+        let mut users: Vec<_> = file.get("users")?.as_array()?.iter().filter_map(user).collect();
+        // kubectl sorts the users when it rewrites the file.
+        users.sort_by_key(|(user, _)| *user != administrator);
+        let authority = String::from_utf8(authority.ok()?).ok()?;
+        Some(Kubeconfig { server: text(cluster, "/cluster/server")?, authority, users })
+    }
+}

@@ -1,0 +1,187 @@
+//! The server as its owner sees it: events come in, and answers go out by request number.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::io;
+use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::sync::Arc;
+use std::sync::atomic::AtomicUsize;
+use std::sync::mpsc::{Receiver, channel};
+use std::thread::JoinHandle;
+use std::time::Duration;
+
+use prova_protocol::message::{Request, Response};
+use tokio::sync::{Notify, oneshot};
+use tokio_rustls::TlsAcceptor;
+
+use crate::body::Feed;
+use crate::connection::{self, Hangup};
+use crate::kubeconfig::Kubeconfig;
+use crate::limits;
+use crate::service::{Answer, Message, Reply, Shared, too_many_requests};
+use crate::tokens::Tokens;
+
+/// The administrator's requests under this path do not count toward the bound on requests, so that
+/// the clock can be driven while the simulated control plane hangs.
+pub const CONTROL_PREFIX: &str = "/prova/";
+
+/// What the owner of a server is told.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Event {
+    /// A request, with a number that no other has. Numbers start at 1.
+    Request(u64, Request),
+    /// The client of an unanswered request or of an open stream went away, or was dropped.
+    Closed(u64),
+}
+
+/// A server on 127.0.0.1. Dropping it closes the port and every connection.
+///
+/// Answers to a request that is closed are ignored.
+#[derive(Debug)]
+pub struct Server {
+    address: SocketAddr,
+    messages: Receiver<Message>,
+    unanswered: BTreeMap<u64, Reply>,
+    streams: BTreeMap<u64, (Feed, Arc<Hangup>)>,
+    all_backlogs: Arc<AtomicUsize>,
+    dropped: VecDeque<u64>,
+    stop: Arc<Notify>,
+    thread: Option<JoinHandle<()>>,
+}
+
+impl Server {
+    /// Serves HTTPS with a new certificate authority and a new token for each user, of whom the
+    /// first is the administrator. Port 0 picks a free one.
+    ///
+    /// Errors: the port cannot be bound, or the system gives no random numbers or no thread.
+    pub fn secure(port: u16, users: &[String]) -> io::Result<(Server, Kubeconfig)> {
+        let (config, authority) = crate::tls::generate()?;
+        let (tokens, issued) = Tokens::generate(users)?;
+        let server = Server::start(port, Some(Arc::new(config).into()), tokens)?;
+        let kubeconfig = Kubeconfig::new(server.address, &authority, issued);
+        Ok((server, kubeconfig))
+    }
+
+    /// Serves plain HTTP to anonymous callers.
+    ///
+    /// Errors: as for [`Server::secure`].
+    pub fn plain(port: u16) -> io::Result<Server> {
+        Server::start(port, None, Tokens::generate(&[])?.0)
+    }
+
+    fn start(port: u16, tls: Option<TlsAcceptor>, tokens: Tokens) -> io::Result<Server> {
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port))?;
+        listener.set_nonblocking(true)?;
+        let address = listener.local_addr()?;
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+        let listener = {
+            let _context = runtime.enter();
+            tokio::net::TcpListener::from_std(listener)?
+        };
+        let (sender, messages) = channel();
+        let shared = Arc::new(Shared::new(sender, tokens));
+        let stop = Arc::new(Notify::new());
+        let stopped = stop.clone();
+        let thread = std::thread::Builder::new().name("http".to_owned()).spawn(move || {
+            runtime.spawn(connection::accept(listener, tls, shared));
+            runtime.block_on(async {
+                stopped.notified().await;
+                // The last answers get a turn to be written.
+                tokio::time::sleep(Duration::from_millis(5)).await;
+            });
+        })?;
+        Ok(Server {
+            address,
+            messages,
+            unanswered: BTreeMap::new(),
+            streams: BTreeMap::new(),
+            all_backlogs: Arc::default(),
+            dropped: VecDeque::new(),
+            stop,
+            thread: Some(thread),
+        })
+    }
+
+    /// The address that it listens on.
+    #[must_use]
+    pub fn address(&self) -> SocketAddr {
+        self.address
+    }
+
+    /// The next event. Sleeps until there is one; none when `timeout` passes without any.
+    pub fn receive(&mut self, timeout: Duration) -> Option<Event> {
+        if let Some(id) = self.dropped.pop_front() {
+            return Some(Event::Closed(id));
+        }
+        loop {
+            match self.messages.recv_timeout(timeout).ok()? {
+                Message::Request(id, request, reply) => {
+                    self.unanswered.insert(id, reply);
+                    return Some(Event::Request(id, *request));
+                }
+                Message::Departed(id) => {
+                    if self.unanswered.remove(&id).is_some() || self.streams.remove(&id).is_some() {
+                        return Some(Event::Closed(id));
+                    }
+                }
+            }
+        }
+    }
+
+    /// Answers a request.
+    pub fn respond(&mut self, id: u64, response: Response) {
+        if let Some(reply) = self.unanswered.remove(&id) {
+            send(reply.answer, Answer::Whole(response));
+        }
+    }
+
+    /// Answers with the head of a stream. With too many streams the client gets 429 and the owner
+    /// [`Event::Closed`].
+    pub fn begin_stream(&mut self, id: u64, head: Response) {
+        let Some(reply) = self.unanswered.remove(&id) else { return };
+        if self.streams.len() >= limits::STREAMS {
+            self.dropped.push_back(id);
+            return send(reply.answer, Answer::Whole(too_many_requests()));
+        }
+        let (feed, chunks) = Feed::new(self.all_backlogs.clone());
+        self.streams.insert(id, (feed, reply.hangup));
+        send(reply.answer, Answer::Stream(head, chunks));
+    }
+
+    /// Sends more of a stream. A client that lags too far behind is dropped, with [`Event::Closed`].
+    pub fn stream(&mut self, id: u64, bytes: Vec<u8>) {
+        let Some((feed, hangup)) = self.streams.get_mut(&id) else { return };
+        if !bytes.is_empty() && !feed.push(bytes) {
+            hangup.close();
+            self.streams.remove(&id);
+            self.dropped.push_back(id);
+        }
+    }
+
+    /// Ends a stream after what was sent.
+    pub fn end_stream(&mut self, id: u64) {
+        self.streams.remove(&id);
+    }
+
+    /// Treats a request as a dead server would: it is refused, and an open stream breaks off.
+    pub fn refuse(&mut self, id: u64) {
+        if let Some(reply) = self.unanswered.remove(&id) {
+            send(reply.answer, Answer::Refused);
+        } else if let Some((_, hangup)) = self.streams.remove(&id) {
+            hangup.close();
+        }
+    }
+}
+
+/// A client that went away needs no answer.
+fn send(to: oneshot::Sender<Answer>, answer: Answer) {
+    let _ = to.send(answer);
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        self.unanswered.clear();
+        self.streams.clear();
+        self.stop.notify_one();
+        let _ = self.thread.take().map(JoinHandle::join);
+    }
+}

@@ -1,0 +1,240 @@
+//! Tests of the server through its client, on loopback.
+
+use std::io::{BufRead as _, BufReader, ErrorKind, Read as _, Write as _};
+use std::time::Duration;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use prova_protocol::message::{Credential, EXEC_RESULT, JSON, Request, Response};
+use serde_json::{Value, json};
+
+use crate::client::read_head;
+use crate::{Client, Event, Kubeconfig, Server, limits};
+
+const PATIENCE: Duration = Duration::from_secs(60);
+
+fn start() -> (Server, Kubeconfig, Client) {
+    let (server, config) = Server::secure(0, &["admin".into(), "ayşe: x".into()]).unwrap();
+    let client = Client::new(&config).unwrap();
+    (server, config, client)
+}
+
+fn next(server: &mut Server) -> (u64, Request) {
+    match server.receive(PATIENCE) {
+        Some(Event::Request(id, request)) => (id, request),
+        other => panic!("{other:?}"),
+    }
+}
+
+/// What the owner sees of a request, and what the client sees of the answer.
+fn exchange(
+    server: &mut Server,
+    client: &Client,
+    request: &Request,
+    answer: &Value,
+) -> (Request, Value) {
+    std::thread::scope(|scope| {
+        let response = scope.spawn(|| client.send(request).unwrap());
+        let (id, seen) = next(server);
+        server.respond(id, Response::json(200, answer));
+        (seen, serde_json::from_slice(&response.join().unwrap().body).unwrap())
+    })
+}
+
+fn credential(server: &mut Server, client: &Client, token: &str) -> Credential {
+    let mut client = client.clone();
+    token.clone_into(&mut client.token);
+    exchange(server, &client, &Request::new("GET", "/"), &json!({})).0.caller.credential
+}
+
+/// Sends a GET with these header lines and leaves the response unread.
+fn raw(client: &Client, target: &str, headers: &str) -> BufReader<impl std::io::Read + use<>> {
+    let mut stream = client.connect().unwrap();
+    let token = &client.token;
+    write!(stream, "GET {target} HTTP/1.1\r\nAuthorization: Bearer {token}\r\n{headers}\r\n")
+        .unwrap();
+    stream.flush().unwrap();
+    BufReader::new(stream)
+}
+
+fn ok() -> Response {
+    Response { status: 200, ..Response::default() }
+}
+
+#[test]
+fn a_token_names_its_context_and_an_unknown_one_never_reaches_the_owner() {
+    let (mut server, config, mut client) = start();
+    assert!(server.address().ip().is_loopback());
+    for (user, token) in &config.users {
+        assert_eq!(credential(&mut server, &client, token), Credential::Context(user.clone()));
+    }
+    assert_eq!(credential(&mut server, &client, ""), Credential::Anonymous);
+    client.token = start().2.token;
+    assert_eq!(client.send(&Request::new("GET", "/")).unwrap().status, 401);
+    assert_eq!(server.receive(Duration::ZERO), None);
+}
+
+#[test]
+fn impersonation_comes_in_and_warnings_go_out() {
+    let (mut server, _, client) = start();
+    let headers = "Impersonate-User: u\r\nImpersonate-Group: a\r\nImpersonate-Group: b\r\n";
+    let mut stream = raw(&client, "/api?x=%20", headers);
+    let (id, Request { target, caller, .. }) = next(&mut server);
+    assert_eq!((target.as_str(), caller.impersonate_user.as_str()), ("/api?x=%20", "u"));
+    assert_eq!(caller.impersonate_groups, ["a", "b"]);
+    server.respond(id, Response { warnings: vec!["ş \"a\"\nb".into()], ..ok() });
+    assert_eq!(read_head(&mut stream).unwrap().warnings, [r#"299 - "ş \"a\" b""#]);
+}
+
+#[test]
+fn service_account_tokens_are_signed_going_out_and_verified_coming_in() {
+    let (mut server, _, client) = start();
+    let claims = URL_SAFE_NO_PAD.encode(r#"{"sub":"system:serviceaccount:n:a"}"#);
+    let (bare, unsigned) = (format!("e30.{claims}"), format!("e30.{claims}."));
+    let mut issue = |name: &str| {
+        let ask =
+            Request::new("POST", format!("/api/v1/namespaces/n/serviceaccounts/{name}/token"));
+        let (_, answer) =
+            exchange(&mut server, &client, &ask, &json!({"status": {"token": unsigned}}));
+        answer["status"]["token"].as_str().unwrap().to_owned()
+    };
+    assert_eq!(issue("other"), unsigned);
+    let signed = issue("a");
+    assert_eq!(credential(&mut server, &client, &signed), Credential::Token(bare.clone()));
+    for token in [&bare, &unsigned, &signed.replacen("e30", "e31", 1)] {
+        let mut forger = client.clone();
+        forger.token.clone_from(token);
+        assert_eq!(forger.send(&Request::new("GET", "/")).unwrap().status, 401);
+    }
+    for (sent, seen) in [(&signed, bare.as_str()), (&bare, "invalid"), (&unsigned, "invalid")] {
+        let [sent, seen] = [sent.as_str(), seen].map(|token| json!({"spec": {"token": token}}));
+        let review = Request::new("POST", "/apis/authentication.k8s.io/v1/%74okenreviews/");
+        let (request, answer) =
+            exchange(&mut server, &client, &review.with_body(JSON, &sent), &seen);
+        assert_eq!((request.body, answer), (seen.to_string().into_bytes(), sent));
+    }
+}
+
+#[test]
+fn bodies_and_heads_are_bounded() {
+    let (mut server, _, client) = start();
+    let mut request = Request { body: vec![b'x'; limits::BODY_BYTES], ..Request::new("PUT", "/") };
+    assert_eq!(exchange(&mut server, &client, &request, &json!(1)).0.body, request.body);
+    request.body.push(b'x');
+    assert_eq!(client.send(&request).unwrap().status, 413);
+    let long =
+        Request { user_agent: "x".repeat(2 * limits::HEAD_BYTES), ..Request::new("GET", "/") };
+    assert!(client.send(&long).map_or(true, |response| response.status == 431));
+    assert_eq!(server.receive(Duration::ZERO), None);
+}
+
+#[test]
+fn a_full_queue_answers_429_but_lets_the_administrator_reach_the_clock() {
+    let (mut server, _, client) = start();
+    let mut waiting: Vec<_> =
+        (0..limits::REQUESTS).map(|_| (raw(&client, "/", ""), next(&mut server).0)).collect();
+    let rejected = client.send(&Request::new("GET", "/")).unwrap();
+    assert_eq!((rejected.status, rejected.retry_after), (429, Some(1)));
+    let clock = Request::new("GET", "/prova/v1/clock");
+    assert_eq!(exchange(&mut server, &client, &clock, &json!(1)).1, 1);
+    let (stream, id) = waiting.pop().unwrap();
+    drop(stream);
+    assert_eq!(server.receive(PATIENCE), Some(Event::Closed(id)));
+    assert_eq!(exchange(&mut server, &client, &Request::new("GET", "/"), &json!(2)).1, 2);
+}
+
+#[test]
+fn streams_are_bounded_in_number() {
+    let (mut server, _, client) = start();
+    let mut open = || {
+        let (mut stream, id) = (raw(&client, "/", ""), next(&mut server).0);
+        server.begin_stream(id, ok());
+        (read_head(&mut stream).unwrap().status, id, stream)
+    };
+    let streams: Vec<_> = (0..limits::STREAMS).map(|_| open()).collect();
+    assert!(streams.iter().all(|(status, ..)| *status == 200));
+    let (status, id, _stream) = open();
+    assert_eq!((status, server.receive(PATIENCE)), (429, Some(Event::Closed(id))));
+}
+
+#[test]
+fn a_client_that_never_reads_is_dropped_while_another_gets_everything() {
+    let (mut server, _, client) = start();
+    let (_unread, stalled) = (raw(&client, "/", ""), next(&mut server).0);
+    server.begin_stream(stalled, ok());
+    let (mut body, reading) = std::thread::scope(|scope| {
+        let opened = scope.spawn(|| client.open(&Request::new("GET", "/")).unwrap().1);
+        let id = next(&mut server).0;
+        server.begin_stream(id, ok());
+        (opened.join().unwrap(), id)
+    });
+    let line = "x".repeat(256 << 10) + "\n";
+    let dropped = (0..400).find_map(|_| {
+        server.stream(stalled, line.clone().into_bytes());
+        server.stream(reading, line.clone().into_bytes());
+        assert_eq!(body.read_line(&mut String::new()).unwrap(), line.len());
+        server.receive(Duration::ZERO)
+    });
+    assert_eq!(dropped, Some(Event::Closed(stalled)));
+    server.end_stream(reading);
+    assert_eq!(body.read(&mut [0]).unwrap(), 0);
+}
+
+#[test]
+fn a_refused_request_fails_and_the_next_one_is_served() {
+    let (mut server, _, client) = start();
+    let (mut stream, id) = (raw(&client, "/", ""), next(&mut server).0);
+    server.refuse(id);
+    assert_eq!(read_head(&mut stream).unwrap_err().kind(), ErrorKind::ConnectionRefused);
+    assert_eq!(exchange(&mut server, &client, &Request::new("GET", "/"), &json!(1)).1, 1);
+}
+
+#[test]
+fn an_exec_result_becomes_websocket_frames_and_spdy_gets_a_status() {
+    let (mut server, _, client) = start();
+    let mut exec = |headers: &str| {
+        let mut stream = raw(&client, "/exec?stdout=true&stderr=1", headers);
+        let result = Response::json(200, &json!({"stdout": "a", "stderr": "b", "exitCode": 2}));
+        let id = next(&mut server).0;
+        server.respond(id, Response { content_type: EXEC_RESULT.into(), ..result });
+        (read_head(&mut stream).unwrap().status, stream)
+    };
+    let (status, mut stream) = exec(
+        "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: a2V5\r\n\
+         Sec-WebSocket-Protocol: v4.channel.k8s.io\r\n",
+    );
+    let mut frames = [0; 8];
+    stream.read_exact(&mut frames).unwrap();
+    assert_eq!((status, &frames), (101, b"\x82\x02\x01a\x82\x02\x02b"));
+    let (status, mut stream) = exec("Connection: Upgrade\r\nUpgrade: SPDY/3.1\r\n");
+    let mut body = String::new();
+    stream.read_line(&mut body).unwrap();
+    assert!(status == 400 && body.contains("SPDY is not simulated"), "{status} {body}");
+}
+
+#[test]
+fn the_client_takes_only_loopback_addresses_and_only_its_own_authority() {
+    let (_server, config, _) = start();
+    for server in ["https://192.0.2.1:1", "https://localhost:1", "http://127.0.0.1:1"] {
+        let refused = Client::new(&Kubeconfig { server: server.into(), ..config.clone() });
+        assert_eq!(refused.err().map(|why| why.kind()), Some(ErrorKind::InvalidInput));
+    }
+    let stranger = Client::new(&Kubeconfig { server: config.server, ..start().1 }).unwrap();
+    assert_eq!(
+        stranger.send(&Request::new("GET", "/")).unwrap_err().kind(),
+        ErrorKind::InvalidData
+    );
+}
+
+#[test]
+fn a_kubeconfig_is_ours_only_with_the_mark_and_without_other_clusters() {
+    let mark = json!([{"name": "prova", "extension": {"administrator": "z"}}]);
+    let own =
+        json!({"cluster": {"server": "s", "certificate-authority-data": "", "extensions": mark}});
+    let users = ["a", "z"].map(|name| json!({"name": name, "user": {"token": name}}));
+    let read =
+        |clusters: Value| Kubeconfig::from_json(&json!({"clusters": clusters, "users": users}));
+    assert_eq!(read(json!([own])).unwrap().users[0].0, "z");
+    let foreign = json!({"cluster": {"server": "s", "certificate-authority-data": ""}});
+    assert_eq!((read(json!([foreign])), read(json!([own, foreign]))), (None, None));
+}

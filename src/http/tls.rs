@@ -1,0 +1,55 @@
+//! A certificate authority and a serving certificate, generated for one server.
+
+use std::io;
+use std::sync::Arc;
+
+use rcgen::{
+    BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
+    KeyUsagePurpose,
+};
+use rustls::ServerConfig;
+use rustls::crypto::CryptoProvider;
+use rustls::pki_types::{CertificateDer, PrivatePkcs8KeyDer};
+
+/// The server's TLS configuration and the certificate of its authority.
+///
+/// Invariant: the authority's key is dropped here, so it signs exactly one certificate.
+pub(crate) fn generate() -> io::Result<(ServerConfig, CertificateDer<'static>)> {
+    let (authority, serving, key) = certificates().map_err(io::Error::other)?;
+    let mut config = ServerConfig::builder_with_provider(provider())
+        .with_safe_default_protocol_versions()
+        .and_then(|it| it.with_no_client_auth().with_single_cert(vec![serving], key.into()))
+        .map_err(io::Error::other)?;
+    config.alpn_protocols = vec![b"http/1.1".to_vec()];
+    Ok((config, authority))
+}
+
+#[expect(
+    deprecated,
+    reason = "ring has no post-quantum key exchange, which loopback does not need"
+)]
+pub(crate) fn provider() -> Arc<CryptoProvider> {
+    Arc::new(rustls::crypto::ring::default_provider())
+}
+
+type Certificates = (CertificateDer<'static>, CertificateDer<'static>, PrivatePkcs8KeyDer<'static>);
+
+/// Python verifies with `VERIFY_X509_STRICT`, which requires the key usages and key identifiers.
+fn certificates() -> Result<Certificates, rcgen::Error> {
+    let mut authority = CertificateParams::default();
+    authority.distinguished_name.push(DnType::CommonName, "prova-ca");
+    authority.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+    authority.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::DigitalSignature];
+    let authority_key = KeyPair::generate()?;
+    let root = authority.self_signed(&authority_key)?;
+
+    let mut serving = CertificateParams::new(["127.0.0.1".to_owned(), "localhost".to_owned()])?;
+    serving.distinguished_name.push(DnType::CommonName, "kube-apiserver");
+    serving.is_ca = IsCa::ExplicitNoCa;
+    serving.key_usages = vec![KeyUsagePurpose::DigitalSignature];
+    serving.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
+    serving.use_authority_key_identifier_extension = true;
+    let key = KeyPair::generate()?;
+    let leaf = serving.signed_by(&key, &Issuer::new(authority, authority_key))?;
+    Ok((root.der().clone(), leaf.der().clone(), key.serialize_der().into()))
+}

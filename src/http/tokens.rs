@@ -1,0 +1,173 @@
+//! Bearer tokens: a random one for each kubeconfig context, and signed service account tokens.
+//!
+//! The simulation is deterministic and so can keep no secret. It issues service account tokens
+//! without a signature; they are signed here on the way out, and verified on the way in.
+
+use std::io;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use prova_protocol::message::{Credential, JSON, Request, Response};
+use ring::hmac;
+use ring::rand::{SecureRandom as _, SystemRandom};
+use serde_json::Value;
+
+/// What the simulation reviews in place of a token whose signature is wrong.
+const INVALID: &str = "invalid";
+
+/// The secrets of one server.
+#[derive(Debug)]
+pub(crate) struct Tokens {
+    signing_key: hmac::Key,
+    /// Tokens are compared by their HMAC under this key, which ring does in constant time.
+    comparing_key: hmac::Key,
+    contexts: Vec<(String, hmac::Tag)>,
+}
+
+fn random() -> io::Result<[u8; 32]> {
+    let mut bytes = [0; 32];
+    let filled = SystemRandom::new().fill(&mut bytes);
+    filled.map_err(|_| io::Error::other("the operating system gives no random numbers"))?;
+    Ok(bytes)
+}
+
+impl Tokens {
+    /// New secrets, and each user with its token.
+    pub(crate) fn generate(users: &[String]) -> io::Result<(Tokens, Vec<(String, String)>)> {
+        let key = || random().map(|bytes| hmac::Key::new(hmac::HMAC_SHA256, &bytes));
+        let mut tokens = Tokens { signing_key: key()?, comparing_key: key()?, contexts: vec![] };
+        let mut issued = Vec::new();
+        for user in users {
+            let token = URL_SAFE_NO_PAD.encode(random()?);
+            let tag = hmac::sign(&tokens.comparing_key, token.as_bytes());
+            tokens.contexts.push((user.clone(), tag));
+            issued.push((user.clone(), token));
+        }
+        Ok((tokens, issued))
+    }
+
+    /// The credential of an `Authorization` header; none for an unknown token.
+    ///
+    /// Source: kubernetes/apiserver:pkg/authentication/request/bearertoken/bearertoken.go: any
+    /// other scheme, or an empty token, counts as no credential.
+    pub(crate) fn authenticate(&self, authorization: &str) -> Option<Credential> {
+        let bearer = authorization.trim().split_once(' ');
+        let Some((_, token)) = bearer.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"))
+        else {
+            return Some(Credential::Anonymous);
+        };
+        let matches = |(_, tag): &&(String, hmac::Tag)| {
+            hmac::verify(&self.comparing_key, token.as_bytes(), tag.as_ref()).is_ok()
+        };
+        match self.contexts.iter().find(matches) {
+            Some((user, _)) => Some(Credential::Context(user.clone())),
+            None => self.verified(token).map(|token| Credential::Token(token.to_owned())),
+        }
+    }
+
+    /// Whether this is the first context, the administrator's.
+    pub(crate) fn is_administrator(&self, credential: &Credential) -> bool {
+        let first = self.contexts.first().map(|(user, _)| user);
+        matches!(credential, Credential::Context(user) if Some(user) == first)
+    }
+
+    /// `header.claims` of a token that this server signed.
+    fn verified<'a>(&self, token: &'a str) -> Option<&'a str> {
+        let (signed, signature) = token.rsplit_once('.')?;
+        let signature = URL_SAFE_NO_PAD.decode(signature).ok()?;
+        hmac::verify(&self.signing_key, signed.as_bytes(), &signature).ok().map(|()| signed)
+    }
+
+    /// Verifies and strips the token of a TokenReview, and notes what the response will need.
+    ///
+    /// Errors: the 400 for a review that cannot be read, whose token must not pass unverified.
+    pub(crate) fn inbound(&self, request: &mut Request) -> Result<Outbound, Response> {
+        if request.method != "POST" {
+            return Ok(Outbound::Unchanged);
+        }
+        let path = decoded_path(&request.target);
+        let segments: Vec<&str> = path.split('/').filter(|segment| !segment.is_empty()).collect();
+        match segments.as_slice() {
+            ["api", "v1", "namespaces", namespace, "serviceaccounts", name, "token"] => {
+                Ok(Outbound::Sign { subject: format!("system:serviceaccount:{namespace}:{name}") })
+            }
+            ["apis", "authentication.k8s.io", rest @ ..] if rest.contains(&"tokenreviews") => {
+                self.strip(request)
+            }
+            _ => Ok(Outbound::Unchanged),
+        }
+    }
+
+    fn strip(&self, request: &mut Request) -> Result<Outbound, Response> {
+        let review = if request.content_type.contains("protobuf") {
+            prova_protocol::protobuf::decode(&request.body)
+        } else {
+            serde_json::from_slice::<Value>(&request.body).map_err(|why| why.to_string())
+        };
+        let mut review = review.map_err(|why| {
+            let message = format!("the TokenReview is neither JSON nor protobuf: {why}");
+            Response::failure(400, "BadRequest", &message)
+        })?;
+        let mut outbound = Outbound::Unchanged;
+        if let Some(Value::String(token)) = review.pointer_mut("/spec/token")
+            && !token.is_empty()
+        {
+            let stripped = self.verified(token).unwrap_or(INVALID).to_owned();
+            outbound = Outbound::Restore { token: std::mem::replace(token, stripped) };
+        }
+        JSON.clone_into(&mut request.content_type);
+        request.body = review.to_string().into_bytes();
+        Ok(outbound)
+    }
+
+    /// Signs the token of a TokenRequest, or puts the client's token back into a TokenReview.
+    pub(crate) fn outbound(&self, outbound: Outbound, response: &mut Response) {
+        let field = match &outbound {
+            Outbound::Unchanged => return,
+            Outbound::Sign { .. } => "/status/token",
+            Outbound::Restore { .. } => "/spec/token",
+        };
+        let Ok(mut object) = serde_json::from_slice::<Value>(&response.body) else { return };
+        let Some(Value::String(token)) = object.pointer_mut(field) else { return };
+        match outbound {
+            Outbound::Unchanged => {}
+            Outbound::Restore { token: original } => *token = original,
+            Outbound::Sign { subject } => {
+                // The caller was authorized for this account only, whatever the response echoes.
+                let is_own = |signed: &&str| subject_of(signed).is_some_and(|it| it == subject);
+                let Some(signed) = token.strip_suffix('.').filter(is_own) else { return };
+                let signature = hmac::sign(&self.signing_key, signed.as_bytes());
+                URL_SAFE_NO_PAD.encode_string(signature, token);
+            }
+        }
+        response.body = Response::json(response.status, &object).body;
+    }
+}
+
+/// What is done to the token in a response.
+#[derive(Debug)]
+pub(crate) enum Outbound {
+    Unchanged,
+    Sign { subject: String },
+    Restore { token: String },
+}
+
+/// The claim `sub` of `header.claims`.
+fn subject_of(signed: &str) -> Option<String> {
+    let claims = URL_SAFE_NO_PAD.decode(signed.split_once('.')?.1).ok()?;
+    Some(serde_json::from_slice::<Value>(&claims).ok()?.get("sub")?.as_str()?.to_owned())
+}
+
+/// The path of a target, percent-decoded as the router will see it.
+fn decoded_path(target: &str) -> String {
+    let mut pieces = target.split('?').next().unwrap_or_default().split('%');
+    let mut bytes = pieces.next().unwrap_or_default().as_bytes().to_vec();
+    for piece in pieces {
+        let escape = piece.split_at_checked(2);
+        let escape = escape.and_then(|(hex, rest)| Some((u8::from_str_radix(hex, 16).ok()?, rest)));
+        let (byte, rest) = escape.unwrap_or((b'%', piece));
+        bytes.push(byte);
+        bytes.extend(rest.as_bytes());
+    }
+    String::from_utf8_lossy(&bytes).into_owned()
+}
