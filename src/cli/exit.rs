@@ -21,6 +21,8 @@ pub(super) enum Exit {
     Files,
     /// 7: something that is not simulated could turn the answer.
     Untold,
+    /// The exit code of the built-in kubectl, which for `exec` is that of the command.
+    Kubectl(u8),
 }
 
 // 130 (interrupted) comes from the shell: SIGINT keeps its default action.
@@ -37,6 +39,7 @@ impl Exit {
             Exit::Bug => 5,
             Exit::Files => 6,
             Exit::Untold => 7,
+            Exit::Kubectl(code) => code,
         }
     }
 }

@@ -11,6 +11,7 @@
 //! | `args` | finds the language, the command and the global options |
 //! | `exercises` | `prova learn` |
 //! | `tui` | `prova dashboard` |
+//! | `serving` | a timeline behind the HTTP server: `prova serve` and `prova clock` |
 //! | `output` | stdout, stderr and files |
 //! | `sources` `text_file` | files, stdin, folders and the built-in scenarios; encodings |
 //! | `prepare` `playback` | loading a plan and beginning its run; playing it for readers |
@@ -32,6 +33,7 @@ mod output;
 mod panics;
 mod playback;
 mod prepare;
+mod serving;
 mod sources;
 mod text_file;
 mod tui;

@@ -13,6 +13,7 @@ pub mod dashboard;
 pub mod learn;
 pub mod output;
 pub mod panics;
+pub mod serve;
 pub mod settings;
 
 pub use prova_run::texts::*;

@@ -20,6 +20,8 @@ mod judged;
 mod manual;
 #[cfg(target_os = "linux")]
 mod output;
+#[cfg(unix)]
+mod serve;
 
 /// Two pods of one Deployment, ready within seconds.
 const MANIFEST: &str = r#"

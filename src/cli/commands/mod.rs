@@ -4,6 +4,7 @@ pub(super) mod audit;
 mod book;
 pub(super) mod bugs;
 mod check;
+mod clock;
 mod compare;
 mod completions;
 pub(super) mod dashboard;
@@ -11,6 +12,7 @@ pub(super) mod etcd;
 mod explain;
 mod frame;
 mod help;
+mod kubectl;
 pub(super) mod learn;
 mod list;
 mod man;
@@ -19,6 +21,7 @@ pub(super) mod new;
 mod quiz;
 mod replay;
 pub(super) mod run;
+mod serve;
 mod settings;
 mod sweep;
 mod version;
@@ -40,6 +43,9 @@ pub(super) const VERBS: &[Verb] = &[
     explain::VERB,
     dashboard::VERB,
     frame::VERB,
+    serve::VERB,
+    clock::VERB,
+    kubectl::VERB,
     new::VERB,
     learn::VERB,
     quiz::VERB,

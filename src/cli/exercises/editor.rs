@@ -52,7 +52,7 @@ pub(in crate::cli) fn edit(app: &mut App, file: &str, held: &Held) -> std::io::R
 
 /// A program by its path, which may have blanks in it; else what a shell makes of the words, as
 /// for git: `code --wait`, `'/opt/my editor' -n`.
-fn command(editor: &str, file: &str) -> Command {
+pub(in crate::cli) fn command(editor: &str, file: &str) -> Command {
     let (program, words) = if Path::new(editor).is_file() {
         (editor, Vec::new())
     } else if cfg!(unix) {

@@ -58,7 +58,12 @@ pub(in crate::cli) fn to_json(staged: &Prepared, run: &Run, report: &Report, lan
         Exit::Fine => "passed",
         Exit::Bug => "broken",
         Exit::Untold => "untold",
-        Exit::Failed | Exit::Usage | Exit::Invalid | Exit::Differs | Exit::Files => "failed",
+        Exit::Failed
+        | Exit::Usage
+        | Exit::Invalid
+        | Exit::Differs
+        | Exit::Files
+        | Exit::Kubectl(_) => "failed",
     };
     let violations: Vec<Value> = report
         .violations

@@ -13,7 +13,7 @@
 //! | `measure` | quantities of a finished run, by name |
 //! | `timeline` `checkpoints` | a run with its past and future; its checkpoints |
 //! | `seek` | incremental seeking, searching, and inspection of another point in time |
-//! | `fork` `user_actions` | forks; user actions outside the plan |
+//! | `fork` `branching` `user_actions` | forks; user actions outside the plan |
 //! | `compare` `by_seed` | comparison of two states; one predicate over many seeds |
 //! | `sweep` `parallel` | many seeds on all cores, same result for any number of threads |
 //! | `former` | names from before 0.1.0 |
@@ -25,6 +25,7 @@
 //! Layer: 6
 //! Imports: kernel, api, wire, runtime, controllers, cluster, scenario, observe
 
+mod branching;
 mod by_seed;
 mod checkpoints;
 mod clients;

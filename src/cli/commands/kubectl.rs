@@ -1,0 +1,177 @@
+//! `prova kubectl`: runs one command line of the built-in kubectl at a moment of a run.
+//!
+//! What kubectl itself would say is in English, as kubectl says it.
+
+use std::fs::File;
+use std::io::{self, ErrorKind, Read as _, Write as _};
+use std::path::Path;
+
+use clap::{Arg, ArgMatches};
+
+use crate::kernel::{SimTime, Span};
+use crate::lab::{KubectlProgress, KubectlSession, Timeline};
+use crate::scenario::limits::OBJECT_BYTES;
+use crate::scenario::load::is_manifest;
+use crate::texts::cli::Help;
+use crate::texts::escape::printable;
+use crate::texts::serve::Serve;
+use crate::texts::{Key as _, Lang};
+
+use super::Verb;
+use crate::cli::args::variable;
+use crate::cli::command::{option, positional, sub};
+use crate::cli::exercises::editor;
+use crate::cli::exit::Exit;
+use crate::cli::output::atomic;
+use crate::cli::output::console::{Screen, whisper};
+use crate::cli::serving::clock::later;
+use crate::cli::serving::private_file;
+use crate::cli::serving::timeline::{self, fail};
+use crate::cli::{options, text_file};
+
+pub(super) const VERB: Verb = Verb { name: "kubectl", alias: "k", define, run };
+
+/// How much virtual time a command may wait, unless `--limit` says otherwise.
+const LIMIT: Span = Span::mins(15);
+/// The virtual time between two looks at a waiting command.
+const STRIDE: Span = Span::millis(50);
+
+/// The names and contents of files, or kubectl's message.
+type Files = Result<Vec<(String, Vec<u8>)>, String>;
+
+fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
+    let span =
+        |arg: Arg| arg.value_parser(|word: &str| word.parse::<Span>().map_err(|_| word.to_owned()));
+    let words = positional(lang, "words", "KOMUT", Serve::KubectlWords);
+    sub(lang, names, Serve::KubectlAbout, "[DOSYA…] [--at 2m] -- get pods")
+        .arg(positional(lang, "files", "DOSYA", Serve::Files).num_args(1..))
+        .arg(words.num_args(1..).last(true))
+        .arg(span(option(lang, ("at", "an"), "2m30s", Help::At)))
+        .arg(span(option(lang, ("limit", "sinir"), "15m", Serve::KubectlLimit)))
+        .args(timeline::scenario_args(lang))
+}
+
+fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+    let words = options::texts(matches, "words");
+    if words.is_empty() {
+        return fail(screen, Serve::KubectlUsage.text(screen.lang), Exit::Usage);
+    }
+    let mut session = match KubectlSession::new(&words) {
+        Ok(session) => session,
+        Err(why) => {
+            whisper(&why);
+            return Exit::Failed;
+        }
+    };
+    let (prepared, mut timeline) = match timeline::open(matches, screen) {
+        Ok(opened) => opened,
+        Err(exit) => return exit,
+    };
+    let span = |name: &str| matches.get_one::<Span>(name).copied();
+    let at = span("at").unwrap_or(prepared.plan.until.since(SimTime::ZERO));
+    timeline.seek(later(&timeline, at));
+    let exit = drive(&mut session, &mut timeline, span("limit").unwrap_or(LIMIT), screen);
+    // The program ends now; freeing a large cluster piece by piece would take seconds.
+    std::mem::forget(timeline);
+    exit
+}
+
+fn drive(
+    session: &mut KubectlSession,
+    timeline: &mut Timeline,
+    limit: Span,
+    screen: &mut Screen,
+) -> Exit {
+    let deadline = later(timeline, limit);
+    loop {
+        let progress = session.poll(timeline);
+        let (stdout, stderr) = session.take_output();
+        if !stdout.is_empty() || !stderr.is_empty() {
+            screen.write(&stdout);
+            screen.flush();
+            let _ = io::stderr().write_all(printable(&stderr).as_bytes());
+        }
+        match progress {
+            KubectlProgress::Exited(0) => return Exit::Fine,
+            KubectlProgress::Exited(code) => return Exit::Kubectl(u8::try_from(code).unwrap_or(1)),
+            KubectlProgress::NeedsManifests(name) => session.provide(manifests(&name)),
+            KubectlProgress::NeedsFile(name) => session.provide(file(&name)),
+            KubectlProgress::NeedsEdit(text) => session.provide(edited(&text)),
+            KubectlProgress::Waits if timeline.run().now() >= deadline => {
+                let text = Serve::StillWaits.fill(screen.lang, &[("limit", limit.to_string())]);
+                return fail(screen, &text, Exit::Failed);
+            }
+            KubectlProgress::Waits => timeline.seek(later(timeline, STRIDE).min(deadline)),
+        }
+    }
+}
+
+fn unreadable(name: &str, why: &io::Error) -> String {
+    if why.kind() == ErrorKind::NotFound {
+        format!("the path {name:?} does not exist")
+    } else {
+        format!("the path {name:?} cannot be accessed: {why}")
+    }
+}
+
+/// The manifests in a folder, sorted; any other name stands for itself.
+fn expanded(name: &str) -> Result<Vec<String>, String> {
+    if !Path::new(name).is_dir() {
+        return Ok(vec![name.to_owned()]);
+    }
+    let entries = std::fs::read_dir(name).map_err(|why| unreadable(name, &why))?;
+    let paths = entries.flatten().map(|entry| entry.path()).filter(|path| path.is_file());
+    let mut names: Vec<String> = paths.map(|path| path.to_string_lossy().into_owned()).collect();
+    names.retain(|name| is_manifest(name) == Some(true));
+    names.sort_unstable();
+    Ok(names)
+}
+
+/// What `-f` names: standard input, a file, or the manifests in a folder.
+fn manifests(name: &str) -> Files {
+    if name == "-" {
+        let read = text_file::stdin().map_err(|why| unreadable(name, &why))?;
+        return Ok(vec![("STDIN".to_owned(), read.text.into_bytes())]);
+    }
+    if name.starts_with("http://") || name.starts_with("https://") {
+        return Err(format!("unable to read URL {name:?}: download it and name the file"));
+    }
+    let names = expanded(name)?;
+    if names.is_empty() {
+        let endings = "[.json .yaml .yml]";
+        return Err(format!("error reading [{name}]: recognized file extensions are {endings}"));
+    }
+    let read = |name: String| {
+        let text = text_file::read(&name).map_err(|why| unreadable(&name, &why))?;
+        Ok((name, text.into_bytes()))
+    };
+    names.into_iter().map(read).collect()
+}
+
+/// The bytes of a file.
+fn file(name: &str) -> Files {
+    let mut bytes = Vec::new();
+    let limited = File::open(name).map(|file| file.take(OBJECT_BYTES as u64 + 1));
+    match limited.and_then(|mut file| file.read_to_end(&mut bytes)) {
+        Ok(count) if count <= OBJECT_BYTES => Ok(vec![(name.to_owned(), bytes)]),
+        Ok(_) => Err(unreadable(name, &ErrorKind::FileTooLarge.into())),
+        Err(why) => Err(unreadable(name, &why)),
+    }
+}
+
+/// A text after the user has edited it.
+fn edited(text: &str) -> Files {
+    let usual = if cfg!(windows) { "notepad" } else { "vi" };
+    let program = ["KUBE_EDITOR", "EDITOR"].into_iter().find_map(variable);
+    let program = program.unwrap_or_else(|| usual.to_owned());
+    let path = atomic::temporary_name(&std::env::temp_dir().join("edit")).with_extension("yaml");
+    let name = path.to_string_lossy().into_owned();
+    private_file::create_in_place(&path, text.as_bytes()).map_err(|why| unreadable(&name, &why))?;
+    let files = match editor::command(&program, &name).status() {
+        Ok(status) if status.success() => manifests(&name),
+        Ok(_) => Err(format!("there was a problem with the editor {program:?}")),
+        Err(_) => Err(format!("unable to launch the editor {program:?}")),
+    };
+    let _ = std::fs::remove_file(&path);
+    files
+}

@@ -1,0 +1,152 @@
+//! `prova serve`: serves a simulated cluster to kubectl and other clients until it is interrupted.
+
+use std::io::IsTerminal as _;
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use clap::{Arg, ArgMatches, value_parser};
+use prova_http::Kubeconfig;
+use serde_json::json;
+use signal_hook::consts::{SIGINT, SIGTERM};
+
+use crate::lab::Timeline;
+use crate::texts::serve::Serve;
+use crate::texts::{Key as _, Lang};
+
+use super::Verb;
+use crate::cli::command::{flag, option, place, positional, sub};
+use crate::cli::exit::Exit;
+use crate::cli::options;
+use crate::cli::output::console::Screen;
+use crate::cli::output::io_errors::reason;
+use crate::cli::serving::clock::{Clock, Speed};
+use crate::cli::serving::session::Session;
+use crate::cli::serving::timeline::{self, fail};
+use crate::cli::serving::{Serving, kubeconfig};
+
+pub(super) const VERB: Verb = Verb { name: "serve", alias: "sun", define, run };
+
+fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
+    let port = Arg::new("port").long("port").value_name("N").value_parser(value_parser!(u16));
+    sub(lang, names, Serve::About, "[DOSYA…]")
+        .arg(positional(lang, "files", "DOSYA", Serve::Files).num_args(1..))
+        .args(timeline::scenario_args(lang))
+        .arg(speed_arg(lang))
+        .arg(flag(lang, "paused", Some("duraklat"), Serve::Paused))
+        .arg(port.help(Serve::Port.text(lang)))
+        .arg(kubeconfig_arg(lang, Serve::KubeconfigToWrite))
+        .arg(option(lang, ("save", "kaydet"), "DOSYA", Serve::Save))
+        .arg(flag(lang, "json", None, Serve::Json))
+}
+
+pub(super) fn speed_arg(lang: Lang) -> Arg {
+    option(lang, ("speed", "hiz"), "1|10|max", Serve::Speed).value_parser(str::parse::<Speed>)
+}
+
+pub(super) fn kubeconfig_arg(lang: Lang, help: Serve) -> Arg {
+    Arg::new("kubeconfig").long("kubeconfig").value_name(place(lang, "DOSYA")).help(help.text(lang))
+}
+
+fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
+    serve(matches, screen).unwrap_or_else(|exit| exit)
+}
+
+fn serve(matches: &ArgMatches, screen: &mut Screen) -> Result<Exit, Exit> {
+    let lang = screen.lang;
+    let name = options::text(matches, "kubeconfig");
+    let path = kubeconfig::destination(name.as_deref().unwrap_or(kubeconfig::DEFAULT), lang)
+        .map_err(|why| fail(screen, &why, Exit::Files))?;
+    let (prepared, mut timeline) = timeline::open(matches, screen)?;
+    let (session, save) = (Session::new(&prepared), options::text(matches, "save"));
+    match session.check(&timeline, &save.clone().unwrap_or_else(|| session.free_name()), lang) {
+        Err(why) if save.is_some() => return Err(fail(screen, &why, Exit::Files)),
+        Err(why) => screen.talk(&why),
+        Ok(()) => {}
+    }
+    prepared.remarks.iter().for_each(|remark| screen.talk(remark));
+    timeline::boot(&mut timeline);
+
+    let speed = matches.get_one::<Speed>("speed").copied().unwrap_or(Speed::Times(1));
+    let clock = Clock::new(speed, matches.get_flag("paused"));
+    let port = matches.get_one::<u16>("port").copied().unwrap_or(0);
+    let (mut serving, config) = Serving::start(port, &timeline, clock, session).map_err(|why| {
+        let args = [("port", port.to_string()), ("reason", reason(&why, lang))];
+        fail(screen, &Serve::CannotListen.fill(lang, &args), Exit::Files)
+    })?;
+    let is_asked_to_end = catch_signals();
+    kubeconfig::write(&path, &config, lang).map_err(|why| fail(screen, &why, Exit::Files))?;
+    let json = matches.get_flag("json");
+    announce(&config, &path, json, screen);
+
+    while !is_asked_to_end.load(Ordering::SeqCst) {
+        serving.wait();
+        serving.clock.play(&mut timeline);
+        serving.pump(&mut timeline);
+    }
+    let exit = close(&serving.into_session(), &timeline, save, screen);
+    // The program ends now; freeing a large cluster piece by piece would take seconds.
+    std::mem::forget(timeline);
+    Ok(exit)
+}
+
+/// A flag that is set when the server shall end. A second Ctrl-C ends the program at once.
+fn catch_signals() -> Arc<AtomicBool> {
+    let flag = Arc::new(AtomicBool::new(false));
+    // Without a handler the signal still ends the program, only without saving.
+    let _ = signal_hook::flag::register_conditional_shutdown(SIGINT, 130, flag.clone());
+    let mut signals = vec![SIGINT, SIGTERM];
+    // Closing the window saves the session. `nohup` redirects both streams and stays in force.
+    if std::io::stdout().is_terminal() || std::io::stderr().is_terminal() {
+        #[cfg(unix)]
+        signals.push(signal_hook::consts::SIGHUP);
+        #[cfg(windows)]
+        signals.push(signal_hook::consts::SIGBREAK);
+    }
+    for signal in signals {
+        let _ = signal_hook::flag::register(signal, flag.clone());
+    }
+    flag
+}
+
+fn announce(config: &Kubeconfig, path: &Path, json: bool, screen: &mut Screen) {
+    if json {
+        let contexts: Vec<&String> = config.users.iter().map(|(user, _)| user).collect();
+        let ready = json!({
+            "schema": "prova.serve/1",
+            "server": config.server,
+            "kubeconfig": path.to_string_lossy(),
+            "contexts": contexts,
+        });
+        screen.line(&ready.to_string());
+    } else {
+        screen.talk(&Serve::Ready.fill(screen.lang, &[("server", &config.server)]));
+        kubeconfig::lines_to_paste(path).iter().for_each(|line| screen.line(line));
+        screen.talk(Serve::Hints.text(screen.lang));
+    }
+    screen.flush();
+}
+
+/// Saves the session if that was asked for or anything was written, and reports it on stderr.
+fn close(
+    session: &Session,
+    timeline: &Timeline,
+    save: Option<String>,
+    screen: &mut Screen,
+) -> Exit {
+    if save.is_none() && !session.is_changed(timeline) {
+        return Exit::Fine;
+    }
+    let (lang, mut exit) = (screen.lang, Exit::Fine);
+    // When the named file cannot be written after all, the session still goes to the default place.
+    for file in save.into_iter().chain([session.free_name()]) {
+        match session.save(timeline, &file, lang) {
+            Ok(saved) => {
+                saved.iter().for_each(|saved| screen.talk(&saved.text(lang)));
+                break;
+            }
+            Err(why) => exit = fail(screen, &why, Exit::Files),
+        }
+    }
+    exit
+}
