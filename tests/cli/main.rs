@@ -22,6 +22,8 @@ mod manual;
 #[cfg(target_os = "linux")]
 mod output;
 mod packaging;
+#[cfg(unix)]
+mod serve;
 
 /// Two pods of one Deployment, ready within seconds.
 const MANIFEST: &str = r#"
