@@ -22,6 +22,7 @@ pub(crate) struct Resource {
     pub(crate) plural: String,
     pub(crate) singular: String,
     pub(crate) is_namespaced: bool,
+    pub(crate) has_scale: bool,
     pub(crate) short_names: Vec<String>,
     pub(crate) categories: Vec<String>,
     pub(crate) verbs: Vec<String>,
@@ -95,6 +96,10 @@ impl Discovery {
                         plural: entry.text("resource").to_owned(),
                         singular: entry.text("singularResource").to_owned(),
                         is_namespaced: entry.text("scope") == "Namespaced",
+                        has_scale: entry
+                            .list("subresources")
+                            .iter()
+                            .any(|s| s["subresource"] == "scale"),
                         short_names: texts("shortNames"),
                         categories: texts("categories"),
                         verbs: texts("verbs"),

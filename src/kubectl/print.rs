@@ -116,6 +116,18 @@ impl Printer {
         cx.print(text)
     }
 
+    /// Like [`Printer::print`], for one of several objects: YAML documents get a separator.
+    pub(crate) fn print_next(
+        &self,
+        cx: &mut Context<'_>,
+        object: &Value,
+        operation: &str,
+        is_first: bool,
+    ) -> Result {
+        cx.print(if self.format == Format::Yaml && !is_first { "---\n" } else { "" })?;
+        self.print(cx, object, operation)
+    }
+
     pub(crate) fn render(&self, object: &Value, operation: &str) -> Result<String> {
         let is_list = object.text("kind").ends_with("List") && object.has("items");
         let members = if is_list { object.list("items") } else { std::slice::from_ref(object) };
@@ -152,10 +164,9 @@ impl Printer {
 
 /// Simplified: kubectl adds a dump of the object in Go's syntax to an error of execution.
 fn template_error(template: &str, problem: &str) -> String {
-    let is_syntax = ["unclosed", "unterminated", "unrecognized", "invalid", "cannot parse"];
-    match is_syntax.iter().any(|start| problem.starts_with(start)) {
-        true => format!("error parsing jsonpath {template}, {problem}"),
-        false => format!("error executing jsonpath {}: {problem}", quote(template)),
+    match jsonpath::check(template) {
+        Err(problem) => format!("error parsing jsonpath {template}, {problem}"),
+        Ok(()) => format!("error executing jsonpath {}: {problem}", quote(template)),
     }
 }
 

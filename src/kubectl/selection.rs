@@ -57,6 +57,13 @@ pub(crate) struct Selection {
     pub(crate) is_single: bool,
 }
 
+impl Selection {
+    /// Whether `item` is the first of [`Selection::items`] itself.
+    pub(crate) fn is_first(&self, item: &Item) -> bool {
+        self.items.first().is_some_and(|first| std::ptr::eq(first, item))
+    }
+}
+
 /// How a verb selects.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Select<'a> {
@@ -67,6 +74,8 @@ pub(crate) struct Select<'a> {
     pub(crate) is_offline: bool,
     /// A list stays one item.
     pub(crate) keeps_lists: bool,
+    /// `--selector` has another meaning.
+    pub(crate) ignores_selector: bool,
     /// Requests tables.
     pub(crate) as_table: bool,
 }
@@ -112,9 +121,7 @@ impl Context<'_> {
             let mut found =
                 Selection { items: Vec::new(), errors: std::mem::take(&mut named.errors), ..named };
             for item in named.items {
-                if select.is_offline && !item.name.is_empty()
-                    || select.is_offline && !item.source.is_empty()
-                {
+                if select.is_offline && !(item.name.is_empty() && item.source.is_empty()) {
                     found.items.push(item);
                     continue;
                 }
@@ -140,8 +147,7 @@ impl Context<'_> {
         selection: &Selection,
         mut body: impl FnMut(&mut Self, &Item) -> Result,
     ) -> Result {
-        let errors =
-            self.each(&selection.items, &mut body as &mut dyn FnMut(&mut Self, &Item) -> Result)?;
+        let errors = self.each(&selection.items, &mut body)?;
         all_of([selection.errors.clone(), errors].concat())
     }
 
@@ -155,11 +161,15 @@ impl Context<'_> {
                      arguments as well",
                 );
             }
-            return self.manifests();
+            return self.manifests(if select.ignores_selector {
+                ""
+            } else {
+                args.text("selector")
+            });
         }
         let has_selector =
             !args.text("selector").is_empty() || !args.text("field-selector").is_empty();
-        let selects = has_selector || args.is_on("all");
+        let selects = has_selector && !select.ignores_selector || args.is_on("all");
         let Some((types, names)) = operands.split_first() else {
             let no_type = "at least one resource must be specified to use a selector";
             return fail(if selects { no_type } else { NOTHING_NAMED });
@@ -190,8 +200,8 @@ impl Context<'_> {
                 return fail("resource name may not be empty");
             }
         }
-        let mut selection = Selection::default();
-        selection.is_single = matches!(&pairs[..], [(_, name)] if !name.is_empty());
+        let is_single = matches!(&pairs[..], [(_, name)] if !name.is_empty());
+        let mut selection = Selection { is_single, ..Selection::default() };
         for (resource, name) in pairs {
             if resource.is_namespaced && !name.is_empty() && args.scope().is_empty() {
                 return fail("a resource cannot be retrieved by name across all namespaces");
@@ -260,7 +270,7 @@ impl Context<'_> {
     }
 
     /// The objects in the files of `-f`, filtered by `-l`.
-    fn manifests(&mut self) -> Result<Selection> {
+    fn manifests(&mut self, selector: &str) -> Result<Selection> {
         let (mut documents, mut selection) = (Vec::new(), Selection::default());
         let paths = self.args.list("filename");
         for path in &paths {
@@ -278,7 +288,7 @@ impl Context<'_> {
             }
         }
         self.discovery()?;
-        let selector = labels::parse_selector(self.args.text("selector"))?;
+        let selector = labels::parse_selector(selector)?;
         for (source, object) in documents {
             if labels::matches(&selector, object.at("metadata.labels")) {
                 match self.manifest_item(source, object).caught()? {
@@ -291,7 +301,7 @@ impl Context<'_> {
     }
 
     /// Finds the resource type and the namespace of a manifest.
-    pub(crate) fn manifest_item(&mut self, source: String, mut object: Value) -> Result<Item> {
+    fn manifest_item(&mut self, source: String, mut object: Value) -> Result<Item> {
         let missing = ["apiVersion", "kind"].into_iter().filter(|key| object.text(key).is_empty());
         if let Err(error) = all_of(missing.map(|key| format!("{key} not set").into()).collect()) {
             return fail(format!(

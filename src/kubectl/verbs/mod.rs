@@ -1,6 +1,34 @@
 //! The list of verbs. It drives parsing, help and completion.
 
+mod annotate;
+mod api_resources;
+mod apply;
+mod auth;
+mod autoscale;
+mod change;
+mod cordon;
+mod create;
+mod delete;
+mod describe;
+mod drain;
+mod edit;
+mod events;
+mod exec;
+mod expose;
 mod get;
+mod label;
+mod logs;
+mod patch;
+mod pods;
+mod replace;
+mod rollout;
+mod run;
+mod scale;
+mod set;
+mod taint;
+mod top;
+mod version;
+mod wait;
 
 use crate::context::Context;
 use crate::error::Result;
@@ -20,7 +48,69 @@ pub(crate) struct Verb {
     pub(crate) run: fn(&mut Context<'_>) -> Result,
 }
 
-pub(crate) const VERBS: &[Verb] = &[get::VERB];
+pub(crate) const VERBS: &[Verb] = &[
+    create::VERB,
+    create::NAMESPACE,
+    create::DEPLOYMENT,
+    create::JOB,
+    create::CRON_JOB,
+    create::CONFIG_MAP,
+    create::SECRET_GENERIC,
+    create::SECRET_TLS,
+    create::SECRET_REGISTRY,
+    create::CLUSTER_IP,
+    create::NODE_PORT,
+    create::LOAD_BALANCER,
+    create::EXTERNAL_NAME,
+    create::INGRESS,
+    create::SERVICE_ACCOUNT,
+    create::TOKEN,
+    create::ROLE,
+    create::CLUSTER_ROLE,
+    create::ROLE_BINDING,
+    create::CLUSTER_ROLE_BINDING,
+    create::QUOTA,
+    create::DISRUPTION_BUDGET,
+    create::PRIORITY_CLASS,
+    expose::VERB,
+    run::VERB,
+    set::IMAGE,
+    set::ENV,
+    set::RESOURCES,
+    set::SERVICE_ACCOUNT,
+    get::VERB,
+    edit::VERB,
+    delete::VERB,
+    rollout::STATUS,
+    rollout::HISTORY,
+    rollout::UNDO,
+    rollout::RESTART,
+    rollout::PAUSE,
+    rollout::RESUME,
+    scale::VERB,
+    autoscale::VERB,
+    top::POD,
+    top::NODE,
+    cordon::CORDON,
+    cordon::UNCORDON,
+    drain::VERB,
+    taint::VERB,
+    describe::VERB,
+    logs::VERB,
+    exec::VERB,
+    auth::CAN_I,
+    auth::WHOAMI,
+    events::VERB,
+    apply::VERB,
+    patch::VERB,
+    replace::VERB,
+    wait::VERB,
+    label::VERB,
+    annotate::VERB,
+    api_resources::RESOURCES,
+    api_resources::VERSIONS,
+    version::VERB,
+];
 
 /// The commands of kubectl that are not built in.
 pub(crate) const ABSENT: &[&str] = &[

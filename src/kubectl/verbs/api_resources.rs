@@ -1,0 +1,90 @@
+//! `kubectl api-resources` and `kubectl api-versions`.
+
+use crate::context::Context;
+use crate::discovery::qualified;
+use crate::error::{Result, fail, not_built_in};
+use crate::tabs;
+use crate::verbs::Verb;
+
+pub(super) const RESOURCES: Verb = Verb {
+    name: "api-resources",
+    aliases: &[],
+    usage: "",
+    summary: "Print the supported API resources on the server",
+    flags: &[
+        "api-group= namespaced verbs= categories= no-headers o/output= sort-by= cached !show-managed-fields",
+    ],
+    run: resources,
+};
+
+pub(super) const VERSIONS: Verb = Verb {
+    name: "api-versions",
+    aliases: &[],
+    usage: "",
+    summary: "Print the supported API versions on the server",
+    flags: &[],
+    run: versions,
+};
+
+fn refuse_operands(cx: &Context<'_>) -> Result {
+    match cx.args.operands.join(" ") {
+        words if words.is_empty() => Ok(()),
+        words => cx.args.usage(format!("unexpected arguments: [{words}]")),
+    }
+}
+
+fn versions(cx: &mut Context<'_>) -> Result {
+    refuse_operands(cx)?;
+    let mut versions = cx.discovery()?.api_versions.clone();
+    versions.sort();
+    cx.say(versions.join("\n"))
+}
+
+fn resources(cx: &mut Context<'_>) -> Result {
+    refuse_operands(cx)?;
+    let (args, output) = (cx.args, cx.args.text("output"));
+    if !["", "wide", "name"].contains(&output) {
+        return fail(not_built_in(&format!("kubectl api-resources -o {output}")));
+    } else if !["", "name", "kind"].contains(&args.text("sort-by")) {
+        return fail("--sort-by accepts only name or kind");
+    }
+    let discovery = cx.discovery()?;
+    let mut resources = discovery.preferred();
+    let has_all = |flag, values: &[String]| {
+        args.list(flag).iter().all(|wanted| values.iter().any(|v| v == wanted))
+    };
+    resources.retain(|r| {
+        !r.verbs.is_empty()
+            && args.get("api-group").is_none_or(|group| group == r.group)
+            && args.boolean("namespaced").is_none_or(|wanted| wanted == r.is_namespaced)
+            && has_all("verbs", &r.verbs)
+            && has_all("categories", &r.categories)
+    });
+    resources.sort_by_key(|r| match args.text("sort-by") {
+        "name" => (&r.plural, &r.plural),
+        "kind" => (&r.kind, &r.plural),
+        _ => (&r.group, &r.plural),
+    });
+    let mut text = String::new();
+    if output != "name" && !args.is_on("no-headers") {
+        let wide = if output == "wide" { "\tVERBS\tCATEGORIES" } else { "" };
+        text = format!("NAME\tSHORTNAMES\tAPIVERSION\tNAMESPACED\tKIND{wide}\n");
+    }
+    for r in resources {
+        let cells = [
+            r.plural.clone(),
+            r.short_names.join(","),
+            r.api_version(),
+            r.is_namespaced.to_string(),
+            r.kind.clone(),
+        ];
+        text += &match output {
+            "name" => qualified(&r.plural, &r.group) + "\n",
+            "wide" => {
+                format!("{}\t{}\t{}\n", cells.join("\t"), r.verbs.join(","), r.categories.join(","))
+            }
+            _ => cells.join("\t") + "\n",
+        };
+    }
+    cx.print(tabs::table(&text))
+}

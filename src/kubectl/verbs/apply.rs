@@ -1,0 +1,260 @@
+//! `kubectl apply`, on the client and on the server.
+
+use prova_protocol::{merge_patch, strategic_merge};
+use serde_json::{Value, json};
+
+use crate::client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, decode, with_query};
+use crate::context::Context;
+use crate::error::{Catch, Error, Result, all_of, fail};
+use crate::json::{Json, go_json, is_empty};
+use crate::print::{self, Format, Printer};
+use crate::selection::{Item, Select};
+use crate::text::quote;
+use crate::verbs::change::{LAST_APPLIED, require_files, with_last_applied};
+use crate::verbs::{FILES, VALIDATE, Verb, WRITE};
+
+pub(super) const VERB: Verb = Verb {
+    name: "apply",
+    aliases: &[],
+    usage: "-f FILE",
+    summary: "Apply a configuration to a resource by file name",
+    flags: &[
+        FILES,
+        WRITE,
+        VALIDATE,
+        print::FLAGS,
+        "l/selector= server-side force-conflicts !subresource= !all !cascade=?background !force \
+         !grace-period= !openapi-patch !overwrite !prune !prune-allowlist= !timeout= !wait !record",
+    ],
+    run,
+};
+
+const APPLY_PATCH: &str = "application/apply-patch+yaml";
+const CLIENT_SIDE_MANAGER: &str = "kubectl-client-side-apply";
+
+const CONFLICT_ADVICE: &str =
+    "Please review the fields above--they currently have other managers. Here
+are the ways you can resolve this warning:
+* If you intend to manage all of these fields, please re-run the apply
+  command with the `--force-conflicts` flag.
+* If you do not intend to manage all of the fields, please edit your
+  manifest to remove references to the fields that should keep their
+  current managers.
+* You may co-own fields by updating your manifest to match the existing
+  value; in this case, you'll become the manager if the other manager(s)
+  stop managing the field (remove it from their configuration).
+See https://kubernetes.io/docs/reference/using-api/server-side-apply/#conflicts";
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    require_files(args)?;
+    let printer = Printer::new(cx)?;
+    let is_server_side = args.is_on("server-side");
+    if args.is_on("force-conflicts") && !is_server_side {
+        return fail("--force-conflicts only works with --server-side");
+    }
+    if printer.is_client_dry_run() && is_server_side {
+        return fail(
+            "--dry-run=client doesn't work with --server-side (did you mean --dry-run=server instead?)",
+        );
+    }
+    let selection = cx.select(Select { is_offline: true, ..Select::default() })?;
+    if selection.items.is_empty() && selection.errors.is_empty() {
+        return fail("no objects passed to apply");
+    }
+    let prints_objects = !matches!(printer.format, Format::Report | Format::Name);
+    let start = (0, Vec::<Value>::new(), selection.errors.clone());
+    cx.repeat(start, |cx, (index, objects, errors)| {
+        let Some(item) = selection.items.get(*index) else {
+            all_of(errors.clone())?;
+            match &objects[..] {
+                [] => {}
+                [only] => printer.print(cx, only, "")?,
+                _ => printer.print(
+                    cx,
+                    &json!({"apiVersion": "v1", "kind": "List", "metadata": {}, "items": objects}),
+                    "",
+                )?,
+            }
+            return Ok(Some(()));
+        };
+        match apply(cx, &printer, item).caught()? {
+            Ok((object, _)) if prints_objects => objects.push(object),
+            Ok((object, operation)) => printer.print(cx, &object, operation)?,
+            Err(error) => errors.push(error),
+        }
+        *index += 1;
+        Ok(None)
+    })
+}
+
+fn apply(cx: &mut Context<'_>, printer: &Printer, item: &Item) -> Result<(Value, &'static str)> {
+    let prefix = item.object.text("metadata.generateName");
+    if item.name.is_empty() && !prefix.is_empty() {
+        return fail(format!("from {prefix}: cannot use generate name with apply"));
+    }
+    let (object, operation) = match cx.args.is_on("server-side") {
+        true => (server_side(cx, item)?, "serverside-applied"),
+        false => client_side(cx, printer, item)?,
+    };
+    if object.has("metadata.deletionTimestamp") {
+        let name = &item.name;
+        cx.note(format!(
+            "Warning: Detected changes to resource {name} which is currently being deleted."
+        ));
+    }
+    Ok((object, operation))
+}
+
+fn description(item: &Item) -> String {
+    let (resource, kind) = (quote(&item.resource.long_name()), quote(&item.resource.long_kind()));
+    let (name, namespace) = (quote(&item.name), quote(&item.namespace));
+    format!("Resource: {resource}, GroupVersionKind: {kind}\nName: {name}, Namespace: {namespace}")
+}
+
+fn client_side(
+    cx: &mut Context<'_>,
+    printer: &Printer,
+    item: &Item,
+) -> Result<(Value, &'static str)> {
+    let mut modified = with_last_applied(&item.object);
+    let read = |cx: &mut Context<'_>| {
+        let found = if item.name.is_empty() {
+            fail("resource name may not be empty")
+        } else {
+            cx.get(&item.path())
+        };
+        let action = format!(
+            "retrieving current configuration of:\n{}\nfrom server for:",
+            description(item)
+        );
+        found.if_found().map_err(|error| error.when(&action, &item.source))
+    };
+    let Some(mut current) = read(cx)? else {
+        remove_nulls(&mut modified);
+        if !printer.is_client_dry_run() {
+            modified.remove("metadata", "resourceVersion");
+            let created = cx.write("POST", &item.collection(), CLIENT_SIDE_MANAGER, &modified);
+            modified = created.map_err(|error| error.when("creating", &item.source))?;
+        }
+        return Ok((modified, "created"));
+    };
+    if printer.is_client_dry_run() {
+        return Ok((current, "configured"));
+    }
+    if current.annotation(LAST_APPLIED).is_none() {
+        cx.note(format!(
+            "Warning: resource {} is missing the {LAST_APPLIED} annotation which is required by \
+             kubectl apply. kubectl apply should only be used on resources created declaratively \
+             by either kubectl create --save-config or kubectl apply. The missing annotation will \
+             be patched automatically.",
+            item.short_name()
+        ));
+    }
+    let mut retries = 0;
+    loop {
+        let (patch_type, patch) = three_way(item, &modified, &current)?;
+        if is_empty(&patch) {
+            return Ok((current, "unchanged"));
+        }
+        match cx.patch(&item.path(), CLIENT_SIDE_MANAGER, patch_type, &patch).caught()? {
+            Ok(object) => return Ok((object, "configured")),
+            Err(error) if error.code() == 409 && retries < 5 => current = cx.get(&item.path())?,
+            Err(error) => {
+                let action = format!(
+                    "applying patch:\n{}\nto:\n{}\nfor:",
+                    go_json(&patch),
+                    description(item)
+                );
+                return Err(error.when("patching", &item.source).when(&action, &item.source));
+            }
+        }
+        retries += 1;
+    }
+}
+
+fn three_way(item: &Item, modified: &Value, current: &Value) -> Result<(&'static str, Value)> {
+    let original = decode(
+        crate::text::or(current.annotation(LAST_APPLIED).unwrap_or_default(), "{}").as_bytes(),
+    )?;
+    Ok(match item.schema() {
+        Some(schema) => {
+            (STRATEGIC_PATCH, strategic_merge::three_way(&schema, &original, modified, current)?)
+        }
+        None => (MERGE_PATCH, merge_patch::three_way(&original, modified, current)),
+    })
+}
+
+fn remove_nulls(value: &mut Value) {
+    if let Some(fields) = value.as_object_mut() {
+        fields.retain(|_, field| !field.is_null());
+        fields.values_mut().for_each(remove_nulls);
+    }
+    value.list_mut("").iter_mut().for_each(remove_nulls);
+}
+
+fn server_side(cx: &mut Context<'_>, item: &Item) -> Result<Value> {
+    if item.name.is_empty() {
+        return fail("resource name may not be empty");
+    }
+    let force = cx.args.is_on("force-conflicts").to_string();
+    let target = with_query(&item.path(), &[("force", &force)]);
+    let applied = cx.patch(&target, "kubectl", APPLY_PATCH, &item.object).map_err(|error| {
+        match error.code() {
+            409 => Error::Message(format!("{error}\n{CONFLICT_ADVICE}")),
+            _ => error,
+        }
+    })?;
+    match take_over_from_client_side(cx, item, applied.clone()).caught()? {
+        Ok(true) => cx.patch(&target, "kubectl", APPLY_PATCH, &item.object),
+        Ok(false) => Ok(applied),
+        Err(error) => {
+            cx.note(format!(
+                "Warning: server rejected managed fields migration to Server-Side Apply. This is \
+                 non-fatal and will be retried next time you apply. Error: {error}"
+            ));
+            Ok(applied)
+        }
+    }
+}
+
+/// Moves the fields of an earlier client-side apply to this manager, so that the next apply removes
+/// those that the manifest no longer has. Returns whether there were any.
+///
+/// Source: kubernetes/client-go:util/csaupgrade/upgrade.go.
+fn take_over_from_client_side(
+    cx: &mut Context<'_>,
+    item: &Item,
+    mut object: Value,
+) -> Result<bool> {
+    let manager = cx.args.get("field-manager").unwrap_or("kubectl");
+    let owns_annotation = |entry: &Value, operation: &str| {
+        let annotations = entry.at("fieldsV1.f:metadata.f:annotations");
+        entry["operation"] == operation && annotations.get(format!("f:{LAST_APPLIED}")).is_some()
+    };
+    let is_saved =
+        object.list("metadata.managedFields").iter().any(|entry| owns_annotation(entry, "Apply"));
+    if let Some(text) = object
+        .annotation(LAST_APPLIED)
+        .filter(|_| cx.args.get("field-manager").is_none() && !is_saved)
+    {
+        let mut part = json!({"apiVersion": object["apiVersion"], "kind": object["kind"]});
+        part.set("metadata.name", object.name());
+        part.set_unless_empty("metadata.namespace", object.namespace());
+        part.insert("metadata.annotations", LAST_APPLIED, text);
+        object = cx.patch(&item.path(), "kubectl-last-applied", APPLY_PATCH, &part)?;
+    }
+    let entries = object.list("metadata.managedFields").iter().cloned();
+    let (old, mut kept): (Vec<_>, Vec<_>) =
+        entries.partition(|entry| owns_annotation(entry, "Update"));
+    let is_ours = |entry: &&mut Value| entry["manager"] == manager && entry["operation"] == "Apply";
+    let Some(ours) = kept.iter_mut().find(is_ours).filter(|_| !old.is_empty()) else {
+        return Ok(false);
+    };
+    old.iter().for_each(|entry| merge_patch::apply(ours.slot("fieldsV1"), &entry["fieldsV1"]));
+    let patch = json!([
+        {"op": "replace", "path": "/metadata/managedFields", "value": kept},
+        {"op": "replace", "path": "/metadata/resourceVersion", "value": object.at("metadata.resourceVersion")},
+    ]);
+    cx.patch(&item.path(), "kubectl", JSON_PATCH, &patch).map(|_| true)
+}

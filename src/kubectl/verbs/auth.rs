@@ -1,0 +1,162 @@
+//! `kubectl auth can-i` and `kubectl auth whoami`.
+
+use serde_json::{Value, json};
+
+use crate::context::Context;
+use crate::error::{Error, Result, fail};
+use crate::json::{Json, go_format};
+use crate::print::{self, Format, Printer};
+use crate::tabs;
+use crate::verbs::Verb;
+use crate::verbs::describe::rule_rows;
+
+pub(super) const CAN_I: Verb = Verb {
+    name: "auth can-i",
+    aliases: &[],
+    usage: "VERB (TYPE | TYPE/NAME | URL) | --list",
+    summary: "Check whether an action is allowed",
+    flags: &["A/all-namespaces list no-headers q/quiet subresource="],
+    run: can_i,
+};
+
+pub(super) const WHOAMI: Verb = Verb {
+    name: "auth whoami",
+    aliases: &[],
+    usage: "",
+    summary: "Print the attributes of the current user",
+    flags: &[print::FLAGS],
+    run: whoami,
+};
+
+const RESOURCE_VERBS: &str = "get list watch create update patch delete deletecollection use bind impersonate * approve sign escalate attest";
+const URL_VERBS: &str = "get put post head options delete patch *";
+
+fn review(cx: &mut Context<'_>, group: &str, kind: &str, spec: Value) -> Result<Value> {
+    let mut review =
+        json!({"apiVersion": format!("{group}.k8s.io/v1"), "kind": kind, "metadata": {}});
+    review.set_unless_empty("spec", spec);
+    cx.write("POST", &format!("/apis/{group}.k8s.io/v1/{}s", kind.to_lowercase()), "", &review)
+}
+
+fn can_i(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    if args.is_on("list") {
+        return list(cx);
+    }
+    let [verb, target] = &args.operands[..] else {
+        return fail(
+            "you must specify two arguments: verb resource or verb resource/resourceName.\nSee \
+             'kubectl auth can-i -h' for help and examples.",
+        );
+    };
+    let (spec, known_verbs) = match target.starts_with('/') {
+        true if args.get("subresource").is_some() => {
+            return fail("--subresource can not be used with NonResourceURL");
+        }
+        true => (json!({"nonResourceAttributes": {"verb": verb, "path": target}}), URL_VERBS),
+        false => (json!({"resourceAttributes": attributes(cx, verb, target)?}), RESOURCE_VERBS),
+    };
+    if !known_verbs.split(' ').any(|known| known == verb) {
+        cx.warn(&format!("verb '{verb}' is not a known verb\n"));
+    }
+    if args.is_on("no-headers") {
+        return fail("--no-headers cannot be set without --list specified");
+    }
+    let status =
+        review(cx, "authorization", "SelfSubjectAccessReview", spec)?.slot("status").take();
+    let words = match status.is_true("allowed") {
+        true => vec!["yes"],
+        false => ["no", status.text("reason"), status.text("evaluationError")]
+            .into_iter()
+            .filter(|w| !w.is_empty())
+            .collect(),
+    };
+    if !args.is_on("quiet") {
+        cx.say(words.join(" - "))?;
+    }
+    if status.is_true("allowed") { Ok(()) } else { Err(Error::Exit(String::new(), 1)) }
+}
+
+fn attributes(cx: &mut Context<'_>, verb: &str, target: &str) -> Result<Value> {
+    let (kind, name) = target.split_once('/').unwrap_or((target, ""));
+    let mut attributes = json!({"verb": verb, "resource": kind});
+    attributes.set_unless_empty("namespace", cx.args.scope());
+    attributes.set_unless_empty("subresource", cx.args.text("subresource"));
+    attributes.set_unless_empty("name", name);
+    let in_group = |group: &str| {
+        if group.is_empty() { "\n".to_owned() } else { format!(" in group '{group}'\n") }
+    };
+    match cx.discovery()?.find(kind) {
+        Ok(resource) => {
+            attributes.set("resource", resource.plural.as_str());
+            attributes.set_unless_empty("group", resource.group.as_str());
+            if !resource.is_namespaced && !cx.args.scope().is_empty() {
+                cx.warn(&format!(
+                    "resource '{}' is not namespace scoped{}",
+                    resource.plural,
+                    in_group(&resource.group)
+                ));
+            }
+        }
+        Err(_) if ["*", "users", "groups"].contains(&kind) => {}
+        Err(_) => {
+            let (plural, group) = kind.split_once('.').unwrap_or((kind, ""));
+            cx.warn(&format!(
+                "the server doesn't have a resource type '{plural}'{}",
+                in_group(group)
+            ));
+        }
+    }
+    Ok(attributes)
+}
+
+fn list(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    if !args.operands.is_empty() {
+        return fail("list option must be specified with no arguments");
+    } else if args.is_on("quiet")
+        || args.is_on("all-namespaces")
+        || args.get("subresource").is_some()
+    {
+        return fail(
+            "list option can't be specified with neither quiet, all-namespaces nor subresource options",
+        );
+    }
+    let review = review(
+        cx,
+        "authorization",
+        "SelfSubjectRulesReview",
+        json!({"namespace": args.namespace()}),
+    )?;
+    if review.is_true("status.incomplete") {
+        cx.warn(&format!("the list may be incomplete: {}", review.text("status.evaluationError")));
+    }
+    let rules =
+        [review.list("status.resourceRules"), review.list("status.nonResourceRules")].concat();
+    let header = if args.is_on("no-headers") {
+        ""
+    } else {
+        "Resources\tNon-Resource URLs\tResource Names\tVerbs\n"
+    };
+    cx.print(tabs::table(
+        &rule_rows(&rules).iter().fold(header.to_owned(), |text, row| text + row + "\n"),
+    ))
+}
+
+fn whoami(cx: &mut Context<'_>) -> Result {
+    let printer = Printer::typed(cx)?;
+    let review = review(cx, "authentication", "SelfSubjectReview", Value::Null)?;
+    if printer.format != Format::Report {
+        return printer.print(cx, &review, "");
+    }
+    let (user, mut text) = (review.at("status.userInfo"), "ATTRIBUTE\tVALUE\n".to_owned());
+    for (title, key) in [("Username", "username"), ("UID", "uid"), ("Groups", "groups")] {
+        if user.has(key) {
+            text += &format!("{title}\t{}\n", user.shown(key));
+        }
+    }
+    for (key, values) in user["extra"].as_object().into_iter().flatten() {
+        text += &format!("Extra: {key}\t{}\n", go_format(values));
+    }
+    cx.print(tabs::table(&text))
+}

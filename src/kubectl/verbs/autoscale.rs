@@ -1,0 +1,97 @@
+//! `kubectl autoscale`.
+
+use serde_json::{Value, json};
+
+use crate::context::Context;
+use crate::discovery;
+use crate::error::{Result, fail};
+use crate::json::Json;
+use crate::print::{self, Printer};
+use crate::quantity::Quantity;
+use crate::selection::Select;
+use crate::verbs::change::with_saved_config;
+use crate::verbs::{FILES, Verb, WRITE};
+
+pub(super) const VERB: Verb = Verb {
+    name: "autoscale",
+    aliases: &[],
+    usage: "(TYPE NAME | TYPE/NAME | -f FILE) [--min=COUNT] --max=COUNT [--cpu=TARGET]",
+    summary: "Auto-scale a deployment, replica set or stateful set",
+    flags: &[
+        FILES,
+        WRITE,
+        print::FLAGS,
+        "min=int max=int cpu= memory= cpu-percent=int name= save-config !record",
+    ],
+    run,
+};
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    if args.get("cpu-percent").is_some() {
+        cx.note(
+            "Flag --cpu-percent has been deprecated, Use --cpu with percentage or resource quantity \
+             format (e.g., '70%' for utilization or '500m' for milliCPU).",
+        );
+    }
+    args.require(&["max"])?;
+    let printer = Printer::typed(cx)?;
+    let (min, max) = (args.int("min").unwrap_or(-1), args.int("max").unwrap_or(-1));
+    let percent =
+        args.int("cpu-percent").filter(|percent| *percent > 0).map(|percent| format!("{percent}%"));
+    if max < 1 {
+        return fail(format!("--max=MAXPODS is required and must be at least 1, max: {max}"));
+    } else if max < min {
+        return fail(format!(
+            "--max=MAXPODS must be larger or equal to --min=MINPODS, max: {max}, min: {min}"
+        ));
+    } else if percent.is_some() && args.get("cpu").is_some() {
+        return fail("--cpu-percent and --cpu are mutually exclusive");
+    }
+    let targets = [
+        ("cpu", percent.as_deref().or(args.get("cpu")), "m"),
+        ("memory", args.get("memory"), "Mi"),
+    ];
+    let metrics =
+        targets.into_iter().filter_map(|(name, target, unit)| Some(metric(name, target?, unit)));
+    let metrics = metrics.collect::<Result<Vec<_>>>()?;
+    let selection = cx.select(Select::named(&args.operands))?;
+    cx.visit(&selection, |cx, item| {
+        let (kind, api_version) = (&item.resource.kind, item.resource.api_version());
+        if !item.resource.has_scale {
+            return fail(format!(
+                "cannot autoscale a {kind}: could not find scale subresource for {} in discovery information",
+                item.resource.long_name()
+            ));
+        }
+        let mut autoscaler = json!({
+            "apiVersion": "autoscaling/v2",
+            "kind": "HorizontalPodAutoscaler",
+            "metadata": {"name": args.get("name").unwrap_or(&item.name)},
+            "spec": {"maxReplicas": max, "scaleTargetRef": {"apiVersion": api_version, "kind": kind, "name": item.name}},
+            "status": {"currentMetrics": null, "desiredReplicas": 0},
+        });
+        autoscaler.set_unless_empty("spec.minReplicas", min.max(0));
+        autoscaler.set_unless_empty("spec.metrics", metrics.clone());
+        if printer.is_client_dry_run() {
+            return printer.print(cx, &autoscaler, "created");
+        }
+        let path = discovery::path("autoscaling/v2", "horizontalpodautoscalers", &item.namespace, "");
+        let created = cx.write("POST", &path, "kubectl-autoscale", &with_saved_config(args, &autoscaler))?;
+        printer.print(cx, &created, "autoscaled")
+    })
+}
+
+/// A target is a percentage or a quantity; a bare number has `unit`.
+fn metric(name: &str, text: &str, unit: &str) -> Result<Value> {
+    let target = if let Some(percent) = text.strip_suffix('%') {
+        let percent: u32 =
+            percent.parse().map_err(|_| format!("invalid percentage value: {percent}"))?;
+        json!({"type": "Utilization", "averageUtilization": percent})
+    } else {
+        let quantity = Quantity::parse(&format!("{text}{unit}")).or(Quantity::parse(text));
+        let quantity = quantity.ok_or(format!("invalid resource {name} value: {text}"))?;
+        json!({"type": "AverageValue", "averageValue": quantity.to_string()})
+    };
+    Ok(json!({"type": "Resource", "resource": {"name": name, "target": target}}))
+}

@@ -1,0 +1,130 @@
+//! What the verbs that change objects have in common.
+
+use prova_protocol::{merge_patch, strategic_merge};
+use serde_json::Value;
+
+use crate::arguments::Arguments;
+use crate::client::{MERGE_PATCH, STRATEGIC_PATCH};
+use crate::context::Context;
+use crate::error::{Result, fail};
+use crate::json::{Json, go_json, is_empty};
+use crate::print::Printer;
+use crate::selection::Item;
+
+pub(super) const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
+
+/// The manifest with itself as the annotation that `apply` compares with next time.
+pub(super) fn with_last_applied(manifest: &Value) -> Value {
+    let mut object = manifest.clone();
+    object.remove("metadata.annotations", LAST_APPLIED);
+    if !object.has("metadata.annotations") {
+        object.set("metadata.annotations", serde_json::Map::new());
+    }
+    object.insert("metadata.annotations", LAST_APPLIED, go_json(&object) + "\n");
+    object
+}
+
+/// Follows `--save-config`.
+pub(super) fn with_saved_config(args: &Arguments, object: &Value) -> Value {
+    if args.is_on("save-config") { with_last_applied(object) } else { object.clone() }
+}
+
+/// The media type and the patch that turn the item into `changed`; `None` when they are equal.
+pub(super) fn difference(item: &Item, changed: &Value) -> Result<Option<(&'static str, Value)>> {
+    let (patch_type, patch) = match item.schema() {
+        Some(schema) => {
+            (STRATEGIC_PATCH, strategic_merge::two_way(&schema, &item.object, changed)?)
+        }
+        None => (MERGE_PATCH, merge_patch::two_way(&item.object, changed)),
+    };
+    Ok((!is_empty(&patch)).then_some((patch_type, patch)))
+}
+
+/// Patches the item to `changed`, even if nothing differs, and returns the result.
+pub(super) fn send(
+    cx: &mut Context<'_>,
+    printer: &Printer,
+    item: &Item,
+    manager: &str,
+    changed: Value,
+) -> Result<Value> {
+    if printer.is_client_dry_run() {
+        return Ok(changed);
+    }
+    let (patch_type, patch) =
+        difference(item, &changed)?.unwrap_or((STRATEGIC_PATCH, serde_json::json!({})));
+    cx.patch(&item.path(), manager, patch_type, &patch)
+}
+
+/// Splits operands into those that name objects and the changes, `KEY=VALUE` or `KEY-`.
+pub(super) fn objects_and_changes<'a>(
+    args: &'a Arguments,
+    what: &str,
+) -> Result<(&'a [String], &'a [String])> {
+    let is_change = |word: &String| {
+        word.contains('=') && !word.starts_with('=') || word.ends_with('-') && word != "-"
+    };
+    let count = args.operands.iter().position(is_change).unwrap_or(args.operands.len());
+    let (objects, changes) = args.operands.split_at(count);
+    if let Some(late) = changes.iter().find(|word| !is_change(word)) {
+        return fail(format!("all resources must be specified before {what} changes: {late}"));
+    }
+    refuse_all_with_selector(args)?;
+    if objects.is_empty() && args.get("filename").is_none() {
+        return fail(
+            "one or more resources must be specified as <resource> <name> or <resource>/<name>",
+        );
+    }
+    Ok((objects, changes))
+}
+
+pub(super) fn refuse_all_with_selector(args: &Arguments) -> Result {
+    match ["selector", "field-selector"].into_iter().find(|flag| !args.text(flag).is_empty()) {
+        Some(flag) if args.is_on("all") => {
+            fail(format!("cannot set --all and --{flag} at the same time"))
+        }
+        _ => Ok(()),
+    }
+}
+
+pub(super) fn require_files(args: &Arguments) -> Result {
+    if !args.operands.is_empty() {
+        return args.usage(format!("Unexpected args: [{}]", args.operands.join(" ")));
+    }
+    if args.get("filename").is_none() { fail("must specify one of -f and -k") } else { Ok(()) }
+}
+
+/// A port or a count as Go's `IntOrString`.
+pub(super) fn int_or_string(text: &str) -> Value {
+    text.parse::<i32>().map_or(text.into(), Value::from)
+}
+
+/// Parses JSON that a flag holds.
+pub(super) fn parse_json(flag: &str, text: &str) -> Result<Value> {
+    serde_json::from_str(text).or_else(|problem| {
+        let yaml = crate::error::not_built_in(&format!("YAML in --{flag}"));
+        fail(format!("unable to parse {} as JSON: {problem}\n{yaml}", crate::text::quote(text)))
+    })
+}
+
+/// Applies `--overrides` to a generated object.
+pub(super) fn apply_overrides(args: &Arguments, object: &mut Value) -> Result {
+    if args.text("overrides").is_empty() {
+        return Ok(());
+    }
+    let patch = parse_json("overrides", args.text("overrides"))?;
+    let schema = prova_protocol::schema::Schema::built_in("v1", object.text("kind"));
+    *object = super::patch::apply_locally(
+        args.get("override-type").unwrap_or("merge"),
+        schema.as_ref(),
+        object,
+        &patch,
+    )?;
+    if let Some(schema) = schema {
+        schema.prune(object);
+    }
+    for container in object.list_mut("spec.containers").iter_mut().filter(|c| !c.has("resources")) {
+        container.set("resources", serde_json::Map::new());
+    }
+    Ok(())
+}

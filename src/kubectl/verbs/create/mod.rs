@@ -1,0 +1,121 @@
+//! `kubectl create`: from files, and what the generators share.
+
+mod config;
+mod network;
+mod policy;
+mod rbac;
+mod workload;
+
+use serde_json::{Value, json};
+
+use crate::arguments::Arguments;
+use crate::context::Context;
+use crate::discovery;
+use crate::error::{Catch, Error, Result, fail};
+use crate::json::Json;
+use crate::print::{self, Printer};
+use crate::selection::Select;
+use crate::verbs::change::{require_files, with_saved_config};
+use crate::verbs::{FILES, VALIDATE, Verb, WRITE};
+
+pub(super) use config::{CONFIG_MAP, SECRET_GENERIC, SECRET_REGISTRY, SECRET_TLS};
+pub(super) use network::{
+    CLUSTER_IP, EXTERNAL_NAME, INGRESS, LOAD_BALANCER, NODE_PORT, service_named,
+};
+pub(super) use policy::{DISRUPTION_BUDGET, NAMESPACE, PRIORITY_CLASS, QUOTA, resource_list};
+pub(super) use rbac::{
+    CLUSTER_ROLE, CLUSTER_ROLE_BINDING, ROLE, ROLE_BINDING, SERVICE_ACCOUNT, TOKEN,
+};
+pub(super) use workload::{CRON_JOB, DEPLOYMENT, JOB};
+
+pub(super) const VERB: Verb = Verb {
+    name: "create",
+    aliases: &[],
+    usage: "-f FILE",
+    summary: "Create a resource from a file",
+    flags: &[
+        FILES,
+        WRITE,
+        VALIDATE,
+        print::FLAGS,
+        "l/selector= save-config !edit !raw= !windows-line-endings !record",
+    ],
+    run,
+};
+
+/// The flags of every generator.
+const GENERATOR: &str = "dry-run=?unchanged field-manager= validate=?strict save-config o/output= template= \
+    allow-missing-template-keys show-managed-fields";
+
+const MANAGER: &str = "kubectl-create";
+
+const CLUSTER_SCOPED: [&str; 4] =
+    ["namespaces", "clusterroles", "clusterrolebindings", "priorityclasses"];
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    require_files(args)?;
+    let printer = Printer::new(cx)?;
+    let selection = cx.select(Select { is_offline: true, ..Select::default() })?;
+    if selection.items.is_empty() && selection.errors.is_empty() {
+        return fail("no objects passed to create");
+    }
+    cx.visit(&selection, |cx, item| {
+        let mut object = with_saved_config(args, &item.object);
+        if !printer.is_client_dry_run() {
+            object.remove("metadata", "resourceVersion");
+            let created = cx.write("POST", &item.collection(), MANAGER, &object);
+            object = created.map_err(|error| error.when("creating", &item.source))?;
+        }
+        printer.print_next(cx, &object, "created", selection.is_first(item))
+    })
+}
+
+/// The only operand before `--`.
+fn name(args: &Arguments) -> Result<&str> {
+    match args.around_dash().0 {
+        [name] => Ok(name),
+        names => args.usage(format!("exactly one NAME is required, got {}", names.len())),
+    }
+}
+
+/// An object with nothing but the name of the command line.
+fn named(args: &Arguments, api_version: &str, kind: &str) -> Result<Value> {
+    Ok(json!({"apiVersion": api_version, "kind": kind, "metadata": {"name": name(args)?}}))
+}
+
+/// Creates a generated object, unless this is a dry run on the client.
+pub(super) fn submit(
+    cx: &mut Context<'_>,
+    printer: &Printer,
+    plural: &str,
+    manager: &str,
+    mut object: Value,
+) -> Result<Value> {
+    let (args, mut namespace) = (cx.args, "");
+    if !CLUSTER_SCOPED.contains(&plural) {
+        namespace = args.namespace();
+        object.set_unless_empty("metadata.namespace", args.text("namespace"));
+    }
+    let object = with_saved_config(args, &object);
+    if printer.is_client_dry_run() {
+        return Ok(object);
+    }
+    cx.write(
+        "POST",
+        &discovery::path(object.text("apiVersion"), plural, namespace, ""),
+        manager,
+        &object,
+    )
+}
+
+/// Creates and prints a generated object. A failure says "failed to create" and `subject`, if any.
+fn finish(cx: &mut Context<'_>, plural: &str, subject: &str, object: Value) -> Result {
+    let printer = Printer::typed(cx)?;
+    let created =
+        submit(cx, &printer, plural, MANAGER, object).caught()?.map_err(|error| match subject {
+            "" => error,
+            _ => Error::Message(format!("failed to create {subject} {error}")),
+        })?;
+    printer.print(cx, &created, "created")
+}

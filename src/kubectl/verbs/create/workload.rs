@@ -1,0 +1,126 @@
+//! The generators of Deployments, Jobs and CronJobs.
+
+use serde_json::{Value, json};
+
+use crate::arguments::Arguments;
+use crate::context::Context;
+use crate::error::{Result, fail};
+use crate::json::Json;
+use crate::selection::Select;
+use crate::text::or;
+use crate::verbs::create::{GENERATOR, finish, named};
+use crate::verbs::{Verb, pods};
+
+pub(in crate::verbs) const DEPLOYMENT: Verb = Verb {
+    name: "create deployment",
+    aliases: &["deploy"],
+    usage: "NAME --image=IMAGE [-- COMMAND...]",
+    summary: "Create a deployment",
+    flags: &[GENERATOR, "image= port=int r/replicas=int"],
+    run: deployment,
+};
+
+pub(in crate::verbs) const JOB: Verb = Verb {
+    name: "create job",
+    aliases: &[],
+    usage: "NAME (--image=IMAGE [-- COMMAND...] | --from=cronjob/NAME)",
+    summary: "Create a job",
+    flags: &[GENERATOR, "image= from="],
+    run: job,
+};
+
+pub(in crate::verbs) const CRON_JOB: Verb = Verb {
+    name: "create cronjob",
+    aliases: &["cj"],
+    usage: "NAME --image=IMAGE --schedule=SCHEDULE [-- COMMAND...]",
+    summary: "Create a cron job",
+    flags: &[GENERATOR, "image= schedule= restart="],
+    run: cron_job,
+};
+
+fn container(args: &Arguments, name: &str, image: &str) -> Value {
+    let mut container = json!({"name": name, "image": image, "resources": {}});
+    container.set_unless_empty("command", args.around_dash().1);
+    container
+}
+
+fn deployment(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    args.require(&["image"])?;
+    let mut object = named(args, "apps/v1", "Deployment")?;
+    let images = args.list("image");
+    if images.len() > 1 && args.operands.len() > 1 {
+        return fail("cannot specify multiple --image options and command");
+    }
+    // Simplified: kubectl appends five random characters to a name that it had to change.
+    let name = |image: &str| {
+        image
+            .rsplit('/')
+            .next()
+            .and_then(|last| last.split([':', '@']).next())
+            .unwrap_or_default()
+            .replace(['_', '.'], "-")
+    };
+    let mut containers: Vec<Value> =
+        images.iter().map(|image| container(args, &name(image), image)).collect();
+    if let (Some(first), Some(port @ 0..)) = (containers.first_mut(), args.int("port")) {
+        first.set("ports", json!([{"containerPort": port}]));
+    }
+    let labels = json!({"app": object.name()});
+    let spec = json!({
+        "replicas": args.int("replicas").unwrap_or(1),
+        "selector": {"matchLabels": labels},
+        "strategy": {},
+        "template": {"metadata": {"labels": labels}, "spec": {"containers": containers}},
+    });
+    object.set("spec", spec);
+    object.set("metadata.labels", labels);
+    object.set("status", json!({}));
+    finish(cx, "deployments", "deployment:", object)
+}
+
+fn job_spec(args: &Arguments, name: &str, restart_policy: &str) -> Value {
+    let spec = json!({"containers": [container(args, name, args.text("image"))], "restartPolicy": restart_policy});
+    json!({"template": {"metadata": {}, "spec": spec}})
+}
+
+fn job(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    let mut object = named(args, "batch/v1", "Job")?;
+    object.set("status", json!({}));
+    if args.text("image").is_empty() == args.text("from").is_empty() {
+        return fail("either --image or --from must be specified");
+    } else if args.text("from").is_empty() {
+        object.set("spec", job_spec(args, object.name(), "Never"));
+        return finish(cx, "jobs", "job:", object);
+    } else if args.operands.len() > 1 {
+        return fail("cannot specify --from and command");
+    }
+    let selection = cx.select_all(Select::named(&[args.text("from").to_owned()]))?;
+    let [item] = &selection.items[..] else { return fail("from must be an existing cronjob") };
+    if item.resource.kind != "CronJob" {
+        return fail(format!("unknown object type {}", pods::go_type(&item.object)));
+    }
+    let template = item.object.at("spec.jobTemplate");
+    object.insert("metadata.annotations", "cronjob.kubernetes.io/instantiate", "manual");
+    for (key, value) in template.pairs("metadata.annotations") {
+        object.insert("metadata.annotations", key, value);
+    }
+    object.set_unless_empty("metadata.labels", template.at("metadata.labels").clone());
+    let uid = item.object.text("metadata.uid");
+    let owner = json!({"apiVersion": "batch/v1", "kind": "CronJob", "name": item.name, "uid": uid, "controller": true});
+    object.set("metadata.ownerReferences", [owner]);
+    object.set("spec", template["spec"].clone());
+    finish(cx, "jobs", "job:", object)
+}
+
+fn cron_job(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    args.require(&["image", "schedule"])?;
+    let mut object = named(args, "batch/v1", "CronJob")?;
+    let spec = job_spec(args, object.name(), or(args.text("restart"), "OnFailure"));
+    object.set("spec.jobTemplate", json!({"metadata": {"name": object.name()}, "spec": spec}));
+    object.set("spec.schedule", args.text("schedule"));
+    object.set("status", json!({}));
+    finish(cx, "cronjobs", "cronjob:", object)
+}

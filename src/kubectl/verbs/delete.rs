@@ -1,0 +1,148 @@
+//! `kubectl delete`.
+
+use prova_protocol::message::{JSON, Request};
+use serde_json::{Value, json};
+
+use crate::arguments::{Arguments, DryRun};
+use crate::context::Context;
+use crate::error::{Catch, Result, all_of, fail};
+use crate::json::Json;
+use crate::selection::{Item, Select};
+use crate::verbs::change::refuse_all_with_selector;
+use crate::verbs::{FILES, Verb, wait};
+
+pub(super) const VERB: Verb = Verb {
+    name: "delete",
+    aliases: &[],
+    usage: "(TYPE [NAME... | -l SELECTOR | --all] | TYPE/NAME... | -f FILE)",
+    summary: "Delete resources",
+    flags: &[
+        FILES,
+        FLAGS,
+        "all A/all-namespaces l/selector= field-selector= dry-run=?unchanged ignore-not-found now \
+         o/output= !i/interactive !raw=",
+    ],
+    run,
+};
+
+/// The flags that say how to delete.
+pub(super) const FLAGS: &str = "cascade=?background force grace-period=int timeout=duration wait";
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    refuse_all_with_selector(args)?;
+    let options = options(args)?;
+    let selection = cx.select(Select { is_offline: true, ..Select::named(&args.operands) })?;
+    if !["", "name"].contains(&args.text("output")) {
+        return fail(format!(
+            "unexpected -o output mode: {}. We only support '-o name'",
+            args.text("output")
+        ));
+    }
+    if options["gracePeriodSeconds"] == 0 {
+        cx.warn(
+            "Immediate deletion does not wait for confirmation that the running resource has been \
+             terminated. The resource may continue to run on the cluster indefinitely.",
+        );
+    }
+    let selects =
+        args.is_on("all") || args.get("selector").or(args.get("field-selector")).is_some();
+    let ignores_missing = args.boolean("ignore-not-found").unwrap_or(selects);
+    if selection.items.is_empty() {
+        all_of(selection.errors.clone())?;
+        return cx.say("No resources found");
+    }
+    delete_all(cx, &selection.items, &options, ignores_missing, selection.errors.clone())
+}
+
+/// The `DeleteOptions` that the flags ask for.
+pub(super) fn options(args: &Arguments) -> Result<Value> {
+    let policy = match args.get("cascade").unwrap_or("background") {
+        "background" | "true" => "Background",
+        "foreground" => "Foreground",
+        "orphan" | "false" => "Orphan",
+        other => {
+            return fail(format!(
+                "invalid cascade value ({other}). Must be \"background\", \"foreground\", or \"orphan\""
+            ));
+        }
+    };
+    let mut options = json!({"propagationPolicy": policy});
+    let given = args.int("grace-period").filter(|seconds| *seconds >= 0);
+    if args.is_on("now") && given.is_some() {
+        return fail("--now and --grace-period cannot be specified together");
+    }
+    match (given.or(args.is_on("now").then_some(1)), args.is_on("force")) {
+        (None, false) => {}
+        (None | Some(0), true) => options.set("gracePeriodSeconds", 0),
+        (Some(_), true) => {
+            return fail("--force and --grace-period greater than 0 cannot be specified together");
+        }
+        (Some(seconds), false) => options.set("gracePeriodSeconds", seconds.max(1)),
+    }
+    if args.dry_run()? == DryRun::Server {
+        options.set("dryRun", ["All"]);
+    }
+    Ok(options)
+}
+
+/// Deletes the objects, and then waits until they are gone.
+pub(super) fn delete_all(
+    cx: &mut Context<'_>,
+    items: &[Item],
+    options: &Value,
+    ignores_missing: bool,
+    errors: Vec<crate::error::Error>,
+) -> Result {
+    let (args, dry_run) = (cx.args, cx.args.dry_run()?);
+    let uids = cx.repeat((Vec::<String>::new(), errors), |cx, (uids, errors)| {
+        let Some(item) = items.get(uids.len()) else {
+            return all_of(errors.clone()).map(|()| Some(std::sync::Arc::new(uids.clone())));
+        };
+        let result = delete(cx, item, options).caught()?;
+        uids.push(result.as_ref().cloned().unwrap_or_default());
+        errors.extend(result.err().filter(|error| !(ignores_missing && error.code() == 404)));
+        Ok(None)
+    })?;
+    if args.is_off("wait") || dry_run != DryRun::None {
+        return Ok(());
+    }
+    let deadline = *cx.once(|cx| Ok(cx.deadline(args.duration_nanos("timeout").unwrap_or(0))))?;
+    let deleted: Vec<_> = items.iter().zip(uids.iter()).collect();
+    let mut errors =
+        cx.each(&deleted, |cx, (item, uid)| wait::until_deleted(cx, item, uid, deadline))?;
+    // Whoever may delete but not watch is not told so.
+    errors.retain(|error| !matches!(error.code(), 403 | 405));
+    all_of(errors)
+}
+
+/// Returns the UID of the deleted object.
+fn delete(cx: &mut Context<'_>, item: &Item, options: &Value) -> Result<String> {
+    let (args, dry_run) = (cx.args, cx.args.dry_run()?);
+    if item.name.is_empty() {
+        return fail("resource name may not be empty");
+    }
+    if !item.resource.is_namespaced
+        && args.get("namespace").is_some()
+        && !args.is_on("all-namespaces")
+    {
+        cx.warn("deleting cluster-scoped resources, not scoped to the provided namespace");
+    }
+    let mut response = Value::Null;
+    if dry_run != DryRun::Client {
+        let request = Request::new("DELETE", item.path()).with_body(JSON, options);
+        response = cx.send(request).map_err(|error| error.when("deleting", &item.source))?;
+    }
+    let (kind, name) = (item.resource.qualified_kind(), &item.name);
+    let force = if options["gracePeriodSeconds"] == 0 { "force " } else { "" };
+    let place = if item.resource.is_namespaced {
+        format!(" from {} namespace", item.namespace)
+    } else {
+        String::new()
+    };
+    match args.text("output") {
+        "name" => cx.say(format!("{kind}/{name}"))?,
+        _ => cx.say(format!("{kind} \"{name}\" {force}deleted{place}{}", dry_run.suffix()))?,
+    }
+    Ok(crate::text::or(response.text("metadata.uid"), response.text("details.uid")).to_owned())
+}

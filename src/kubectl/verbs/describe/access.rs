@@ -1,0 +1,82 @@
+//! The descriptions of ServiceAccounts, roles and bindings.
+
+use serde_json::Value;
+
+use crate::context::Context;
+use crate::discovery::{self, qualified};
+use crate::error::{Catch, Result};
+use crate::json::Json;
+use crate::verbs::describe::page::{HEAD, MARKS, NAME, column, each, fill};
+
+pub(super) fn service_account(cx: &mut Context<'_>, account: &Value) -> Result<String> {
+    let secrets =
+        cx.list(&discovery::path("v1", "secrets", account.namespace(), ""), "", "").caught()?.ok();
+    let reference = |reference: &Value| {
+        let name = reference.text("name");
+        let is_missing = secrets
+            .as_ref()
+            .is_some_and(|secrets| !secrets.iter().any(|secret| secret.name() == name));
+        format!("{name}{}", if is_missing { " (not found)" } else { "" })
+    };
+    let is_token = |secret: &&Value| {
+        secret.annotation("kubernetes.io/service-account.uid") == Some(account.text("metadata.uid"))
+    };
+    Ok(format!(
+        "{}Image pull secrets:\t{}\nMountable secrets: \t{}\nTokens:            \t{}\n",
+        fill(account, HEAD),
+        column(account.list("imagePullSecrets").iter().map(reference)),
+        column(account.list("secrets").iter().map(reference)),
+        column(secrets.iter().flatten().filter(is_token).map(Json::name)),
+    ))
+}
+
+pub(super) fn role(_: &mut Context<'_>, role: &Value) -> Result<String> {
+    let heading = "PolicyRule:\n  Resources\tNon-Resource URLs\tResource Names\tVerbs\n  ---------\t-----------------\t--------------\t-----\n";
+    let rows: String =
+        rule_rows(role.list("rules")).iter().map(|row| format!("  {row}\n")).collect();
+    Ok(fill(role, &[NAME, MARKS, heading].concat()) + &rows)
+}
+
+pub(super) fn binding(_: &mut Context<'_>, binding: &Value) -> Result<String> {
+    let details = "Role:\n  Kind:\t{roleRef.kind}\n  Name:\t{roleRef.name}\nSubjects:\n  Kind\tName\tNamespace\n  ----\t----\t---------\n";
+    Ok(fill(binding, &[NAME, MARKS, details].concat())
+        + &each(binding, "subjects", "  {kind}\t{name}\t{namespace}\n"))
+}
+
+/// Policy rules as tab-separated rows: one for each resource and name, and one for each URL and verb.
+pub(in crate::verbs) fn rule_rows(rules: &[Value]) -> Vec<String> {
+    // The group, the resource, the name and the URL, with the verbs.
+    let mut rows: Vec<([&str; 4], Vec<&str>)> = Vec::new();
+    for rule in rules {
+        let (verbs, mut names) = (rule.texts("verbs"), rule.texts("resourceNames"));
+        names.extend(names.is_empty().then_some(""));
+        for (group, resource) in rule
+            .texts("apiGroups")
+            .into_iter()
+            .flat_map(|g| rule.texts("resources").into_iter().map(move |r| (g, r)))
+        {
+            for key in names.iter().map(|name| [group, resource, name, ""]) {
+                match rows.iter_mut().find(|(known, _)| *known == key) {
+                    Some((_, known)) => known.extend(
+                        verbs.iter().filter(|verb| !known.contains(verb)).collect::<Vec<_>>(),
+                    ),
+                    None => rows.push((key, verbs.clone())),
+                }
+            }
+        }
+        for url in rule.texts("nonResourceURLs") {
+            rows.extend(verbs.iter().map(|verb| (["", "", "", url], vec![*verb])));
+        }
+    }
+    // kubectl sorts by the text of Go's type, in which every list ends with a bracket.
+    rows.sort_by_cached_key(|(key, verbs)| format!("{}]{}]", verbs.join(" "), key.join("]")));
+    let row = |([group, resource, name, url], verbs): ([&str; 4], Vec<&str>)| {
+        let (plural, subresource) = resource.split_at(resource.find('/').unwrap_or(resource.len()));
+        format!(
+            "{}{subresource}\t[{url}]\t[{name}]\t[{}]",
+            qualified(plural, group),
+            verbs.join(" ")
+        )
+    };
+    rows.into_iter().map(row).collect()
+}

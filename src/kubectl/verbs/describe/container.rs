@@ -1,0 +1,187 @@
+//! The containers in the description of a pod or a pod template.
+
+use serde_json::Value;
+
+use crate::json::Json;
+use crate::quantity::Quantity;
+use crate::text::{join, or};
+use crate::verbs::describe::page::{fill, map_section, section};
+
+/// One list of containers. `pod` is null in a template.
+pub(super) fn list(title: &str, containers: &[Value], statuses: &[Value], pod: &Value) -> String {
+    let (indent, name_indent) = if pod.is_null() { ("  ", "   ") } else { ("", "  ") };
+    let mut text =
+        format!("{indent}{title}:{}\n", if containers.is_empty() { " <none>" } else { "" });
+    for container in containers {
+        let status = statuses.iter().find(|status| status["name"] == container["name"]);
+        let of_status = |template| status.map(|status| fill(status, template)).unwrap_or_default();
+        text += &format!("{name_indent}{}:\n", container.text("name"));
+        text += &of_status("    Container ID:\t{containerID}\n");
+        text += &fill(container, "    Image:\t{image}\n");
+        text += &of_status("    Image ID:\t{imageID}\n");
+        text += &ports(container, "Port", "{containerPort|0}/{protocol}");
+        text += &ports(container, "Host Port", "{hostPort|0}/{protocol}");
+        text += &fill(
+            container,
+            "?    SeccompProfile:\t{securityContext.seccompProfile.type}\n\
+             ?      LocalhostProfile:\t{securityContext.seccompProfile.localhostProfile}\n\
+             ?{command:if}    Command:\n?      {command:lines}\n?{args:if}    Args:\n?      {args:lines}\n",
+        );
+        if let Some(status) = status {
+            text += &state("State", &status["state"]);
+            if status.has("lastState.terminated") {
+                text += &state("Last State", &status["lastState"]);
+            }
+        }
+        text += &of_status("    Ready:\t{ready:bool}\n    Restart Count:\t{restartCount|0}\n");
+        text += &resources(&container["resources"], "    ");
+        for (title, key) in [
+            ("Liveness", "livenessProbe"),
+            ("Readiness", "readinessProbe"),
+            ("Startup", "startupProbe"),
+        ] {
+            if container.has(key) {
+                text += &format!("    {title}:\t{}\n", probe(&container[key]));
+            }
+        }
+        text += &environment(container, pod);
+        text += &mounts(container);
+    }
+    text
+}
+
+pub(super) fn resources(resources: &Value, indent: &str) -> String {
+    map_section(&resources["limits"], indent, "Limits")
+        + &map_section(&resources["requests"], indent, "Requests")
+}
+
+fn ports(container: &Value, title: &str, template: &str) -> String {
+    let ports = container.list("ports");
+    let texts =
+        join(ports.iter().map(|port| fill(port, template) + &fill(port, "? ({name})")), ", ");
+    format!("    {title}{}:\t{}\n", if ports.len() > 1 { "s" } else { "" }, or(&texts, "<none>"))
+}
+
+fn state(title: &str, state: &Value) -> String {
+    let details = if state.has("running") {
+        fill(&state["running"], "Running\n      Started:\t{startedAt:time}\n")
+    } else if state.has("terminated") {
+        fill(
+            &state["terminated"],
+            "Terminated\n?      Reason:\t{reason}\n?      Message:\t{message}\n      Exit Code:\t{exitCode|0}\n\
+             ?      Signal:\t{signal}\n      Started:\t{startedAt:time}\n      Finished:\t{finishedAt:time}\n",
+        )
+    } else {
+        fill(state, "Waiting\n?      Reason:\t{waiting.reason}\n")
+    };
+    format!("    {title}:\t{details}")
+}
+
+fn probe(probe: &Value) -> String {
+    let action = if probe.has("exec") {
+        fill(probe, "exec {exec.command|[]}")
+    } else if probe.has("httpGet") {
+        let (scheme, path) =
+            (probe.text("httpGet.scheme").to_lowercase(), probe.text("httpGet.path"));
+        let slash = if path.is_empty() || path.starts_with('/') { "" } else { "/" };
+        let path = path.replace('?', "%3F").replace(' ', "%20");
+        format!("http-get {scheme}://{}{slash}{path}", fill(probe, "{httpGet.host}:{httpGet.port}"))
+    } else if probe.has("tcpSocket") {
+        fill(probe, "tcp-socket {tcpSocket.host}:{tcpSocket.port}")
+    } else if probe.has("grpc") {
+        fill(probe, "grpc <pod>:{grpc.port} {grpc.service}")
+    } else {
+        "unknown".to_owned()
+    };
+    let timing = " delay={initialDelaySeconds|0}s timeout={timeoutSeconds|0}s period={periodSeconds|0}s \
+        #success={successThreshold|0} #failure={failureThreshold|0}";
+    action + &fill(probe, timing)
+}
+
+fn environment(container: &Value, pod: &Value) -> String {
+    let mut text = fill(container, "?{envFrom:if}    Environment Variables from:\n");
+    for source in container.list("envFrom") {
+        let (kind, key) = if source.has("secretRef") {
+            ("Secret", "secretRef")
+        } else {
+            ("ConfigMap", "configMapRef")
+        };
+        let (name, prefix) = (source[key].text("name"), fill(source, "? with prefix '{prefix}'"));
+        text += &format!(
+            "      {name}\t{kind}{prefix}\tOptional: {}\n",
+            source[key].is_true("optional")
+        );
+    }
+    text += if container.list("env").is_empty() {
+        "    Environment:\t<none>\n"
+    } else {
+        "    Environment:\n"
+    };
+    for variable in container.list("env") {
+        let from = &variable["valueFrom"];
+        let value = if from.has("fieldRef") {
+            field_value(pod, from.text("fieldRef.fieldPath"))
+                + &fill(&from["fieldRef"], " ({apiVersion}:{fieldPath})")
+        } else if from.has("resourceFieldRef") {
+            resource_value(container, &from["resourceFieldRef"])
+        } else if from.has("secretKeyRef") {
+            fill(
+                &from["secretKeyRef"],
+                "<set to the key '{key}' in secret '{name}'>\tOptional: {optional|false}",
+            )
+        } else if from.has("configMapKeyRef") {
+            fill(
+                &from["configMapKeyRef"],
+                "<set to the key '{key}' of config map '{name}'>\tOptional: {optional|false}",
+            )
+        } else {
+            variable.text("value").replace('\n', "\n      \t")
+        };
+        text += &format!("      {}:\t{value}\n", variable.text("name"));
+    }
+    text
+}
+
+/// kubectl resolves only these two fields.
+fn field_value(pod: &Value, path: &str) -> String {
+    if ["metadata.name", "metadata.namespace"].contains(&path) {
+        pod.shown(path)
+    } else {
+        String::new()
+    }
+}
+
+fn resource_value(container: &Value, selector: &Value) -> String {
+    let resource = selector.text("resource");
+    let (list, name) = resource.split_once('.').unwrap_or_default();
+    let amount = Quantity::of(container["resources"][list][name].text("")).millis().unsigned_abs();
+    let divisor =
+        Some(Quantity::of(selector.text("divisor")).millis().unsigned_abs()).filter(|d| *d > 0);
+    match amount.div_ceil(divisor.unwrap_or(1000)) {
+        0 if ["limits.cpu", "limits.memory"].contains(&resource) => {
+            format!("node allocatable ({resource})")
+        }
+        value => format!("{value} ({resource})"),
+    }
+}
+
+fn mounts(container: &Value) -> String {
+    let mut mounts: Vec<&Value> = container.list("volumeMounts").iter().collect();
+    mounts.sort_by_key(|mount| mount.text("mountPath"));
+    let none = if mounts.is_empty() { "\t<none>" } else { "" };
+    let mut text = format!("    Mounts:{none}\n");
+    for mount in mounts {
+        let mode = if mount.is_true("readOnly") { "ro" } else { "rw" };
+        text += &format!(
+            "      {} ({mode}{})\n",
+            fill(mount, "{mountPath} from {name}"),
+            fill(mount, "?,path=\"{subPath}\"")
+        );
+    }
+    text + &section(
+        container,
+        "volumeDevices",
+        &format!("    Devices:{none}\n"),
+        "      {devicePath} from {name}\n",
+    )
+}

@@ -1,0 +1,229 @@
+//! The descriptions of Services, endpoints, Ingresses and NetworkPolicies.
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+
+use crate::context::Context;
+use crate::discovery;
+use crate::error::{Catch, Result};
+use crate::json::Json;
+use crate::labels;
+use crate::text::{join, or};
+use crate::verbs::describe::page::{HEAD, MARKS, NAME, NAMES, each, fill, section};
+
+fn slices(cx: &mut Context<'_>, namespace: &str, service: &str) -> Result<Vec<Value>> {
+    let path = discovery::path("discovery.k8s.io/v1", "endpointslices", namespace, "");
+    cx.list(&path, &format!("kubernetes.io/service-name={service}"), "")
+}
+
+/// The first three ready addresses behind one port of a Service.
+fn addresses(slices: &[Value], port_name: &str) -> String {
+    let mut all = Vec::new();
+    for slice in slices {
+        let named = slice.list("ports").iter().filter(|port| port.text("name") == port_name);
+        let mut suffixes: Vec<String> = named.map(|port| fill(port, ":{port}")).collect();
+        suffixes.extend(slice.list("ports").is_empty().then(String::new));
+        for suffix in suffixes {
+            let ready = slice
+                .list("endpoints")
+                .iter()
+                .filter(|endpoint| *endpoint.at("conditions.ready") != false);
+            all.extend(
+                ready.map(|endpoint| format!("{}{suffix}", endpoint["addresses"][0].text(""))),
+            );
+        }
+    }
+    match all.len() {
+        _ if slices.is_empty() => "<none>".to_owned(),
+        ..=3 => all.join(","),
+        count => format!("{} + {} more...", all[..3].join(","), count - 3),
+    }
+}
+
+pub(super) fn service(cx: &mut Context<'_>, service: &Value) -> Result<String> {
+    let slices = slices(cx, service.namespace(), service.name()).caught()?.unwrap_or_default();
+    let mut text = fill(service, HEAD);
+    text += &fill(
+        &service["spec"],
+        "Selector:\t{selector:set}\nType:\t{type}\n?IP Family Policy:\t{ipFamilyPolicy}\nIP Families:\t{ipFamilies:commas|<none>}\n\
+         IP:\t{clusterIP}\nIPs:\t{clusterIPs:commas|<none>}\n?External IPs:\t{externalIPs:commas}\n\
+         ?Desired LoadBalancer IP:\t{loadBalancerIP}\n?External Name:\t{externalName}\n",
+    );
+    let balancers = service.list("status.loadBalancer.ingress");
+    if !balancers.is_empty() {
+        let address = |entry: &Value| {
+            or(entry.text("ip"), entry.text("hostname")).to_owned() + &fill(entry, "? ({ipMode})")
+        };
+        text += &format!("LoadBalancer Ingress:\t{}\n", join(balancers.iter().map(address), ", "));
+    }
+    for port in service.list("spec.ports") {
+        text += &fill(
+            port,
+            "Port:\t{name|<unset>}\t{port}/{protocol}\nTargetPort:\t{targetPort|0}/{protocol}\n\
+             ?{nodePort:if}NodePort:\t{name|<unset>}\t{nodePort}/{protocol}\n",
+        );
+        text += &format!("Endpoints:\t{}\n", addresses(&slices, port.text("name")));
+    }
+    let policies = "Session Affinity:\t{sessionAffinity}\n?External Traffic Policy:\t{externalTrafficPolicy}\n\
+        ?Internal Traffic Policy:\t{internalTrafficPolicy}\n?HealthCheck NodePort:\t{healthCheckNodePort}\n\
+        ?LoadBalancer Source Ranges:\t{loadBalancerSourceRanges:commas}\n?Traffic Distribution:\t{trafficDistribution}\n";
+    Ok(text + &fill(&service["spec"], policies))
+}
+
+pub(super) fn endpoints(_: &mut Context<'_>, object: &Value) -> Result<String> {
+    let mut text = fill(object, HEAD) + "Subsets:\n";
+    for subset in object.list("subsets") {
+        for (title, key) in [("Addresses", "addresses"), ("NotReadyAddresses", "notReadyAddresses")]
+        {
+            let addresses = join(subset.list(key).iter().map(|address| address.text("ip")), ",");
+            text += &format!("  {title}:\t{}\n", or(&addresses, "<none>"));
+        }
+        let heading = "  Ports:\n    Name\tPort\tProtocol\n    ----\t----\t--------\n";
+        text +=
+            &(section(subset, "ports", heading, "    {name|<unset>}\t{port}\t{protocol}\n") + "\n");
+    }
+    Ok(text)
+}
+
+pub(super) fn endpoint_slice(_: &mut Context<'_>, slice: &Value) -> Result<String> {
+    let heading = "Ports:\n  Name\tPort\tProtocol\n  ----\t----\t--------\n";
+    let ports = section(slice, "ports", heading, "  {name|<unset>}\t{port|<unset>}\t{protocol}\n");
+    let endpoint = "  - Addresses:\t{addresses:spaced|<none>}\n    Conditions:\n      Ready:\t{conditions.ready|<unset>}\n    \
+        Hostname:\t{hostname|<unset>}\n?    TargetRef:\t{targetRef.kind}/{targetRef.name}\n    \
+        NodeName:\t{nodeName|<unset>}\n    Zone:\t{zone|<unset>}\n";
+    let endpoints = section(slice, "endpoints", "Endpoints:\n", endpoint);
+    let head = fill(slice, &[HEAD, "AddressType:\t{addressType}\n"].concat());
+    Ok(head + or(&ports, "Ports: <unset>\n") + or(&endpoints, "Endpoints: <none>\n"))
+}
+
+fn backend(cx: &mut Context<'_>, namespace: &str, backend: &Value) -> Result<String> {
+    if !backend.has("service") {
+        return Ok(fill(
+            &backend["resource"],
+            "APIGroup: {apiGroup|<none>}, Kind: {kind}, Name: {name}",
+        ));
+    }
+    let (name, wanted) = (backend.text("service.name"), backend.at("service.port"));
+    let slices = slices(cx, namespace, name).caught()?;
+    let service = cx.get(&discovery::path("v1", "services", namespace, name)).caught()?;
+    let found = match (slices, service) {
+        (Ok(slices), Ok(service)) => {
+            let is_wanted = |port: &&Value| {
+                if wanted.has("number") {
+                    port["port"] == wanted["number"]
+                } else {
+                    port["name"] == wanted["name"]
+                }
+            };
+            addresses(
+                &slices,
+                service
+                    .list("spec.ports")
+                    .iter()
+                    .find(is_wanted)
+                    .map_or("", |port| port.text("name")),
+            )
+        }
+        (Err(error), _) | (_, Err(error)) => format!("<error: {error}>"),
+    };
+    Ok(format!("{name}:{} ({found})", fill(wanted, "{number}{name}")))
+}
+
+pub(super) fn ingress(cx: &mut Context<'_>, ingress: &Value) -> Result<String> {
+    let (namespace, spec) = (ingress.namespace(), &ingress["spec"]);
+    let balancers = ingress.list("status.loadBalancer.ingress").iter();
+    let addresses: BTreeSet<&str> =
+        balancers.map(|entry| or(entry.text("ip"), entry.text("hostname"))).collect();
+    let default = if spec.has("defaultBackend") {
+        backend(cx, namespace, &spec["defaultBackend"])?
+    } else {
+        "<default>".to_owned()
+    };
+    let mut text = fill(
+        ingress,
+        "Name:\t{metadata.name}\nLabels:\t{metadata.labels:labels}\nNamespace:\t{metadata.namespace}\n",
+    );
+    text += &format!(
+        "Address:\t{}\n{}",
+        join(addresses, ","),
+        fill(spec, "Ingress Class:\t{ingressClassName|<none>}\n")
+    );
+    text += &format!("Default backend:\t{default}\n{}", fill(spec, "?{tls:if}TLS:\n"));
+    for entry in spec.list("tls") {
+        text += &fill(
+            entry,
+            if entry.has("secretName") {
+                "  {secretName} terminates {hosts:commas}\n"
+            } else {
+                "  SNI routes {hosts:commas}\n"
+            },
+        );
+    }
+    let mut rules = String::new();
+    for rule in spec.list("rules").iter().filter(|rule| rule.has("http")) {
+        rules += &fill(rule, "  {host|*}\t\n");
+        for path in rule.list("http.paths") {
+            rules += &format!(
+                "    \t{} \t{}\n",
+                path.text("path"),
+                backend(cx, namespace, &path["backend"])?
+            );
+        }
+    }
+    text += &format!(
+        "Rules:\n  Host\tPath\tBackends\n  ----\t----\t--------\n{}",
+        or(&rules, &format!("  *\t*\t{default}\n"))
+    );
+    Ok(text + &fill(ingress, "Annotations:\t{metadata.annotations:annotations}\n"))
+}
+
+pub(super) fn ingress_class(_: &mut Context<'_>, class: &Value) -> Result<String> {
+    let details = "Controller:\t{spec.controller}\n?{spec.parameters:if}Parameters:\n?  APIGroup:\t{spec.parameters.apiGroup}\n\
+        ?  Kind:\t{spec.parameters.kind}\n?  Name:\t{spec.parameters.name}\n";
+    Ok(fill(class, &[NAME, MARKS, details].concat()))
+}
+
+pub(super) fn policy(_: &mut Context<'_>, policy: &Value) -> Result<String> {
+    let created =
+        policy.text("metadata.creationTimestamp").replace('T', " ").replace('Z', " +0000 UTC");
+    let selector = labels::selector_text(policy.at("spec.podSelector"));
+    let selector =
+        or(&selector, "<none> (Allowing the specific traffic to all pods in this namespace)");
+    let mut text = format!(
+        "{}Created on:\t{created}\n{}Spec:\n  PodSelector:     {selector}\n",
+        fill(policy, NAMES),
+        fill(policy, MARKS)
+    );
+    for (policy_type, title, peer) in
+        [("Ingress", "From", "source"), ("Egress", "To", "destination")]
+    {
+        let direction = policy_type.to_lowercase();
+        if !policy.texts("spec.policyTypes").contains(&policy_type) {
+            text += &format!("  Not affecting {direction} traffic\n");
+            continue;
+        }
+        let rules = join(
+            policy["spec"].list(&direction).iter().map(|entry| rule(entry, title, peer)),
+            "    ----------\n",
+        );
+        let isolated =
+            format!("    <none> (Selected pods are isolated for {direction} connectivity)\n");
+        text += &format!("  Allowing {direction} traffic:\n{}", or(&rules, &isolated));
+    }
+    Ok(text + &fill(policy, "  Policy Types: {spec.policyTypes:spaced|<none>}\n"))
+}
+
+fn rule(rule: &Value, title: &str, peer: &str) -> String {
+    let port = |port: &Value| match port.has("endPort") {
+        true => fill(port, "    To Port Range: {port}-{endPort}/{protocol|TCP}\n"),
+        false => fill(port, "    To Port: {port|<nil>}/{protocol|TCP}\n"),
+    };
+    let ports: String = rule.list("ports").iter().map(port).collect();
+    let template = "?      NamespaceSelector: {namespaceSelector:selector}\n?      PodSelector: {podSelector:selector}\n\
+        ?{ipBlock:if}      IPBlock:\n?        CIDR: {ipBlock.cidr}\n?{ipBlock:if}        Except: {ipBlock.except:spaced}\n";
+    let peers = each(rule, &title.to_lowercase(), &format!("    {title}:\n{template}"));
+    let anyone = format!("    {title}: <any> (traffic not restricted by {peer})\n");
+    [or(&ports, "    To Port: <any> (traffic allowed to all ports)\n"), or(&peers, &anyone)]
+        .concat()
+}

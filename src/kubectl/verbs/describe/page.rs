@@ -1,0 +1,158 @@
+//! The templates in which descriptions are written.
+
+use prova_protocol::time;
+use serde_json::Value;
+
+use crate::json::{Json, go_format};
+use crate::labels;
+use crate::text::{age, join, or};
+use crate::verbs::change::LAST_APPLIED;
+use crate::verbs::pods;
+
+pub(super) const NAME: &str = "Name:\t{metadata.name}\n";
+pub(super) const NAMES: &str = "Name:\t{metadata.name}\nNamespace:\t{metadata.namespace}\n";
+pub(super) const MARKS: &str =
+    "Labels:\t{metadata.labels:labels}\nAnnotations:\t{metadata.annotations:annotations}\n";
+/// [`NAMES`] and [`MARKS`].
+pub(super) const HEAD: &str = "Name:\t{metadata.name}\nNamespace:\t{metadata.namespace}\n\
+    Labels:\t{metadata.labels:labels}\nAnnotations:\t{metadata.annotations:annotations}\n";
+
+const ANNOTATION_WIDTH: usize = 140;
+
+/// Replaces each `{PATH[:FORMAT][|FALLBACK]}` of a template with a field of `object`.
+///
+/// The fallback stands for a field that is missing or empty. A line that starts with `?` is left
+/// out when its first field is; `?{PATH:if}` tests a field without printing it. [`format`] lists
+/// the formats.
+pub(super) fn fill(object: &Value, template: &str) -> String {
+    let mut text = String::new();
+    for line in template.split_inclusive('\n') {
+        let mut parts = line.trim_start_matches('?').split('{');
+        let (mut filled, mut is_undecided) =
+            (parts.next().unwrap_or_default().to_owned(), line.starts_with('?'));
+        for part in parts {
+            let (field, rest) = part.split_once('}').unwrap_or((part, ""));
+            let (field, fallback) = field.split_once('|').unwrap_or((field, ""));
+            let (path, name) = field.split_once(':').unwrap_or((field, ""));
+            let value = object.at(path);
+            let is_missing =
+                value.is_null() || value == "" || value.as_array().is_some_and(Vec::is_empty);
+            if std::mem::take(&mut is_undecided) && is_missing {
+                filled.clear();
+                break;
+            }
+            filled += &if is_missing && !fallback.is_empty() {
+                fallback.to_owned()
+            } else {
+                format(value, name)
+            };
+            filled += rest;
+        }
+        text += &filled;
+    }
+    text
+}
+
+/// Fills the template for each item of the list at `path`.
+pub(super) fn each(object: &Value, path: &str, template: &str) -> String {
+    object.list(path).iter().map(|item| fill(item, template)).collect()
+}
+
+/// Like [`each`], below a heading; nothing for an empty list.
+pub(super) fn section(object: &Value, path: &str, heading: &str, template: &str) -> String {
+    if object.list(path).is_empty() {
+        String::new()
+    } else {
+        heading.to_owned() + &each(object, path, template)
+    }
+}
+
+/// A map as indented lines of key and value, below a heading; nothing for an empty map.
+pub(super) fn map_section(map: &Value, indent: &str, title: &str) -> String {
+    let lines: String =
+        map.pairs("").iter().map(|(key, value)| format!("{indent}  {key}:\t{value}\n")).collect();
+    if lines.is_empty() { lines } else { format!("{indent}{title}:\n{lines}") }
+}
+
+/// Several values in the second column, or `<none>`.
+pub(super) fn column(values: impl IntoIterator<Item = impl AsRef<str>>) -> String {
+    or(&join(values, "\n\t"), "<none>").to_owned()
+}
+
+/// `Terminating (lasts 5s)` or the phase.
+pub(super) fn phase(object: &Value, now_nanos: i64) -> String {
+    match object.text("metadata.deletionTimestamp") {
+        since if since.is_empty() || pods::is_finished(object) => object.shown("status.phase"),
+        since => format!("Terminating (lasts {})", age(since, now_nanos)),
+    }
+}
+
+pub(super) fn controlled_by(object: &Value) -> String {
+    pods::controller(object)
+        .map(|owner| fill(owner, "Controlled By:\t{kind}/{name}\n"))
+        .unwrap_or_default()
+}
+
+fn format(value: &Value, name: &str) -> String {
+    match name {
+        "if" => String::new(),
+        "time" => rfc_1123(value.text("")),
+        "commas" => value.texts("").join(","),
+        "spaced" => value.texts("").join(", "),
+        "bool" => if value == true { "True" } else { "False" }.to_owned(),
+        "lines" => value.texts("").join("\n").replace('\n', "\n      "),
+        "labels" => column(value.pairs("").iter().map(|(key, value)| format!("{key}={value}"))),
+        "annotations" => column(
+            value.pairs("").into_iter().filter(|(key, _)| *key != LAST_APPLIED).map(annotation),
+        ),
+        "set" => labels::set_or_none(value),
+        "selector" => or(&labels::selector_text(value), "<none>").to_owned(),
+        "modes" => {
+            let modes = [
+                ("ReadWriteOnce", "RWO"),
+                ("ReadOnlyMany", "ROX"),
+                ("ReadWriteMany", "RWX"),
+                ("ReadWriteOncePod", "RWOP"),
+            ];
+            join(
+                modes
+                    .iter()
+                    .filter(|(mode, _)| value.texts("").contains(mode))
+                    .map(|(_, short)| short),
+                ",",
+            )
+        }
+        _ if value.is_null() => String::new(),
+        _ => go_format(value),
+    }
+}
+
+fn annotation((key, value): (&str, &str)) -> String {
+    let value = value.strip_suffix('\n').unwrap_or(value);
+    if key.len() + value.len() + 2 <= ANNOTATION_WIDTH && !value.contains('\n') {
+        return format!("{key}: {value}");
+    }
+    let line =
+        |line: &str| match line.char_indices().find(|(index, _)| *index >= ANNOTATION_WIDTH - 2) {
+            Some((end, _)) => format!("\n\t  {}...", &line[..end]),
+            None => format!("\n\t  {line}"),
+        };
+    format!("{key}:{}", value.split('\n').map(line).collect::<String>())
+}
+
+/// As in `Thu, 01 Jan 2026 00:00:00 +0000`. Simplified: always in UTC.
+fn rfc_1123(timestamp: &str) -> String {
+    let Some((seconds, _)) = time::parse(timestamp) else {
+        return "Mon, 01 Jan 0001 00:00:00 +0000".to_owned();
+    };
+    let utc = time::format(seconds, None);
+    let [year, month, day, clock] =
+        [0..4, 5..7, 8..10, 11..19].map(|range| utc.get(range).unwrap_or_default());
+    let weekday = usize::try_from(seconds.div_euclid(86_400).rem_euclid(7)).unwrap_or_default();
+    let weekday = "Thu Fri Sat Sun Mon Tue Wed".split(' ').nth(weekday).unwrap_or_default();
+    let month = "- Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec"
+        .split(' ')
+        .nth(month.parse().unwrap_or(0))
+        .unwrap_or_default();
+    format!("{weekday}, {day} {month} {year} {clock} +0000")
+}

@@ -1,0 +1,146 @@
+//! The descriptions of a pod and of a pod template.
+
+use serde_json::Value;
+
+use crate::context::Context;
+use crate::error::Result;
+use crate::json::Json;
+use crate::text::join;
+use crate::verbs::describe::page::{
+    MARKS, NAMES, column, controlled_by, each, fill, phase, section,
+};
+use crate::verbs::describe::{container, storage};
+
+pub(super) fn pod(cx: &mut Context<'_>, pod: &Value) -> Result<String> {
+    let spec = &pod["spec"];
+    let mut text = fill(pod, NAMES);
+    text += &fill(
+        spec,
+        "?Priority:\t{priority}\n?Priority Class Name:\t{priorityClassName}\n\
+         ?Runtime Class Name:\t{runtimeClassName}\n?Service Account:\t{serviceAccountName}\n",
+    );
+    text += &fill(
+        pod,
+        if spec.has("nodeName") {
+            "Node:\t{spec.nodeName}/{status.hostIP}\n"
+        } else {
+            "Node:\t<none>\n"
+        },
+    );
+    text += &(fill(pod, "?Start Time:\t{status.startTime:time}\n") + &fill(pod, MARKS));
+    let phase = phase(pod, cx.now_nanos);
+    text += &format!("Status:\t{phase}\n");
+    if phase.starts_with("Terminating") {
+        text += &fill(pod, "Termination Grace Period:\t{metadata.deletionGracePeriodSeconds|0}s\n");
+    }
+    text += &fill(
+        pod,
+        "?Reason:\t{status.reason}\n?Message:\t{status.message}\n\
+         ?SeccompProfile:\t{spec.securityContext.seccompProfile.type}\n\
+         ?LocalhostProfile:\t{spec.securityContext.seccompProfile.localhostProfile}\nIP:\t{status.podIP}\n",
+    );
+    text += if pod.list("status.podIPs").is_empty() { "IPs:\t<none>\n" } else { "IPs:\n" };
+    text += &(each(pod, "status.podIPs", "  IP:\t{ip}\n") + &controlled_by(pod));
+    text += &fill(
+        pod,
+        "?NominatedNodeName:\t{status.nominatedNodeName}\n?{spec.resources:if}Resources:\n",
+    );
+    text += &container::resources(&spec["resources"], "  ");
+    text += &containers(spec, pod);
+    text +=
+        &fill(spec, "?{readinessGates:if}Readiness Gates:\n?{readinessGates:if}  Type\tStatus\n");
+    for gate in spec.list("readinessGates") {
+        let condition =
+            pod.list("status.conditions").iter().find(|c| c["type"] == gate["conditionType"]);
+        text += &format!(
+            "  {} \t{} \n",
+            gate.text("conditionType"),
+            condition.map_or("<none>", |c| c.text("status"))
+        );
+    }
+    text += &section(
+        pod,
+        "status.conditions",
+        "Conditions:\n  Type\tStatus\n",
+        "  {type} \t{status} \n",
+    );
+    text += &volumes(spec, "");
+    text += &fill(
+        pod,
+        "QoS Class:\t{status.qosClass|BestEffort}\nNode-Selectors:\t{spec.nodeSelector:labels}\n",
+    );
+    Ok(text + &tolerations(spec, "") + &spread_constraints(spec, ""))
+}
+
+/// The tab-separated description of a pod template.
+pub(in crate::verbs) fn template(template: &Value) -> String {
+    let spec = &template["spec"];
+    let mut text = fill(
+        template,
+        "Pod Template:\n  Labels:\t{metadata.labels:labels}\n?  Annotations:\t{metadata.annotations:annotations}\n\
+         ?  Service Account:\t{spec.serviceAccountName}\n",
+    );
+    text +=
+        &(containers(spec, &Value::Null) + &volumes(spec, "  ") + &spread_constraints(spec, "  "));
+    text += &fill(
+        spec,
+        "?  Priority Class Name:\t{priorityClassName}\n  Node-Selectors:\t{nodeSelector:labels}\n",
+    );
+    text + &tolerations(spec, "  ")
+}
+
+fn containers(spec: &Value, pod: &Value) -> String {
+    let lists = [
+        ("Init Containers", "initContainers", "status.initContainerStatuses"),
+        ("Containers", "containers", "status.containerStatuses"),
+        ("Ephemeral Containers", "ephemeralContainers", "status.ephemeralContainerStatuses"),
+    ];
+    let shown =
+        lists.into_iter().filter(|(_, key, _)| *key == "containers" || !spec.list(key).is_empty());
+    shown
+        .map(|(title, key, statuses)| {
+            container::list(title, spec.list(key), pod.list(statuses), pod)
+        })
+        .collect()
+}
+
+fn volumes(spec: &Value, indent: &str) -> String {
+    if spec.list("volumes").is_empty() {
+        return format!("{indent}Volumes:\t<none>\n");
+    }
+    let name_indent = if indent.is_empty() { "  " } else { "   " };
+    let volume = |volume: &Value| {
+        format!("{name_indent}{}:\n{}", volume.text("name"), storage::source(volume))
+    };
+    format!("{indent}Volumes:\n{}", spec.list("volumes").iter().map(volume).collect::<String>())
+}
+
+fn tolerations(spec: &Value, indent: &str) -> String {
+    let mut tolerations: Vec<&Value> = spec.list("tolerations").iter().collect();
+    tolerations.sort_by_key(|toleration| toleration.text("key"));
+    let line = |toleration: &Value| {
+        let mut text =
+            ["{key}", "?={value}", "?:{effect}"].map(|part| fill(toleration, part)).concat();
+        if toleration["operator"] == "Exists" && toleration.text("value").is_empty() {
+            text += if text.is_empty() { "op=Exists" } else { " op=Exists" };
+        }
+        text + &fill(toleration, "? for {tolerationSeconds}s")
+    };
+    format!("{indent}Tolerations:\t{}\n", column(tolerations.into_iter().map(line)))
+}
+
+fn spread_constraints(spec: &Value, indent: &str) -> String {
+    let mut constraints: Vec<&Value> = spec.list("topologySpreadConstraints").iter().collect();
+    if constraints.is_empty() {
+        return String::new();
+    }
+    constraints.sort_by_key(|constraint| constraint.text("topologyKey"));
+    let line = |constraint: &Value| {
+        fill(constraint, "{topologyKey}:{whenUnsatisfiable} when max skew {maxSkew} is exceeded")
+            + &fill(constraint, "? for selector {labelSelector:selector}")
+    };
+    format!(
+        "{indent}Topology Spread Constraints:\t{}\n",
+        join(constraints.into_iter().map(line), &format!("\n{indent}\t"))
+    )
+}

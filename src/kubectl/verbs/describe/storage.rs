@@ -1,0 +1,203 @@
+//! The descriptions of volumes, claims and storage classes.
+
+use serde_json::Value;
+
+use crate::context::Context;
+use crate::discovery;
+use crate::error::Result;
+use crate::json::Json;
+use crate::text::join;
+use crate::verbs::describe::page::{MARKS, NAME, NAMES, column, each, fill, phase, section};
+
+/// The field of a volume source, what it is, and the template of its details.
+///
+/// Simplified: the in-tree sources of cloud providers and storage vendors show as `<unknown>`.
+const SOURCES: &[(&str, &str, &str)] = &[
+    ("hostPath", "HostPath (bare host directory volume)", "Path:\t{path}\nHostPathType:\t{type}\n"),
+    (
+        "emptyDir",
+        "EmptyDir (a temporary directory that shares a pod's lifetime)",
+        "Medium:\t{medium}\nSizeLimit:\t{sizeLimit|<unset>}\n",
+    ),
+    (
+        "secret",
+        "Secret (a volume populated by a Secret)",
+        "SecretName:\t{secretName}\nOptional:\t{optional|false}\n",
+    ),
+    (
+        "configMap",
+        "ConfigMap (a volume populated by a ConfigMap)",
+        "Name:\t{name}\nOptional:\t{optional|false}\n",
+    ),
+    (
+        "nfs",
+        "NFS (an NFS mount that lasts the lifetime of a pod)",
+        "Server:\t{server}\nPath:\t{path}\nReadOnly:\t{readOnly|false}\n",
+    ),
+    (
+        "persistentVolumeClaim",
+        "PersistentVolumeClaim (a reference to a PersistentVolumeClaim in the same namespace)",
+        "ClaimName:\t{claimName}\nReadOnly:\t{readOnly|false}\n",
+    ),
+    (
+        "ephemeral",
+        "EphemeralVolume (an inline specification for a volume that gets created and deleted with the pod)",
+        "",
+    ),
+    ("downwardAPI", "DownwardAPI (a volume populated by information about the pod)", "Items:\n"),
+    ("projected", "Projected (a volume that contains injected data from multiple sources)", ""),
+    (
+        "local",
+        "LocalVolume (a persistent volume backed by local storage on a node)",
+        "Path:\t{path}\n",
+    ),
+    (
+        "csi",
+        "CSI (a Container Storage Interface (CSI) volume source)",
+        "Driver:\t{driver}\nFSType:\t{fsType}\n?VolumeHandle:\t{volumeHandle}\nReadOnly:\t{readOnly|false}\n",
+    ),
+    (
+        "image",
+        "Image (a container image or OCI artifact)",
+        "Reference:\t{reference}\nPullPolicy:\t{pullPolicy}\n",
+    ),
+];
+
+const PROJECTION: &str = "?SecretName:\t{secret.name}\n?{secret:if}Optional:\t{secret.optional|false}\n\
+    ?{downwardAPI:if}DownwardAPI:\ttrue\n\
+    ?ConfigMapName:\t{configMap.name}\n?{configMap:if}Optional:\t{configMap.optional|false}\n\
+    ?TokenExpirationSeconds:\t{serviceAccountToken.expirationSeconds}\n";
+
+/// The source of a pod's volume or of a PersistentVolume's spec.
+pub(super) fn source(volume: &Value) -> String {
+    let Some((key, what, template)) = SOURCES.iter().find(|(key, ..)| volume.has(key)) else {
+        return "  <unknown>\n".to_owned();
+    };
+    let source = &volume[key];
+    let mut text = format!("Type:\t{what}\n{}", fill(source, template));
+    text += &match *key {
+        "projected" => each(source, "sources", PROJECTION),
+        "downwardAPI" => {
+            each(source, "items", "  {fieldRef.fieldPath}{resourceFieldRef.resource} -> {path}\n")
+        }
+        "ephemeral" => claim_body(&source["volumeClaimTemplate"], ""),
+        "csi" => {
+            let attributes = source
+                .pairs("volumeAttributes")
+                .into_iter()
+                .map(|(key, value)| format!("    {key}={value}"));
+            format!("VolumeAttributes:\t{}\n", column(attributes).replace("<none>", "    <none>"))
+        }
+        _ => String::new(),
+    };
+    text.split_inclusive('\n').map(|line| format!("    {line}")).collect()
+}
+
+/// The terms of a node affinity or of allowed topologies.
+fn terms(terms: &[Value], indent: &str, list: &str) -> String {
+    let requirement = |r: &Value| {
+        format!(
+            "{} {}{}",
+            r.text("key"),
+            fill(r, "{operator|in}").to_lowercase(),
+            fill(r, "? [{values:spaced}]")
+        )
+    };
+    let term = |(index, term): (usize, &Value)| {
+        let text = join(term.list(list).iter().map(requirement), &format!("\n{indent}\t"));
+        format!("{indent}Term {index}:\t{}\n", crate::text::or(&text, "<none>"))
+    };
+    terms.iter().enumerate().map(term).collect()
+}
+
+pub(super) fn volume(cx: &mut Context<'_>, volume: &Value) -> Result<String> {
+    let mut text = fill(volume, NAME) + &fill(volume, MARKS);
+    text += &fill(
+        volume,
+        "Finalizers:\t{metadata.finalizers|[]}\nStorageClass:\t{spec.storageClassName}\n",
+    );
+    let claim = fill(volume, "?{spec.claimRef.namespace}/{spec.claimRef.name}");
+    text += &format!("Status:\t{}\nClaim:\t{claim}\n", phase(volume, cx.now_nanos));
+    text += &fill(
+        &volume["spec"],
+        "Reclaim Policy:\t{persistentVolumeReclaimPolicy}\nAccess Modes:\t{accessModes:modes}\n\
+         ?VolumeMode:\t{volumeMode}\nCapacity:\t{capacity.storage|0}\nNode Affinity:\t",
+    );
+    text += &match volume.list("spec.nodeAffinity.required.nodeSelectorTerms") {
+        [] => "<none>\n".to_owned(),
+        required => {
+            format!("\n  Required Terms:\t\n{}", terms(required, "    ", "matchExpressions"))
+        }
+    };
+    Ok(text + &fill(volume, "Message:\t{status.message}\nSource:\n") + &source(&volume["spec"]))
+}
+
+/// `status` is empty for the template of an ephemeral volume.
+fn claim_body(claim: &Value, status: &str) -> String {
+    let mut text = fill(claim, "StorageClass:\t{spec.storageClassName}\n") + status;
+    text += &(fill(claim, "Volume:\t{spec.volumeName}\n") + &fill(claim, MARKS));
+    if !status.is_empty() {
+        text += &fill(claim, "Finalizers:\t{metadata.finalizers|[]}\n");
+    }
+    text += &match claim.text("spec.volumeName") {
+        "" => "Capacity:\t\nAccess Modes:\t\n".to_owned(),
+        _ => fill(
+            claim,
+            "Capacity:\t{status.capacity.storage|0}\nAccess Modes:\t{status.accessModes:modes}\n",
+        ),
+    };
+    text + &fill(
+        &claim["spec"],
+        "?VolumeMode:\t{volumeMode}\n?{dataSource:if}DataSource:\n?  APIGroup:\t{dataSource.apiGroup}\n\
+         ?  Kind:\t{dataSource.kind}\n?  Name:\t{dataSource.name}\n",
+    )
+}
+
+pub(super) fn claim(cx: &mut Context<'_>, claim: &Value) -> Result<String> {
+    let pods = cx.list(&discovery::path("v1", "pods", claim.namespace(), ""), "", "")?;
+    let uses = |pod: &&Value| {
+        pod.list("spec.volumes")
+            .iter()
+            .any(|volume| volume.text("persistentVolumeClaim.claimName") == claim.name())
+            || claim
+                .list("metadata.ownerReferences")
+                .iter()
+                .any(|owner| owner["uid"] == *pod.at("metadata.uid"))
+    };
+    let text = fill(claim, NAMES)
+        + &claim_body(claim, &format!("Status:\t{}\n", phase(claim, cx.now_nanos)));
+    let conditions = section(
+        claim,
+        "status.conditions",
+        "Conditions:\n  Type\tStatus\tLastProbeTime\tLastTransitionTime\tReason\tMessage\n  \
+         ----\t------\t-----------------\t------------------\t------\t-------\n",
+        "  {type} \t{status} \t{lastProbeTime:time} \t{lastTransitionTime:time} \t{reason} \t{message}\n",
+    );
+    Ok(format!(
+        "{text}Used By:\t{}\n{conditions}",
+        column(pods.iter().filter(uses).map(Json::name))
+    ))
+}
+
+pub(super) fn class(_: &mut Context<'_>, class: &Value) -> Result<String> {
+    let is_default =
+        class.annotation("storageclass.kubernetes.io/is-default-class") == Some("true");
+    let mut text = fill(class, NAME)
+        + if is_default { "IsDefaultClass:\tYes\n" } else { "IsDefaultClass:\tNo\n" };
+    text += &fill(
+        class,
+        "Annotations:\t{metadata.annotations:set}\nProvisioner:\t{provisioner}\nParameters:\t{parameters:set}\n\
+         AllowVolumeExpansion:\t{allowVolumeExpansion:bool|<unset>}\n",
+    );
+    text += if class.list("mountOptions").is_empty() {
+        "MountOptions:\t<none>\n"
+    } else {
+        "MountOptions:\n"
+    };
+    text += &each(class, "mountOptions", "  {}\n");
+    text += &fill(
+        class,
+        "?ReclaimPolicy:\t{reclaimPolicy}\n?VolumeBindingMode:\t{volumeBindingMode}\n?{allowedTopologies:if}AllowedTopologies:\t\n",
+    );
+    Ok(text + &terms(class.list("allowedTopologies"), "  ", "matchLabelExpressions"))
+}

@@ -1,0 +1,270 @@
+//! The descriptions of workloads, autoscalers and disruption budgets.
+
+use prova_protocol::time;
+use serde_json::Value;
+
+use crate::context::Context;
+use crate::discovery;
+use crate::error::{Catch, Result};
+use crate::json::Json;
+use crate::labels;
+use crate::text::{join, or};
+use crate::verbs::describe::page::{HEAD, MARKS, NAMES, controlled_by, each, fill, section};
+use crate::verbs::describe::pod::template;
+use crate::verbs::{pods, rollout};
+
+const CREATED: &str = "CreationTimestamp:\t{metadata.creationTimestamp:time}\n";
+
+fn conditions(object: &Value) -> String {
+    let heading = "Conditions:\n  Type\tStatus\tReason\n  ----\t------\t------\n";
+    section(object, "status.conditions", heading, "  {type} \t{status}\t{reason}\n")
+}
+
+/// The objects that a workload controls.
+fn owned(
+    cx: &mut Context<'_>,
+    owner: &Value,
+    api_version: &str,
+    plural: &str,
+) -> Result<Vec<Value>> {
+    let mut found = cx.list(
+        &discovery::path(api_version, plural, owner.namespace(), ""),
+        &labels::pod_selector(owner),
+        "",
+    )?;
+    found.retain(|object| pods::is_controlled_by(object, owner));
+    Ok(found)
+}
+
+/// The phases of the workload's pods, and its template.
+fn pods_and_template(cx: &mut Context<'_>, owner: &Value) -> Result<String> {
+    let pods = owned(cx, owner, "v1", "pods")?;
+    let [running, waiting, succeeded, failed] = ["Running", "Pending", "Succeeded", "Failed"]
+        .map(|phase| pods.iter().filter(|pod| pod.text("status.phase") == phase).count());
+    let template = template(owner.at("spec.template"));
+    Ok(format!(
+        "Pods Status:\t{running} Running / {waiting} Waiting / {succeeded} Succeeded / {failed} Failed\n{template}"
+    ))
+}
+
+pub(super) fn deployment(cx: &mut Context<'_>, object: &Value) -> Result<String> {
+    let mut text = fill(object, &[NAMES, CREATED, MARKS].concat());
+    text += &fill(
+        object,
+        "Selector:\t{spec.selector:selector}\nReplicas:\t{spec.replicas|0} desired | {status.updatedReplicas|0} updated | \
+         {status.replicas|0} total | {status.availableReplicas|0} available | {status.unavailableReplicas|0} unavailable\n\
+         StrategyType:\t{spec.strategy.type}\nMinReadySeconds:\t{spec.minReadySeconds|0}\n\
+         ?RollingUpdateStrategy:\t{spec.strategy.rollingUpdate.maxUnavailable} max unavailable, \
+         {spec.strategy.rollingUpdate.maxSurge} max surge\n",
+    );
+    text += &(template(object.at("spec.template")) + &conditions(object));
+    let mut old = owned(cx, object, "apps/v1", "replicasets").caught()?.unwrap_or_default();
+    if !old.is_empty() {
+        old.sort_by_cached_key(|set| {
+            (set.shown("metadata.creationTimestamp"), set.name().to_owned())
+        });
+        let new = old.iter().position(|set| {
+            rollout::same_template(set.at("spec.template"), object.at("spec.template"))
+        });
+        let new = Vec::from_iter(new.map(|index| old.remove(index)));
+        for (title, sets) in [("OldReplicaSets", old), ("NewReplicaSet", new)] {
+            let sets = sets.iter().map(|set| {
+                fill(
+                    set,
+                    "{metadata.name} ({status.replicas|0}/{spec.replicas|0} replicas created)",
+                )
+            });
+            text += &format!("{title}:\t{}\n", or(&join(sets, ", "), "<none>"));
+        }
+    }
+    Ok(text)
+}
+
+pub(super) fn replica_set(cx: &mut Context<'_>, object: &Value) -> Result<String> {
+    let selector = format!("Selector:\t{}\n", or(&labels::pod_selector(object), "<none>"));
+    let replicas =
+        fill(object, "Replicas:\t{status.replicas|0} current / {spec.replicas|0} desired\n");
+    let rest = pods_and_template(cx, object)?;
+    Ok([
+        fill(object, NAMES),
+        selector,
+        fill(object, MARKS),
+        controlled_by(object),
+        replicas,
+        rest,
+        conditions(object),
+    ]
+    .concat())
+}
+
+pub(super) fn stateful_set(cx: &mut Context<'_>, object: &Value) -> Result<String> {
+    let details = "Replicas:\t{spec.replicas|0} desired | {status.replicas|0} total\nUpdate Strategy:\t{spec.updateStrategy.type}\n\
+        ?  Partition:\t{spec.updateStrategy.rollingUpdate.partition}\n\
+        ?  MaxUnavailable:\t{spec.updateStrategy.rollingUpdate.maxUnavailable}\n";
+    let mut text = fill(
+        object,
+        &[NAMES, CREATED, "Selector:\t{spec.selector:selector}\n", MARKS, details].concat(),
+    );
+    text += &pods_and_template(cx, object)?;
+    text += if object.list("spec.volumeClaimTemplates").is_empty() {
+        "Volume Claims:\t<none>\n"
+    } else {
+        "Volume Claims:\n"
+    };
+    let claim = "  Name:\t{metadata.name}\n  StorageClass:\t{spec.storageClassName}\n  Labels:\t{metadata.labels:labels}\n  \
+        Annotations:\t{metadata.annotations:labels}\n  Capacity:\t{spec.resources.requests.storage|<default>}\n  \
+        Access Modes:\t{spec.accessModes|[]}\n";
+    Ok(text + &each(object, "spec.volumeClaimTemplates", claim))
+}
+
+pub(super) fn daemon_set(cx: &mut Context<'_>, object: &Value) -> Result<String> {
+    let selectors = "Selector:\t{spec.selector:selector}\nNode-Selector:\t{spec.template.spec.nodeSelector:set}\n";
+    let counts = fill(
+        &object["status"],
+        "Desired Number of Nodes Scheduled: {desiredNumberScheduled|0}\n\
+         Current Number of Nodes Scheduled: {currentNumberScheduled|0}\n\
+         Number of Nodes Scheduled with Up-to-date Pods: {updatedNumberScheduled|0}\n\
+         Number of Nodes Scheduled with Available Pods: {numberAvailable|0}\n\
+         Number of Nodes Misscheduled: {numberMisscheduled|0}\n",
+    );
+    Ok(fill(object, &[NAMES, selectors, MARKS].concat())
+        + &counts
+        + &pods_and_template(cx, object)?)
+}
+
+pub(super) fn job(_: &mut Context<'_>, job: &Value) -> Result<String> {
+    let mut text = fill(job, &[NAMES, "Selector:\t{spec.selector:selector}\n", MARKS].concat())
+        + &controlled_by(job);
+    text += &fill(
+        job,
+        "?Parallelism:\t{spec.parallelism}\nCompletions:\t{spec.completions|<unset>}\n?Completion Mode:\t{spec.completionMode}\n\
+         ?Suspend:\t{spec.suspend}\n?Backoff Limit:\t{spec.backoffLimit}\n\
+         ?TTL Seconds After Finished:\t{spec.ttlSecondsAfterFinished}\n?Start Time:\t{status.startTime:time}\n\
+         ?Completed At:\t{status.completionTime:time}\n",
+    );
+    if let [Some((start, _)), Some((end, _))] =
+        ["status.startTime", "status.completionTime"].map(|path| time::parse(job.text(path)))
+    {
+        text += &format!("Duration:\t{}\n", time::human_duration(end - start));
+    }
+    text += &fill(
+        job,
+        "?Active Deadline Seconds:\t{spec.activeDeadlineSeconds}s\nPods Statuses:\t{status.active|0} Active",
+    );
+    text += &(fill(job, "? ({status.ready} Ready)")
+        + &fill(job, " / {status.succeeded|0} Succeeded / {status.failed|0} Failed\n"));
+    if job.text("spec.completionMode") == "Indexed" {
+        text += &fill(job, "Completed Indexes:\t{status.completedIndexes|<none>}\n");
+    }
+    Ok(text + &template(job.at("spec.template")))
+}
+
+pub(super) fn cron_job(_: &mut Context<'_>, object: &Value) -> Result<String> {
+    let mut text = fill(object, HEAD);
+    text += &fill(
+        &object["spec"],
+        "Schedule:\t{schedule}\nConcurrency Policy:\t{concurrencyPolicy}\nSuspend:\t{suspend:bool|<unset>}\n\
+         Successful Job History Limit:\t{successfulJobsHistoryLimit|<unset>}\n\
+         Failed Job History Limit:\t{failedJobsHistoryLimit|<unset>}\n",
+    );
+    text += &format!(
+        "Starting Deadline Seconds:\t{}\n",
+        or(&fill(object, "?{spec.startingDeadlineSeconds}s"), "<unset>")
+    );
+    let job = object.at("spec.jobTemplate.spec");
+    text += &fill(
+        job,
+        "Selector:\t{selector:selector|<unset>}\nParallelism:\t{parallelism|<unset>}\nCompletions:\t{completions|<unset>}\n\
+         ?Active Deadline Seconds:\t{activeDeadlineSeconds}s\n",
+    );
+    text += &(template(&job["template"])
+        + &fill(object, "Last Schedule Time:\t{status.lastScheduleTime:time|<unset>}\n"));
+    let active = join(object.list("status.active").iter().map(|job| job.text("name")), ", ");
+    Ok(format!("{text}Active Jobs:\t{}\n", or(&active, "<none>")))
+}
+
+pub(super) fn disruption_budget(_: &mut Context<'_>, object: &Value) -> Result<String> {
+    let details = "?Min available:\t{spec.minAvailable}\n?Max unavailable:\t{spec.maxUnavailable}\n\
+        Selector:\t{spec.selector:selector|<unset>}\nStatus:\n    Allowed disruptions:\t{status.disruptionsAllowed|0}\n    \
+        Current:\t{status.currentHealthy|0}\n    Desired:\t{status.desiredHealthy|0}\n    Total:\t{status.expectedPods|0}\n";
+    Ok(fill(object, &[NAMES, details].concat()))
+}
+
+pub(super) fn autoscaler(cx: &mut Context<'_>, object: &Value) -> Result<String> {
+    let object = &cx.get(&discovery::path(
+        "autoscaling/v2",
+        "horizontalpodautoscalers",
+        object.namespace(),
+        object.name(),
+    ))?;
+    let reference = "Reference:\t{spec.scaleTargetRef.kind}/{spec.scaleTargetRef.name}\nMetrics:\t( current / target )\n";
+    let mut text = fill(object, &[HEAD, CREATED, reference].concat());
+    for (index, spec) in object.list("spec.metrics").iter().enumerate() {
+        text += &metric(spec, &object.at("status.currentMetrics")[index]);
+    }
+    text += &fill(
+        &object["spec"],
+        "Min replicas:\t{minReplicas|<unset>}\nMax replicas:\t{maxReplicas}\n?{behavior:if}Behavior:\n",
+    );
+    for (title, path) in
+        [("Scale Up", "spec.behavior.scaleUp"), ("Scale Down", "spec.behavior.scaleDown")]
+    {
+        let rules = object.at(path);
+        if !rules.is_null() {
+            text += &format!(
+                "  {title}:\n{}",
+                fill(rules, "?    Stabilization Window: {stabilizationWindowSeconds} seconds\n")
+            );
+            let heading = fill(rules, "    Select Policy: {selectPolicy|Max}\n    Policies:\n");
+            text += &section(
+                rules,
+                "policies",
+                &heading,
+                "      - Type: {type}\tValue: {value}\tPeriod: {periodSeconds} seconds\n",
+            );
+        }
+    }
+    text += &fill(
+        object,
+        "{spec.scaleTargetRef.kind} pods:\t{status.currentReplicas|0} current / {status.desiredReplicas|0} desired\n",
+    );
+    let heading = "Conditions:\n  Type\tStatus\tReason\tMessage\n  ----\t------\t------\t-------\n";
+    Ok(text
+        + &section(
+            object,
+            "status.conditions",
+            heading,
+            "  {type}\t{status}\t{reason}\t{message}\n",
+        ))
+}
+
+fn metric(spec: &Value, status: &Value) -> String {
+    let (key, title) = match spec.text("type") {
+        "Resource" => ("resource", "resource {name} on pods"),
+        "ContainerResource" => {
+            ("containerResource", "resource {name} of container \"{container}\" on pods")
+        }
+        "Pods" => ("pods", "\"{metric.name}\" on pods"),
+        "Object" => {
+            ("object", "\"{metric.name}\" on {describedObject.kind}/{describedObject.name}")
+        }
+        _ => ("external", "\"{metric.name}\""),
+    };
+    let (target, current) = (&spec[key]["target"], &status[key]["current"]);
+    let field = if target.has("averageValue") { "averageValue" } else { "value" };
+    let (note, current, target) = match (key, field) {
+        ("resource" | "containerResource", "value") => (
+            "  (as a percentage of request)",
+            fill(current, "?{averageUtilization}% ({averageValue})"),
+            or(&fill(target, "?{averageUtilization}%"), "<auto>").to_owned(),
+        ),
+        ("object" | "external", "value") => {
+            (" (target value)", current.shown(field), target.shown(field))
+        }
+        ("object" | "external", _) => {
+            (" (target average value)", current.shown(field), target.shown(field))
+        }
+        _ => ("", current.shown(field), target.shown(field)),
+    };
+    format!("  {}{note}:\t{} / {target}\n", fill(&spec[key], title), or(&current, "<unknown>"))
+}

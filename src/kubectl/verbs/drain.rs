@@ -1,0 +1,262 @@
+//! `kubectl drain`.
+//!
+//! Source: kubernetes/kubectl:pkg/drain/drain.go and filters.go.
+
+use prova_protocol::message::{JSON, Request};
+use serde_json::{Value, json};
+
+use crate::arguments::DryRun;
+use crate::context::Context;
+use crate::discovery;
+use crate::error::{Catch, Error, Result, all_of};
+use crate::json::Json;
+use crate::text::{SECOND_NANOS, format_duration, join, quote};
+use crate::verbs::{Verb, cordon, pods};
+
+pub(super) const VERB: Verb = Verb {
+    name: "drain",
+    aliases: &[],
+    usage: "NODE...",
+    summary: "Drain a node in preparation for maintenance",
+    flags: &[
+        cordon::FLAGS,
+        "ignore-daemonsets delete-emptydir-data force disable-eviction grace-period=int pod-selector= \
+         timeout=duration chunk-size=int !skip-wait-for-delete-timeout=",
+    ],
+    run,
+};
+
+/// A pod that has yet to go.
+#[derive(Clone, Debug)]
+struct Victim {
+    namespace: String,
+    name: String,
+    uid: String,
+    is_evicted: bool,
+    /// When to try again, or to look again.
+    due_nanos: i64,
+}
+
+impl Victim {
+    fn path(&self) -> String {
+        discovery::path("v1", "pods", &self.namespace, &self.name)
+    }
+}
+
+/// The pods of a node, sorted out. A finding is a message with the pods that it is about.
+#[derive(Default)]
+struct Plan {
+    victims: Vec<Victim>,
+    warnings: Vec<(String, Vec<String>)>,
+    obstacles: Vec<(String, Vec<String>)>,
+}
+
+enum Verdict {
+    Remove(Option<String>),
+    Keep(Option<String>),
+    Refuse(String),
+}
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let nodes = cordon::set_unschedulable(cx, true)?;
+    let suffix = cx.args.dry_run()?.suffix();
+    let (errors, failed) = cx.repeat((0, Vec::new(), String::new()), |cx, (index, errors, failed): &mut (usize, Vec<Error>, String)| {
+        let Some(node) = nodes.items.get(*index) else { return Ok(Some((errors.clone(), failed.clone()))) };
+        match drain(cx, &node.name).caught()? {
+            Ok(()) => cx.say(format!("node/{} drained{suffix}", node.name))?,
+            Err(error) => {
+                let name = quote(&node.name);
+                cx.note(format!("error: unable to drain node {name} due to error: {error}, continuing command..."));
+                *failed += &format!(" {}\n", node.name);
+                errors.push(error);
+            }
+        }
+        *index += 1;
+        Ok(None)
+    })?;
+    if errors.is_empty() {
+        return Ok(());
+    }
+    cx.print_error(format!("There are pending nodes to be drained:\n{failed}"));
+    Err(Error::Many(errors))
+}
+
+fn drain(cx: &mut Context<'_>, node: &str) -> Result {
+    let plan = cx.once(|cx| plan(cx, node))?;
+    let findings = |list: &[(String, Vec<String>)]| -> Vec<String> {
+        list.iter().map(|(message, pods)| format!("{message}: {}", pods.join(", "))).collect()
+    };
+    all_of(
+        findings(&plan.obstacles)
+            .iter()
+            .map(|text| format!("cannot delete {text}").into())
+            .collect(),
+    )?;
+    if !plan.warnings.is_empty() {
+        cx.note(format!("Warning: {}", findings(&plan.warnings).join("; ")));
+    }
+    if cx.args.dry_run()? == DryRun::Client {
+        return plan.victims.iter().try_for_each(|pod| {
+            cx.say(format!("evicting pod {}/{} (dry run)", pod.namespace, pod.name))
+        });
+    }
+    let Err(error) = remove_all(cx, &plan.victims).caught()? else { return Ok(()) };
+    if let Some(left) = self::plan(cx, node).caught()?.ok().filter(|left| !left.victims.is_empty())
+    {
+        cx.note(format!(
+            "There are pending pods in node {} when an error occurred: {error}",
+            quote(node)
+        ));
+        cx.note(join(left.victims.iter().map(|pod| format!("pod/{}", pod.name)), "\n"));
+    }
+    Err(error)
+}
+
+fn plan(cx: &mut Context<'_>, node: &str) -> Result<Plan> {
+    let (args, mut plan) = (cx.args, Plan::default());
+    let pods = cx.once(|cx| {
+        cx.list("/api/v1/pods", args.text("pod-selector"), &format!("spec.nodeName={node}"))
+    })?;
+    for pod in pods.iter() {
+        let (namespace, name) = (pod.namespace().to_owned(), pod.name().to_owned());
+        let record = |findings: &mut Vec<(String, Vec<String>)>, message: Option<String>| {
+            let (Some(message), pod) = (message, format!("{namespace}/{name}")) else { return };
+            match findings.iter_mut().find(|(known, _)| *known == message) {
+                Some((_, pods)) => pods.push(pod),
+                None => findings.push((message, vec![pod])),
+            }
+        };
+        match judge(cx, pod)? {
+            Verdict::Refuse(message) => record(&mut plan.obstacles, Some(message)),
+            Verdict::Keep(warning) => record(&mut plan.warnings, warning),
+            Verdict::Remove(warning) => {
+                record(&mut plan.warnings, warning);
+                let uid = pod.text("metadata.uid").to_owned();
+                plan.victims.push(Victim {
+                    namespace,
+                    name,
+                    uid,
+                    is_evicted: false,
+                    due_nanos: i64::MIN,
+                });
+            }
+        }
+    }
+    Ok(plan)
+}
+
+fn judge(cx: &mut Context<'_>, pod: &Value) -> Result<Verdict> {
+    let args = cx.args;
+    let controller = pods::controller(pod).filter(|_| !pods::is_finished(pod));
+    if let Some(owner) = controller.filter(|owner| owner["kind"] == "DaemonSet") {
+        let path = discovery::path("apps/v1", "daemonsets", pod.namespace(), owner.text("name"));
+        match cx.get(&path).caught()? {
+            Err(error) if error.code() == 404 && args.is_on("force") => {}
+            Err(error) => return Ok(Verdict::Refuse(error.to_string())),
+            Ok(_) if args.is_on("ignore-daemonsets") => {
+                return Ok(Verdict::Keep(Some("ignoring DaemonSet-managed Pods".into())));
+            }
+            Ok(_) => {
+                return Ok(Verdict::Refuse(
+                    "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)".into(),
+                ));
+            }
+        }
+    }
+    let has_local_storage = pod.list("spec.volumes").iter().any(|volume| volume.has("emptyDir"));
+    Ok(if pod.annotation("kubernetes.io/config.mirror").is_some() {
+        Verdict::Keep(None)
+    } else if pods::is_finished(pod) {
+        Verdict::Remove(None)
+    } else if has_local_storage && !args.is_on("delete-emptydir-data") {
+        Verdict::Refuse("Pods with local storage (use --delete-emptydir-data to override)".into())
+    } else if controller.is_some() {
+        Verdict::Remove(None)
+    } else if args.is_on("force") {
+        Verdict::Remove(Some("deleting Pods that declare no controller".into()))
+    } else {
+        Verdict::Refuse(
+            "cannot delete Pods that declare no controller (use --force to override)".into(),
+        )
+    })
+}
+
+/// kubectl works on all pods at once; here the pod that is due first takes the next step.
+fn remove_all(cx: &mut Context<'_>, victims: &[Victim]) -> Result {
+    let deadline = cx.deadline(cx.args.duration_nanos("timeout").unwrap_or(0));
+    cx.repeat(
+        (victims.to_vec(), Vec::new()),
+        |cx, (pending, errors): &mut (Vec<Victim>, Vec<Error>)| {
+            let Some(index) = (0..pending.len()).min_by_key(|index| pending[*index].due_nanos)
+            else {
+                return all_of(errors.clone()).map(Some);
+            };
+            let wait_nanos = pending[index].due_nanos.saturating_sub(cx.now_nanos);
+            if wait_nanos > 0 {
+                cx.sleep(wait_nanos.unsigned_abs().div_ceil(1_000_000))?;
+            }
+            let is_late = deadline.is_some_and(|deadline| cx.now_nanos >= deadline);
+            let pod = &mut pending[index];
+            let is_done =
+                if pod.is_evicted { is_gone(cx, pod, is_late) } else { evict(cx, pod, is_late) }
+                    .caught()?;
+            if !matches!(is_done, Ok(false)) {
+                pending.remove(index);
+            }
+            errors.extend(is_done.err());
+            Ok(None)
+        },
+    )
+}
+
+/// Returns whether nothing is left to do for the pod.
+fn evict(cx: &mut Context<'_>, pod: &mut Victim, is_late: bool) -> Result<bool> {
+    let (args, dry_run) = (cx.args, cx.args.dry_run()?);
+    let subject =
+        format!("error when evicting pods/{} -n {}", quote(&pod.name), quote(&pod.namespace));
+    let mut options = json!({});
+    if let Some(seconds) = args.int("grace-period").filter(|seconds| *seconds >= 0) {
+        options.set("gracePeriodSeconds", seconds);
+    }
+    if dry_run == DryRun::Server {
+        options.set("dryRun", ["All"]);
+    }
+    let request = if args.is_on("disable-eviction") {
+        Request::new("DELETE", pod.path()).with_body(JSON, &options)
+    } else {
+        cx.say(format!("evicting pod {}/{}{}", pod.namespace, pod.name, dry_run.suffix()))?;
+        let metadata = json!({"name": pod.name, "namespace": pod.namespace});
+        let eviction = json!({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": metadata, "deleteOptions": options});
+        Request::new("POST", pod.path() + "/eviction").with_body(JSON, &eviction)
+    };
+    if is_late {
+        let timeout = format_duration(args.duration_nanos("timeout").unwrap_or(0));
+        return Err(format!("{subject}: global timeout reached: {timeout}").into());
+    }
+    match cx.send(request).caught()? {
+        Ok(_) => (pod.is_evicted, pod.due_nanos) = (true, cx.now_nanos),
+        Err(error) if error.code() == 404 => return Ok(true),
+        Err(error) if error.code() == 429 => {
+            cx.note(format!("{subject} (will retry after 5s): {error}"));
+            pod.due_nanos = cx.now_nanos.saturating_add(5 * SECOND_NANOS);
+        }
+        Err(error) => return Err(format!("{subject}: {error}").into()),
+    }
+    Ok(pod.is_evicted && dry_run == DryRun::Server)
+}
+
+fn is_gone(cx: &mut Context<'_>, pod: &mut Victim, is_late: bool) -> Result<bool> {
+    let (name, namespace) = (quote(&pod.name), quote(&pod.namespace));
+    let subject =
+        format!("error when waiting for pod {name} in namespace {namespace} to terminate");
+    if is_late {
+        return Err(format!("{subject}: context deadline exceeded").into());
+    }
+    let current = cx.get(&pod.path()).if_found().or_say(|error| format!("{subject}: {error}"))?;
+    if current.is_some_and(|current| current.text("metadata.uid") == pod.uid) {
+        pod.due_nanos = cx.now_nanos.saturating_add(SECOND_NANOS);
+        return Ok(false);
+    }
+    let operation = if cx.args.is_on("disable-eviction") { "deleted" } else { "evicted" };
+    cx.say(format!("pod/{} {operation}", pod.name)).map(|()| true)
+}

@@ -1,0 +1,96 @@
+//! `kubectl edit`.
+//!
+//! Simplified: kubectl opens the editor again after an invalid change; here the command fails.
+
+use prova_protocol::yaml;
+use serde_json::Value;
+
+use crate::client::items_of;
+use crate::context::Context;
+use crate::error::{Result, all_of, fail};
+use crate::invocation::Need;
+use crate::json::{Json, go_json};
+use crate::print::{self, Format, Printer};
+use crate::selection::{Item, Select};
+use crate::verbs::change::{LAST_APPLIED, difference, with_last_applied};
+use crate::verbs::{FILES, VALIDATE, Verb};
+
+pub(super) const VERB: Verb = Verb {
+    name: "edit",
+    aliases: &[],
+    usage: "(TYPE [NAME...] | TYPE/NAME... | -f FILE)",
+    summary: "Edit a resource on the server",
+    flags: &[
+        FILES,
+        VALIDATE,
+        "o/output= field-manager= output-patch save-config subresource= !show-managed-fields \
+         !windows-line-endings !template= !allow-missing-template-keys !record",
+    ],
+    run,
+};
+
+const HEADER: &str = "\
+# Please edit the object below. Lines beginning with a '#' will be ignored,
+# and an empty file will abort the edit. If an error occurs while saving this file will be
+# reopened with the relevant failures.
+#
+";
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    if !["", "yaml", "json"].contains(&args.text("output")) {
+        return fail("the flag 'output' must be one of yaml|json");
+    }
+    let mut items = cx.select_all(Select::listed(&args.operands))?.items.clone();
+    for item in &mut items {
+        item.object.remove("metadata", "managedFields");
+    }
+    let original = match &items[..] {
+        [] => return fail("edit cancelled, no objects found"),
+        [only] => only.object.clone(),
+        _ => print::list_of(items.iter().map(|item| item.object.clone()).collect()),
+    };
+    let text = match args.text("output") {
+        "json" => print::pretty(&original, false),
+        _ => format!("{HEADER}{}", yaml::to_string(&original)),
+    };
+    let documents = cx.documents(Need::Edit(text))?.into_iter().filter(|(_, d)| !d.is_null());
+    let edited: Vec<Value> = documents
+        .flat_map(|(_, d)| if d["kind"] == "List" { items_of(d) } else { vec![d] })
+        .collect();
+    if edited.is_empty() {
+        cx.note("Edit cancelled, saved file was empty.");
+        return Ok(());
+    }
+    if edited.iter().eq(items.iter().map(|item| &item.object)) {
+        cx.note("Edit cancelled, no changes made.");
+        return Ok(());
+    }
+    let mut printer = Printer::new(cx)?;
+    printer.format = Format::Report;
+    let errors = cx.each(&edited, |cx, object| {
+        let identity = |o: &Value| {
+            [o.text("apiVersion"), o.text("kind"), o.namespace(), o.name()].map(str::to_owned)
+        };
+        match items.iter().find(|item| identity(&item.object) == identity(object)) {
+            Some(item) => save(cx, &printer, item, object),
+            None => fail("At least one of apiVersion, kind and name was changed"),
+        }
+    })?;
+    all_of(errors)
+}
+
+fn save(cx: &mut Context<'_>, printer: &Printer, item: &Item, edited: &Value) -> Result {
+    let args = cx.args;
+    let saves_config = args.is_on("save-config") && edited.annotation(LAST_APPLIED).is_some();
+    let edited = if saves_config { with_last_applied(edited) } else { edited.clone() };
+    let Some((patch_type, patch)) = difference(item, &edited)? else {
+        return printer.print(cx, &edited, "skipped");
+    };
+    if args.is_on("output-patch") {
+        cx.say(format!("Patch: {}", go_json(&patch)))?;
+    }
+    let target = format!("{}/{}", item.path(), args.text("subresource"));
+    let patched = cx.patch(target.trim_end_matches('/'), "kubectl-edit", patch_type, &patch)?;
+    printer.print(cx, &patched, "edited")
+}

@@ -1,0 +1,68 @@
+//! `kubectl exec`, for one command without input.
+
+use prova_protocol::message::{EXEC_RESULT, Request};
+
+use crate::client::with_query;
+use crate::context::Context;
+use crate::discovery;
+use crate::error::{Error, Result, fail};
+use crate::json::Json;
+use crate::selection::Select;
+use crate::text::url_encode;
+use crate::verbs::{Verb, pods};
+
+pub(super) const VERB: Verb = Verb {
+    name: "exec",
+    aliases: &[],
+    usage: "(POD | TYPE/NAME) [-c CONTAINER] -- COMMAND [ARGUMENT...]",
+    summary: "Execute a command in a container",
+    flags: &["c/container= q/quiet i/stdin t/tty pod-running-timeout=duration !f/filename="],
+    run,
+};
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    let (target, command) = match args.around_dash() {
+        ([], _) => return fail("pod, type/name or --filename must be specified"),
+        ([_, _, ..], _) if args.dash.is_none() => {
+            return args.usage("exec [POD] [COMMAND] is not supported anymore. Use exec [POD] -- [COMMAND] instead");
+        }
+        (_, []) => return fail("you must specify at least one command for the container"),
+        ([target, ..], command) => (target, command),
+    };
+    let selection = cx.select_all(Select::named(&pods::operand(target)))?;
+    let mut pod = selection.items.first().map(|item| item.object.clone()).unwrap_or_default();
+    if pod["kind"] != "Pod" {
+        pod = pods::of(cx, &pod, "attach to", 60)?.swap_remove(0);
+    }
+    if pods::is_finished(&pod) {
+        let phase = pod.text("status.phase");
+        return fail(format!(
+            "cannot exec into a container in a completed pod; current phase is {phase}"
+        ));
+    }
+    let container = match args.text("container") {
+        "" => pods::default_container(cx, &pod, args.is_on("quiet")),
+        name => name,
+    };
+    if args.is_on("tty") && args.is_on("stdin") && !args.is_on("quiet") {
+        cx.note("Unable to use a TTY - input is not a terminal or the right kind of file");
+    }
+    let words: Vec<_> =
+        command.iter().map(|word| format!("command={}", url_encode(word))).collect();
+    let path = format!(
+        "{}/exec?{}",
+        discovery::path("v1", "pods", pod.namespace(), pod.name()),
+        words.join("&")
+    );
+    let target =
+        with_query(&path, &[("container", container), ("stderr", "true"), ("stdout", "true")]);
+    let result =
+        cx.send(Request { accept: EXEC_RESULT.to_owned(), ..Request::new("POST", target) })?;
+    cx.print(result.text("stdout"))?;
+    cx.print_error(result.text("stderr"));
+    match i32::try_from(result.int("exitCode")).unwrap_or(1) {
+        0 => Ok(()),
+        code => Err(Error::Exit(format!("command terminated with exit code {code}"), code)),
+    }
+}

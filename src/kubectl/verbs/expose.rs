@@ -1,0 +1,140 @@
+//! `kubectl expose`.
+
+use serde_json::{Value, json};
+
+use crate::context::Context;
+use crate::discovery::qualified;
+use crate::error::{Result, fail};
+use crate::json::Json;
+use crate::labels;
+use crate::print::{self, Printer};
+use crate::selection::{Item, Select};
+use crate::text::{or, quote};
+use crate::verbs::change::{apply_overrides, int_or_string};
+use crate::verbs::{FILES, Verb, WRITE, create, pods};
+
+pub(super) const VERB: Verb = Verb {
+    name: "expose",
+    aliases: &[],
+    usage: "(TYPE NAME | TYPE/NAME | -f FILE) [--port=PORT] [--target-port=PORT] [--type=TYPE]",
+    summary: "Expose a deployment, replica set, service or pod as a new service",
+    flags: &[
+        FILES,
+        WRITE,
+        print::FLAGS,
+        "port= target-port= protocol= name= type= l/labels= selector= cluster-ip= external-ip= \
+         load-balancer-ip= session-affinity= overrides= override-type= save-config !record",
+    ],
+    run,
+};
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    let printer = Printer::typed(cx)?;
+    let is_offline = args.get("filename").is_some();
+    let selection =
+        cx.select(Select { is_offline, ignores_selector: true, ..Select::named(&args.operands) })?;
+    cx.visit(&selection, |cx, item| {
+        let mut service = service(cx, item)?;
+        apply_overrides(args, &mut service)?;
+        let service = create::submit(cx, &printer, "services", "kubectl-expose", service)?;
+        printer.print(cx, &service, "exposed")
+    })
+}
+
+fn service(cx: &Context<'_>, item: &Item) -> Result<Value> {
+    let (args, object) = (cx.args, &item.object);
+    let kind = item.resource.kind.as_str();
+    let own_selector = match kind {
+        "Pod" => object.at("metadata.labels"),
+        "Service" | "ReplicationController" => object.at("spec.selector"),
+        "Deployment" | "ReplicaSet" => object.at("spec.selector.matchLabels"),
+        _ => return fail(format!("cannot expose a {}", qualified(kind, &item.resource.group))),
+    };
+    let problem = "couldn't retrieve selectors via --selector flag or introspection";
+    let selector = match args.text("selector") {
+        "" if object.has("spec.selector.matchExpressions") => {
+            return fail(format!(
+                "{problem}: couldn't convert expressions to map-based selector format"
+            ));
+        }
+        "" if own_selector.pairs("").is_empty() => {
+            let what = if kind == "Pod" {
+                "pod has no labels and cannot be exposed"
+            } else {
+                "service has no pod selector set"
+            };
+            return fail(format!("{problem}: the {what}"));
+        }
+        "" => own_selector.clone(),
+        text => labels::parse_set(text)?,
+    };
+    let name: String = or(args.text("name"), &item.name).chars().take(63).collect();
+    let mut service = create::service_named(&name);
+    service.set("spec.selector", selector);
+    let labels = args.get("labels").map(labels::parse_set).transpose()?;
+    service.set_unless_empty(
+        "metadata.labels",
+        labels.unwrap_or(object.at("metadata.labels").clone()),
+    );
+    service.set_unless_empty("spec.ports", ports(cx, object)?);
+    service.set_unless_empty("spec.externalIPs", Vec::from_iter(args.get("external-ip")));
+    service.set_unless_empty("spec.type", args.text("type"));
+    service.set_unless_empty("spec.clusterIP", args.text("cluster-ip"));
+    if args.text("type") == "LoadBalancer" {
+        service.set_unless_empty("spec.loadBalancerIP", args.text("load-balancer-ip"));
+    }
+    match args.text("session-affinity") {
+        affinity @ ("" | "None" | "ClientIP") => {
+            service.set_unless_empty("spec.sessionAffinity", affinity)
+        }
+        other => return fail(format!("unknown session affinity: {other}")),
+    }
+    Ok(service)
+}
+
+fn ports(cx: &Context<'_>, object: &Value) -> Result<Vec<Value>> {
+    let args = cx.args;
+    let containers = pods::spec_path(object.text("kind"))
+        .map_or(&[][..], |path| object.at(path).list("containers"));
+    let declared = containers
+        .iter()
+        .flat_map(|container| container.list("ports"))
+        .chain(object.list("spec.ports"));
+    let declared: Vec<(i64, &str)> = declared
+        .map(|p| (p.int("containerPort").max(p.int("port")), or(p.text("protocol"), "TCP")))
+        .collect();
+    let mut numbers = Vec::new();
+    for text in args.list("port") {
+        numbers.push(
+            text.parse()
+                .map_err(|_| format!("strconv.Atoi: parsing {}: invalid syntax", quote(text)))?,
+        );
+    }
+    if numbers.is_empty() {
+        numbers.extend(declared.iter().map(|(number, _)| *number));
+        numbers.dedup();
+    }
+    if numbers.is_empty() && args.text("cluster-ip") != "None" {
+        return fail("couldn't find port via --port flag or introspection");
+    }
+    let mut ports = Vec::new();
+    for (index, number) in numbers.iter().enumerate() {
+        let mut protocols: Vec<&str> =
+            declared.iter().filter(|(n, _)| n == number).map(|(_, protocol)| *protocol).collect();
+        if protocols.is_empty() || args.get("protocol").is_some() {
+            protocols = vec![or(args.text("protocol"), "TCP")];
+        }
+        for protocol in &protocols {
+            let target = args.get("target-port").map_or((*number).into(), int_or_string);
+            let mut port = json!({"port": number, "protocol": protocol, "targetPort": target});
+            if protocols.len() > 1 {
+                port.set("name", format!("port-{}-{}", index + 1, protocol.to_lowercase()));
+            } else if numbers.len() > 1 {
+                port.set("name", format!("port-{}", index + 1));
+            }
+            ports.push(port);
+        }
+    }
+    Ok(ports)
+}

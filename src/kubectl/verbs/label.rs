@@ -1,0 +1,182 @@
+//! `kubectl label`, and what `kubectl annotate` shares with it.
+
+use prova_protocol::merge_patch;
+use serde_json::Value;
+
+use crate::arguments::Arguments;
+use crate::client::MERGE_PATCH;
+use crate::context::Context;
+use crate::error::{Result, all_of, fail};
+use crate::json::Json;
+use crate::print::{self, Printer};
+use crate::selection::{Item, Select};
+use crate::text::quote;
+use crate::verbs::change::objects_and_changes;
+use crate::verbs::{FILES, Verb, WRITE};
+
+pub(super) const VERB: Verb = Verb {
+    name: "label",
+    aliases: &[],
+    usage: "(TYPE NAME... | TYPE/NAME... | -f FILE) (KEY=VALUE | KEY-)...",
+    summary: "Update the labels on a resource",
+    flags: FLAGS,
+    run,
+};
+
+pub(super) const FLAGS: &[&str] = &[
+    FILES,
+    WRITE,
+    print::FLAGS,
+    "all A/all-namespaces l/selector= field-selector= list overwrite resource-version= !local !record",
+];
+
+/// A key with its new value; `None` removes the key.
+pub(super) type Change<'a> = (&'a str, Option<&'a str>);
+
+/// Why a text is no label value.
+pub(super) fn value_problem(value: &str) -> Option<&'static str> {
+    let is_inner = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
+    if value.len() > 63 {
+        Some("must be no more than 63 characters")
+    } else if !value.chars().all(is_inner) || value.trim_matches(['-', '_', '.']) != value {
+        Some(
+            "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' \
+             or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or \
+             'my_value',  or '12345', regex used for validation is \
+             '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')",
+        )
+    } else {
+        None
+    }
+}
+
+/// Parses the operands of `label` or `annotate`; `what` is the word for one entry.
+pub(super) fn parse<'a>(
+    args: &'a Arguments,
+    what: &str,
+) -> Result<(&'a [String], Vec<Change<'a>>)> {
+    let (objects, words) = objects_and_changes(args, what)?;
+    let change = |word: &'a String| match word.split_once('=') {
+        Some((key, value)) => (key, Some(value)),
+        None => (word.strip_suffix('-').unwrap_or(word), None),
+    };
+    let changes: Vec<_> = words.iter().map(change).collect();
+    if changes.is_empty() && !args.is_on("list") {
+        return fail(format!("at least one {what} update is required"));
+    }
+    if args.is_on("list") && !args.text("output").is_empty() {
+        return fail("--list and --output may not be specified together");
+    }
+    Ok((objects, changes))
+}
+
+/// The keys that are both set and removed.
+pub(super) fn contradictions<'a>(changes: &[Change<'a>]) -> Vec<&'a str> {
+    let both =
+        changes.iter().filter(|(key, value)| value.is_some() && changes.contains(&(key, None)));
+    both.map(|(key, _)| *key).collect()
+}
+
+/// The keys whose present value would be replaced without `--overwrite`, with that value.
+pub(super) fn overwritten<'a>(
+    args: &Arguments,
+    map: &'a Value,
+    changes: &[Change<'a>],
+) -> Vec<(&'a str, &'a str)> {
+    let conflict = |(key, new): &(&'a str, Option<&str>)| {
+        Some((*key, map[key].as_str().filter(|old| new.is_some_and(|new| new != *old))?))
+    };
+    changes.iter().filter(|_| !args.is_on("overwrite")).filter_map(conflict).collect()
+}
+
+/// Changes the map `metadata.FIELD`. Returns the object as changed here, and as the server has it.
+pub(super) fn update(
+    cx: &mut Context<'_>,
+    printer: &Printer,
+    item: &Item,
+    field: &str,
+    changes: &[Change<'_>],
+) -> Result<(Value, Value)> {
+    let (args, path) = (cx.args, format!("metadata.{field}"));
+    let mut changed = item.object.clone();
+    for (key, value) in changes {
+        match value {
+            Some(value) => changed.insert(&path, key, *value),
+            None => drop(changed.remove(&path, key)),
+        }
+    }
+    if printer.is_client_dry_run() || args.is_on("list") {
+        return Ok((changed.clone(), changed));
+    }
+    let mut patch = merge_patch::two_way(&item.object, &changed);
+    patch.set_unless_empty("metadata.resourceVersion", args.text("resource-version"));
+    let stored = cx.patch(&item.path(), &format!("kubectl-{}", args.path), MERGE_PATCH, &patch)?;
+    Ok((changed, stored))
+}
+
+/// Follows `--list`.
+pub(super) fn list(
+    cx: &mut Context<'_>,
+    item: &Item,
+    is_single: bool,
+    field: &str,
+    object: &Value,
+) -> Result {
+    if !is_single {
+        let (kind, group, name) = (&item.resource.kind, &item.resource.group, &item.name);
+        cx.say(format!("Listing {field} for {kind}.{group}/{name}:"))?;
+    }
+    let indent = if is_single { "" } else { " " };
+    object["metadata"]
+        .pairs(field)
+        .iter()
+        .try_for_each(|(key, value)| cx.say(format!("{indent}{key}={value}")))
+}
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    let printer = Printer::new(cx)?;
+    let (objects, changes) = parse(args, "label")?;
+    for (key, value) in changes.iter().filter_map(|(key, value)| Some((key, (*value)?))) {
+        if value.contains('=') {
+            return fail(format!("invalid label spec: {key}={value}"));
+        } else if let Some(problem) = value_problem(value) {
+            return fail(format!(
+                "invalid label value: {}: {problem}",
+                quote(&format!("{key}={value}"))
+            ));
+        }
+    }
+    if !contradictions(&changes).is_empty() {
+        return fail("can not both modify and remove a label in the same command");
+    }
+    let selection = cx.select(Select::named(objects))?;
+    if !selection.is_single && args.get("resource-version").is_some() {
+        return fail("--resource-version may only be used with a single resource");
+    }
+    cx.visit(&selection, |cx, item| {
+        let labels = item.object.at("metadata.labels");
+        for (key, _) in
+            changes.iter().filter(|(key, value)| value.is_none() && labels[key].is_null())
+        {
+            if !printer.is_client_dry_run() {
+                cx.say(format!("label {} not found.", quote(key)))?;
+            }
+        }
+        let conflict = |(key, old)| {
+            format!("'{key}' already has a value ({old}), and --overwrite is false").into()
+        };
+        all_of(overwritten(args, labels, &changes).into_iter().map(conflict).collect())?;
+        let (changed, _) = update(cx, &printer, item, "labels", &changes)?;
+        if args.is_on("list") {
+            return list(cx, item, selection.is_single, "labels", &changed);
+        }
+        let is_shorter = changed.to_string().len() < item.object.to_string().len();
+        let operation = match changed == item.object {
+            true => "not labeled",
+            false if is_shorter && !args.is_on("overwrite") => "unlabeled",
+            false => "labeled",
+        };
+        printer.print(cx, &changed, operation)
+    })
+}

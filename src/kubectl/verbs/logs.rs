@@ -1,0 +1,169 @@
+//! `kubectl logs`.
+
+use prova_protocol::message::Request;
+use serde_json::Value;
+
+use crate::arguments::Arguments;
+use crate::client::with_query;
+use crate::context::Context;
+use crate::discovery;
+use crate::error::{Catch, Result, fail, not_built_in};
+use crate::invocation::Need;
+use crate::json::Json;
+use crate::selection::Select;
+use crate::text::{SECOND_NANOS, quote};
+use crate::verbs::{Verb, get, pods};
+
+pub(super) const VERB: Verb = Verb {
+    name: "logs",
+    aliases: &[],
+    usage: "(POD | TYPE/NAME | -l SELECTOR) [-c CONTAINER]",
+    summary: "Print the logs for a container in a pod",
+    flags: &[
+        "c/container= f/follow p/previous l/selector= tail=int timestamps since=duration since-time= \
+              limit-bytes=int all-containers all-pods prefix ignore-errors pod-running-timeout=duration \
+              !max-log-requests= !insecure-skip-tls-verify-backend",
+    ],
+    run,
+};
+
+/// One container's log.
+struct Source {
+    target: String,
+    prefix: String,
+}
+
+fn check(args: &Arguments) -> Result {
+    let has_selector = !args.text("selector").is_empty();
+    match args.operands.len() {
+        1.. if has_selector => return args.usage("only a selector (-l) or a POD name is allowed"),
+        0 if has_selector => {}
+        2 if args.get("container").is_some() => {
+            return fail("only one of -c or an inline [CONTAINER] arg is allowed");
+        }
+        1 | 2 => {}
+        _ => {
+            return args.usage(
+                "expected 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]'.\nPOD or TYPE/NAME is a \
+                 required argument for the logs command",
+            );
+        }
+    }
+    if args.get("since").is_some() && args.get("since-time").is_some() {
+        fail("at most one of `sinceTime` or `sinceSeconds` may be specified")
+    } else if let Some(name) = args.get("container").filter(|_| args.is_on("all-containers")) {
+        fail(format!("--all-containers=true should not be specified with container name {name}"))
+    } else if args.int("limit-bytes").is_some_and(i64::is_negative) {
+        fail("--limit-bytes must be greater than 0")
+    } else if args.duration_nanos("since").is_some_and(i64::is_negative) {
+        fail("--since must be greater than 0")
+    } else if args.int("tail").is_some_and(|lines| lines < -1) {
+        fail("--tail must be greater than or equal to -1")
+    } else {
+        Ok(())
+    }
+}
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    check(args)?;
+    let sources = cx.once(|cx| {
+        let mut sources = Vec::new();
+        for pod in find_pods(cx)? {
+            let names = match args.get("container").or(args.operands.get(1).map(String::as_str)) {
+                _ if args.is_on("all-containers") => pods::container_names(&pod),
+                Some(name) if pods::container_names(&pod).contains(&name) => vec![name],
+                Some(name) => {
+                    return fail(format!("container {name} is not valid for pod {}", pod.name()));
+                }
+                None => vec![pods::default_container(cx, &pod, args.is_on("all-pods"))],
+            };
+            sources.extend(names.into_iter().map(|container| source(args, &pod, container)));
+        }
+        Ok(sources)
+    })?;
+    if args.is_on("follow") && sources.len() > 1 {
+        return fail(not_built_in("following several logs at once"));
+    }
+    cx.repeat(0, |cx, index: &mut usize| {
+        let Some(source) = sources.get(*index) else { return Ok(Some(())) };
+        match copy(cx, source).caught()? {
+            Err(error) if args.is_on("ignore-errors") => cx.say(format!("error: {error}"))?,
+            other => other?,
+        }
+        *index += 1;
+        Ok(None)
+    })
+}
+
+fn find_pods(cx: &mut Context<'_>) -> Result<Vec<Value>> {
+    let args = cx.args;
+    let operands = args.operands.first().map_or(["pods".to_owned()], |word| pods::operand(word));
+    let selection =
+        cx.select_all(Select::named(&operands)).map_err(|error| match error.code() {
+            404 => format!(
+                "error from server (NotFound): {error} in namespace {}",
+                quote(args.namespace())
+            )
+            .into(),
+            _ => error,
+        })?;
+    match &selection.items[..] {
+        [] => get::note_nothing_found(cx, true),
+        [owner] if owner.resource.kind != "Pod" => {
+            let mut found = pods::of(cx, &owner.object, "get the logs from", 20)?;
+            if found.len() > 1 && !args.is_on("all-pods") {
+                cx.note(format!("Found {} pods, using pod/{}", found.len(), found[0].name()));
+                found.truncate(1);
+            }
+            return Ok(found);
+        }
+        _ => {}
+    }
+    Ok(selection.items.iter().map(|item| item.object.clone()).collect())
+}
+
+fn source(args: &Arguments, pod: &Value, container: &str) -> Source {
+    let switch = |name| if args.is_on(name) { "true" } else { "" };
+    let number = |number: Option<i64>| number.map(|number| number.to_string()).unwrap_or_default();
+    let tail = args.int("tail").or(args.get("selector").map(|_| 10)).filter(|lines| *lines >= 0);
+    let since = args
+        .duration_nanos("since")
+        .map(|nanos| nanos.saturating_add(SECOND_NANOS / 2) / SECOND_NANOS);
+    let query = [
+        ("container", container),
+        ("follow", switch("follow")),
+        ("limitBytes", &number(args.int("limit-bytes").filter(|bytes| *bytes > 0))),
+        ("previous", switch("previous")),
+        ("sinceSeconds", &number(since.filter(|seconds| *seconds > 0))),
+        ("sinceTime", args.text("since-time")),
+        ("tailLines", &number(tail)),
+        ("timestamps", switch("timestamps")),
+    ];
+    let target =
+        with_query(&(discovery::path("v1", "pods", pod.namespace(), pod.name()) + "/log"), &query);
+    let has_prefix = args.is_on("prefix") || args.is_on("all-pods");
+    Source {
+        target,
+        prefix: if has_prefix {
+            format!("[pod/{}/{container}] ", pod.name())
+        } else {
+            String::new()
+        },
+    }
+}
+
+fn copy(cx: &mut Context<'_>, source: &Source) -> Result {
+    let request =
+        Request { accept: "application/json, */*".into(), ..Request::new("GET", &source.target) };
+    let print = |cx: &mut Context<'_>, line: &[u8]| {
+        cx.print(format!("{}{}", source.prefix, String::from_utf8_lossy(line)))
+    };
+    if cx.args.is_on("follow") {
+        return cx
+            .stream(&request, None, (), |cx, (), line| print(cx, line).map(|()| false))
+            .map(drop);
+    }
+    let log = cx.exchange(&request, Need::Send)?.body;
+    log.split_inclusive(|byte| *byte == b'\n').try_for_each(|line| print(cx, line))
+}

@@ -1,0 +1,111 @@
+//! `kubectl patch`.
+
+use prova_protocol::schema::Schema;
+use prova_protocol::{merge_patch, strategic_merge};
+use serde_json::Value;
+
+use crate::client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH};
+use crate::context::Context;
+use crate::error::{Catch, Result, fail};
+use crate::invocation::Need;
+use crate::print::{self, Printer};
+use crate::selection::Select;
+use crate::text::quote;
+use crate::verbs::change::parse_json;
+use crate::verbs::{FILES, Verb, WRITE};
+
+pub(super) const VERB: Verb = Verb {
+    name: "patch",
+    aliases: &[],
+    usage: "(TYPE NAME | TYPE/NAME | -f FILE) (-p PATCH | --patch-file FILE)",
+    summary: "Update fields of a resource",
+    flags: &[FILES, WRITE, print::FLAGS, "p/patch= patch-file= type= subresource= !local !record"],
+    run,
+};
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    let printer = Printer::new(cx)?;
+    let patch = match (args.text("patch"), args.text("patch-file")) {
+        ("", "") => {
+            return fail(
+                "must specify --patch or --patch-file containing the contents of the patch",
+            );
+        }
+        (text, "") => parse_json("patch", text)?,
+        ("", file) => {
+            read_patch(cx, file).or_say(|error| format!("unable to read patch file: {error}"))?
+        }
+        _ => return fail("cannot specify --patch and --patch-file together"),
+    };
+    let name = args.get("type").unwrap_or("strategic");
+    let patch_type = match name.to_lowercase().as_str() {
+        "strategic" => STRATEGIC_PATCH,
+        "merge" => MERGE_PATCH,
+        "json" => JSON_PATCH,
+        _ => {
+            return fail(format!(
+                "--type must be one of [json merge strategic], not {}",
+                quote(name)
+            ));
+        }
+    };
+    let selection = cx.select(Select::named(&args.operands))?;
+    cx.visit(&selection, |cx, item| {
+        let patched = if printer.is_client_dry_run() {
+            apply_locally(&name.to_lowercase(), item.schema().as_ref(), &item.object, &patch)?
+        } else {
+            let target = format!("{}/{}", item.path(), args.text("subresource"));
+            let result =
+                cx.patch(target.trim_end_matches('/'), "kubectl-patch", patch_type, &patch);
+            result.map_err(|error| match error.code() {
+                415 => format!(
+                    "{patch_type} is not supported by {}: {error}",
+                    item.resource.long_kind()
+                )
+                .into(),
+                _ => error,
+            })?
+        };
+        printer.print(
+            cx,
+            &patched,
+            if patched == item.object { "patched (no change)" } else { "patched" },
+        )
+    })
+}
+
+/// JSON is parsed here; YAML by the driver.
+fn read_patch(cx: &mut Context<'_>, file: &str) -> Result<Value> {
+    if let Ok(patch) = serde_json::from_slice(&cx.file(file)?) {
+        return Ok(patch);
+    }
+    let first = cx.documents(Need::Manifests(file.to_owned()))?.into_iter().next();
+    first.map_or(fail("it is empty"), |(_, patch)| Ok(patch))
+}
+
+/// Applies a patch of the type `json`, `merge` or `strategic` without the server.
+pub(super) fn apply_locally(
+    patch_type: &str,
+    schema: Option<&Schema>,
+    object: &Value,
+    patch: &Value,
+) -> Result<Value> {
+    let mut patched = object.clone();
+    match (patch_type, schema) {
+        ("merge", _) => merge_patch::apply(&mut patched, patch),
+        ("json", _) => {
+            let operations: json_patch::Patch =
+                serde_json::from_value(patch.clone()).map_err(|e| e.to_string())?;
+            json_patch::patch(&mut patched, &operations).map_err(|error| error.to_string())?;
+        }
+        ("strategic", Some(schema)) => patched = strategic_merge::apply(schema, object, patch)?,
+        ("strategic", None) => {
+            return fail(
+                "strategic merge patch is not supported for custom resources locally, try --type merge",
+            );
+        }
+        (other, _) => return fail(format!("invalid override type: {other}")),
+    }
+    Ok(patched)
+}

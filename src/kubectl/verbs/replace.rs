@@ -1,0 +1,76 @@
+//! `kubectl replace`.
+
+use crate::arguments::DryRun;
+use crate::context::Context;
+use crate::error::{Catch, Result, fail};
+use crate::json::Json;
+use crate::print::{self, Printer};
+use crate::selection::{Item, Select};
+use crate::verbs::change::{LAST_APPLIED, require_files, with_last_applied, with_saved_config};
+use crate::verbs::{FILES, VALIDATE, Verb, WRITE, delete};
+
+pub(super) const VERB: Verb = Verb {
+    name: "replace",
+    aliases: &[],
+    usage: "-f FILE",
+    summary: "Replace a resource by file name",
+    flags: &[
+        FILES,
+        WRITE,
+        VALIDATE,
+        print::FLAGS,
+        delete::FLAGS,
+        "save-config !raw= !subresource= !record",
+    ],
+    run,
+};
+
+const MANAGER: &str = "kubectl-replace";
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    require_files(args)?;
+    let printer = Printer::new(cx)?;
+    let is_forced = args.is_on("force");
+    if let Some(flag) =
+        ["grace-period", "timeout"].into_iter().find(|flag| args.get(flag).is_some() && !is_forced)
+    {
+        return fail(format!("--{flag} must have --force specified"));
+    }
+    if is_forced && printer.dry_run != DryRun::None {
+        return fail("--dry-run can not be used when --force is set");
+    }
+    let selection = cx.select(Select { is_offline: true, ..Select::default() })?;
+    if is_forced {
+        let mut options = delete::options(args)?;
+        if args.get("grace-period").is_none() {
+            options.remove("", "gracePeriodSeconds");
+        }
+        delete::delete_all(cx, &selection.items, &options, true, selection.errors.clone())?;
+    }
+    cx.visit(&selection, |cx, item| {
+        let object = replace(cx, &printer, item)?;
+        printer.print(cx, &object, "replaced")
+    })
+}
+
+fn replace(cx: &mut Context<'_>, printer: &Printer, item: &Item) -> Result<serde_json::Value> {
+    let mut object = match item.object.annotation(LAST_APPLIED) {
+        Some(_) => with_last_applied(&item.object),
+        None => with_saved_config(cx.args, &item.object),
+    };
+    if printer.is_client_dry_run() {
+        return Ok(object);
+    }
+    if cx.args.is_on("force") {
+        object.remove("metadata", "resourceVersion");
+        return cx.write("POST", &item.collection(), MANAGER, &object);
+    }
+    if object.text("metadata.resourceVersion").is_empty()
+        && let Ok(current) = cx.get(&item.path()).caught()?
+    {
+        object.set("metadata.resourceVersion", current.text("metadata.resourceVersion"));
+    }
+    cx.write("PUT", &item.path(), MANAGER, &object)
+        .map_err(|error| error.when("replacing", &item.source))
+}

@@ -1,0 +1,117 @@
+//! `kubectl run`.
+
+use serde_json::{Value, json};
+
+use crate::arguments::Arguments;
+use crate::context::Context;
+use crate::error::{Result, fail};
+use crate::json::Json;
+use crate::labels;
+use crate::print::{self, Format, Printer};
+use crate::text::quote;
+use crate::verbs::change::apply_overrides;
+use crate::verbs::{Verb, WRITE, create};
+
+pub(super) const VERB: Verb = Verb {
+    name: "run",
+    aliases: &[],
+    usage: "NAME --image=IMAGE [--command] [-- ARGUMENT...]",
+    summary: "Run a particular image on the cluster",
+    flags: &[
+        WRITE,
+        print::FLAGS,
+        "image= image-pull-policy= env= port= l/labels= annotations= restart= command expose privileged \
+         overrides= override-type= save-config !attach !i/stdin !t/tty !rm !q/quiet !leave-stdin-open \
+         !pod-running-timeout= !cascade=?background !f/filename= !k/kustomize= !R/recursive !force \
+         !grace-period= !timeout= !wait !record",
+    ],
+    run,
+};
+
+const MANAGER: &str = "kubectl-run";
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    args.require(&["image"])?;
+    let printer = Printer::typed(cx)?;
+    let Some(name) = args.around_dash().0.first() else {
+        return args.usage("NAME is required for run");
+    };
+    if args.is_on("expose") && args.get("port").is_none() {
+        return args.usage("--port must be set when exposing a service");
+    }
+    let restart = args.get("restart").unwrap_or("Always");
+    if !["Always", "OnFailure", "Never"].contains(&restart) {
+        return args.usage(format!("invalid restart policy: {restart}"));
+    }
+    let labels = args.get("labels").map_or(Ok(json!({"run": name})), labels::parse_set)?;
+    let container = container(args, name)?;
+    let port = container["ports"][0]["containerPort"].clone();
+    let mut pod = json!({
+        "apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, "labels": labels},
+        "spec": {"containers": [container], "dnsPolicy": "ClusterFirst", "restartPolicy": restart},
+        "status": {},
+    });
+    for pair in args.every("annotations") {
+        let (key, value) =
+            pair.split_once('=').ok_or(format!("invalid annotations format: {pair}"))?;
+        pod.insert("metadata.annotations", key, value);
+    }
+    apply_overrides(args, &mut pod)?;
+    let pod = create::submit(cx, &printer, "pods", MANAGER, pod)?;
+    if args.is_on("expose") {
+        let mut service = create::service_named(name);
+        service.set("spec", json!({"selector": labels, "ports": [{"port": port, "protocol": "TCP", "targetPort": port}]}));
+        if args.get("labels").is_some() {
+            service.set("metadata.labels", labels);
+        }
+        let service = create::submit(cx, &printer, "services", MANAGER, service)?;
+        printer.print(cx, &service, "created")?;
+        cx.print(if printer.format == Format::Yaml { "---\n" } else { "" })?;
+    }
+    printer.print(cx, &pod, "created")
+}
+
+fn container(args: &Arguments, name: &str) -> Result<Value> {
+    let image = args.text("image");
+    let repository =
+        image.rsplit('/').next().and_then(|last| last.split([':', '@']).next()).unwrap_or_default();
+    if image.is_empty() {
+        return fail("--image is required");
+    } else if image.contains(' ')
+        || repository.is_empty()
+        || repository.contains(char::is_uppercase)
+    {
+        return fail(format!("Invalid image name {}: invalid reference format", quote(image)));
+    }
+    let mut container = json!({"name": name, "image": image, "resources": {}});
+    match args.text("image-pull-policy") {
+        policy @ ("" | "Always" | "IfNotPresent" | "Never") => {
+            container.set_unless_empty("imagePullPolicy", policy)
+        }
+        other => return args.usage(format!("invalid image pull policy: {other}")),
+    }
+    container.set_unless_empty(
+        if args.is_on("command") { "command" } else { "args" },
+        &args.operands[1..],
+    );
+    container.set_unless_empty("securityContext.privileged", args.is_on("privileged"));
+    let mut variables = Vec::new();
+    for pair in args.every("env") {
+        let (name, value) = pair
+            .split_once('=')
+            .filter(|(name, _)| !name.is_empty())
+            .ok_or(format!("invalid env: {pair}"))?;
+        let mut variable = json!({"name": name});
+        variable.set_unless_empty("value", value);
+        variables.push(variable);
+    }
+    container.set_unless_empty("env", variables);
+    if let Some(text) = args.get("port") {
+        let port: i32 = text
+            .parse()
+            .map_err(|_| format!("strconv.Atoi: parsing {}: invalid syntax", quote(text)))?;
+        container.set("ports", json!([{"containerPort": port}]));
+    }
+    Ok(container)
+}

@@ -1,0 +1,92 @@
+//! `kubectl scale`.
+
+use serde_json::json;
+
+use crate::arguments::DryRun;
+use crate::client::MERGE_PATCH;
+use crate::context::Context;
+use crate::error::{Result, all_of, fail};
+use crate::json::Json;
+use crate::print::{self, Printer};
+use crate::selection::{Item, Select};
+use crate::text::quote;
+use crate::verbs::{FILES, Verb};
+
+pub(super) const VERB: Verb = Verb {
+    name: "scale",
+    aliases: &[],
+    usage: "(TYPE NAME... | TYPE/NAME... | -f FILE) --replicas=COUNT",
+    summary: "Set a new size for a deployment, replica set or stateful set",
+    flags: &[
+        FILES,
+        print::FLAGS,
+        "all l/selector= dry-run=?unchanged replicas=int current-replicas=int resource-version= timeout=duration !record",
+    ],
+    run,
+};
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    args.require(&["replicas"])?;
+    let printer = Printer::new(cx)?;
+    let Some(replicas) = args.int("replicas").filter(|count| *count >= 0) else {
+        return fail(
+            "The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0",
+        );
+    };
+    let is_offline = args.get("filename").is_some();
+    let selection = cx.select(Select { is_offline, ..Select::named(&args.operands) })?;
+    if selection.items.len() > 1 && args.get("resource-version").is_some() {
+        return fail("cannot use --resource-version with multiple resources");
+    }
+    if selection.items.is_empty() {
+        let reason = all_of(selection.errors.clone()).err().map(|error| format!(" {error}"));
+        return fail(format!("no objects passed to scale{}", reason.unwrap_or_default()));
+    }
+    cx.repeat(0, |cx, index: &mut usize| {
+        let Some(item) = selection.items.get(*index) else { return Ok(Some(())) };
+        if !printer.is_client_dry_run() {
+            scale(cx, item, replicas)?;
+        }
+        *index += 1;
+        printer.print(cx, &item.object, "scaled").map(|()| None)
+    })?;
+    all_of(selection.errors.clone())
+}
+
+fn scale(cx: &mut Context<'_>, item: &Item, replicas: i64) -> Result {
+    let (args, target) = (cx.args, format!("{}/scale", item.path()));
+    let (expected, version) =
+        (args.int("current-replicas").filter(|n| *n >= 0), args.text("resource-version"));
+    if expected.is_none() && version.is_empty() {
+        cx.patch(&target, "", MERGE_PATCH, &json!({"spec": {"replicas": replicas}}))?;
+    } else {
+        let mut scale = cx.get(&target)?;
+        let (actual, actual_version) =
+            (scale.int("spec.replicas"), scale.text("metadata.resourceVersion"));
+        if let Some(expected) = expected.filter(|expected| *expected != actual) {
+            return fail(format!("Expected replicas to be {expected}, was {actual}"));
+        } else if !version.is_empty() && version != actual_version {
+            return fail(format!(
+                "Expected resource version to be {version}, was {actual_version}"
+            ));
+        }
+        scale.set("spec.replicas", replicas);
+        cx.write("PUT", &target, "", &scale)?;
+    }
+    let deadline = cx.deadline(args.duration_nanos("timeout").unwrap_or(0));
+    let Some(deadline) = deadline.filter(|_| args.dry_run().is_ok_and(|d| d == DryRun::None))
+    else {
+        return Ok(());
+    };
+    cx.repeat((), |cx, ()| {
+        let scale = cx.get(&target)?;
+        if scale.int("spec.replicas") != replicas || scale.int("status.replicas") == replicas {
+            Ok(Some(()))
+        } else if cx.now_nanos >= deadline {
+            fail(format!("timed out waiting for {} to be synced", quote(&item.name)))
+        } else {
+            cx.sleep(1000).map(|()| None)
+        }
+    })
+}

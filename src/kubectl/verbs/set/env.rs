@@ -1,0 +1,131 @@
+//! `kubectl set env`.
+
+use serde_json::{Value, json};
+
+use crate::context::Context;
+use crate::error::{Result, fail};
+use crate::json::Json;
+use crate::print;
+use crate::selection::Select;
+use crate::text::quote;
+use crate::verbs::change::objects_and_changes;
+use crate::verbs::set::{FLAGS, for_containers, update};
+use crate::verbs::{FILES, Verb, WRITE};
+
+pub(in crate::verbs) const ENV: Verb = Verb {
+    name: "set env",
+    aliases: &[],
+    usage: "(TYPE NAME | TYPE/NAME | -f FILE) (KEY=VALUE | KEY-)...",
+    summary: "Update the environment variables of a pod template",
+    flags: &[
+        FILES,
+        WRITE,
+        print::FLAGS,
+        FLAGS,
+        "c/containers= e/env= from= keys= prefix= list overwrite !resolve",
+    ],
+    run,
+};
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    let (objects, changes) = objects_and_changes(args, "environment")?;
+    if args.get("keys").is_some() && args.get("from").is_none() {
+        return fail("when specifying --keys, a configmap or secret must be provided with --from");
+    }
+    let (mut added, mut removed) = (Vec::new(), Vec::new());
+    for word in args.every("env").into_iter().chain(changes.iter().map(String::as_str)) {
+        match (word.split_once('='), word.strip_suffix('-')) {
+            (Some((name, "")), _) => added.push(json!({"name": name})),
+            (Some((name, value)), _) => added.push(json!({"name": name, "value": value})),
+            (None, Some(name)) => removed.push(name),
+            (None, None) => return fail(format!("unknown environment variable: {word}")),
+        }
+    }
+    added.extend(references(cx)?);
+    for variable in &mut added {
+        variable.set("name", format!("{}{}", args.text("prefix"), variable.text("name")));
+    }
+    let pattern = args.get("containers").unwrap_or("*");
+    update(cx, objects, ["env updated", "env update to pod template:"], &mut |cx, item, spec| {
+        let (kind, name) = (&item.resource.kind, &item.name);
+        let is_found = for_containers(spec, pattern, |container| {
+            let mut variables = container.list("env").to_vec();
+            variables.retain(|variable| !removed.contains(&variable.text("name")));
+            for new in &added {
+                match variables.iter_mut().find(|old| old["name"] == new["name"]) {
+                    Some(old) if args.is_off("overwrite") && old["value"] != new["value"] => {
+                        let (object, key, value) =
+                            (item.short_name(), old.text("name"), old.text("value"));
+                        return fail(format!(
+                            "error: {object} '{key}' already has a value ({value}), and --overwrite is false"
+                        ));
+                    }
+                    Some(old) => old.clone_from(new),
+                    None => variables.push(new.clone()),
+                }
+            }
+            if args.is_on("list") {
+                cx.say(format!("# {kind} {name}, container {}", container.text("name")))?;
+                variables.iter().try_for_each(|variable| cx.say(line(variable)))?;
+            }
+            container.remove("", "env");
+            container.set_unless_empty("env", variables);
+            Ok(())
+        })?;
+        if !is_found {
+            cx.warn(&format!(
+                "{kind}/{name} does not have any containers matching {}",
+                quote(pattern)
+            ));
+        }
+        Ok(Vec::new())
+    })
+}
+
+/// The variables for the keys of the ConfigMap or Secret of `--from`.
+fn references(cx: &mut Context<'_>) -> Result<Vec<Value>> {
+    let (args, mut variables) = (cx.args, Vec::new());
+    let Some(from) = args.get("from") else { return Ok(variables) };
+    for item in &cx
+        .select_all(Select { ignores_selector: true, ..Select::named(&[from.to_owned()]) })?
+        .items
+    {
+        let field = match item.resource.kind.as_str() {
+            "Secret" => "secretKeyRef",
+            "ConfigMap" => "configMapKeyRef",
+            _ => return fail("unsupported resource specified in --from"),
+        };
+        let keys = args.list("keys");
+        for (key, _) in item
+            .object
+            .pairs("data")
+            .into_iter()
+            .filter(|(key, _)| keys.is_empty() || keys.contains(key))
+        {
+            let name = key.replace(|c: char| !c.is_ascii_alphanumeric(), "_").to_uppercase();
+            if name != key {
+                cx.warn(&format!("key {key} transferred to {name}"));
+            }
+            variables
+                .push(json!({"name": name, "valueFrom": {field: {"name": item.name, "key": key}}}));
+        }
+    }
+    Ok(variables)
+}
+
+fn line(variable: &Value) -> String {
+    let (name, from) = (variable.text("name"), &variable["valueFrom"]);
+    let key = |what, field: &str| {
+        format!("{what} {}, key {}", from[field].text("name"), from[field].text("key"))
+    };
+    let source = match from.as_object().and_then(|fields| fields.keys().next()).map(String::as_str)
+    {
+        None => return format!("{name}={}", variable.text("value")),
+        Some(field @ "configMapKeyRef") => key("configmap", field),
+        Some(field @ "secretKeyRef") => key("secret", field),
+        Some("fieldRef") => format!("field path {}", from.text("fieldRef.fieldPath")),
+        Some(_) => format!("resource field {}", from.text("resourceFieldRef.resource")),
+    };
+    format!("# {name} from {source}")
+}

@@ -1,0 +1,127 @@
+//! `kubectl taint`.
+
+use serde_json::{Value, json};
+
+use crate::context::Context;
+use crate::error::{Catch, Result, all_of, fail};
+use crate::json::Json;
+use crate::print::{self, Printer};
+use crate::selection::{Item, Select};
+use crate::text::{join, quote};
+use crate::verbs::{VALIDATE, Verb, WRITE, change, label};
+
+pub(super) const VERB: Verb = Verb {
+    name: "taint",
+    aliases: &[],
+    usage: "TYPE NAME... (KEY[=VALUE]:EFFECT | KEY[:EFFECT]-)...",
+    summary: "Update the taints on one or more nodes",
+    flags: &[WRITE, VALIDATE, print::FLAGS, "all l/selector= overwrite"],
+    run,
+};
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    let printer = Printer::typed(cx)?;
+    let is_taint = |word: &String| word.contains(['=', ':']) || word.ends_with('-');
+    let count = args.operands.iter().position(is_taint).unwrap_or(args.operands.len());
+    let (objects, words) = args.operands.split_at(count);
+    if let Some(late) = words.iter().find(|word| !is_taint(word)) {
+        return fail(format!("all resources must be specified before taint changes: {late}"));
+    }
+    let Some(kind) = objects.first() else {
+        return fail("one or more resources must be specified as <resource> <name>");
+    };
+    if words.is_empty() {
+        return fail("at least one taint update is required");
+    }
+    let (mut added, mut removed) = (Vec::new(), Vec::new());
+    for word in words {
+        let taint = parse(word).caught()?.or_else(|problem| args.usage(problem.to_string()))?;
+        if word.ends_with('-') { &mut removed } else { &mut added }.push(taint);
+    }
+    if cx.discovery()?.find(kind)?.kind != "Node" {
+        return fail(format!("invalid resource type {kind}, only node types are supported"));
+    }
+    let both = removed.iter().filter(|old| added.iter().any(|new| covers(old, new)));
+    let both =
+        join(both.map(|taint| format!("{}={}", taint.text("key"), taint.text("effect"))), ", ");
+    if !both.is_empty() {
+        return fail(format!(
+            "can not both modify and remove the following taint(s) in the same command: {both}"
+        ));
+    } else if args.is_on("all") && args.get("selector").is_some() {
+        return fail("setting 'all' parameter with a non empty selector is prohibited");
+    } else if !args.is_on("all") && args.get("selector").is_none() && objects.len() < 2 {
+        return fail(
+            "at least one resource name must be specified since 'all' parameter is not set",
+        );
+    }
+    let selection = cx.select(Select::named(objects))?;
+    cx.visit(&selection, |cx, node| update(cx, &printer, node, &added, &removed))
+}
+
+/// Parses `KEY[=VALUE]:EFFECT`, or a removal, which may lack the effect.
+fn parse(word: &str) -> Result<Value> {
+    let spec = word.strip_suffix('-').unwrap_or(word);
+    let (pair, effect) = spec.split_once(':').unwrap_or((spec, ""));
+    let (key, value) = pair.split_once('=').unwrap_or((pair, ""));
+    if effect.contains(':')
+        || value.contains('=')
+        || !spec.contains(':') && (spec == word || spec.contains('='))
+    {
+        return fail(format!("invalid taint spec: {spec}"));
+    } else if spec.contains(':')
+        && !["NoSchedule", "PreferNoSchedule", "NoExecute"].contains(&effect)
+    {
+        return fail(format!("invalid taint effect: {effect}, unsupported taint effect"));
+    } else if let Some(problem) = label::value_problem(value) {
+        return fail(format!("invalid taint spec: {spec}, {problem}"));
+    }
+    let mut taint = json!({"key": key, "effect": effect});
+    taint.set_unless_empty("value", value);
+    Ok(taint)
+}
+
+/// Whether `pattern` has the key of `taint`, and its effect or none.
+fn covers(pattern: &Value, taint: &Value) -> bool {
+    pattern["key"] == taint["key"]
+        && (pattern["effect"] == "" || pattern["effect"] == taint["effect"])
+}
+
+fn update(
+    cx: &mut Context<'_>,
+    printer: &Printer,
+    node: &Item,
+    added: &[Value],
+    removed: &[Value],
+) -> Result {
+    let (old, overwrites) = (node.object.list("spec.taints"), cx.args.is_on("overwrite"));
+    let taken = added.iter().filter(|new| old.iter().any(|taint| covers(new, taint)));
+    let taken = join(taken.map(|taint| taint.text("key")), ",");
+    if !taken.is_empty() && !overwrites {
+        let name = &node.name;
+        return fail(format!(
+            "node {name} already has {taken} taint(s) with same effect(s) and --overwrite is false"
+        ));
+    }
+    let mut taints = added.to_vec();
+    taints.extend(old.iter().filter(|taint| !added.iter().any(|new| covers(new, taint))).cloned());
+    let operation = match (taints.len() != old.len(), !removed.is_empty()) {
+        _ if overwrites => "modified",
+        (true, true) => "modified",
+        (true, false) => "tainted",
+        (false, _) => "untainted",
+    };
+    let missing =
+        removed.iter().filter(|pattern| !taints.iter().any(|taint| covers(pattern, taint)));
+    let name = |taint: &Value| {
+        quote(format!("{}:{}", taint.text("key"), taint.text("effect")).trim_end_matches(':'))
+    };
+    all_of(missing.map(|taint| format!("taint {} not found", name(taint)).into()).collect())?;
+    taints.retain(|taint| !removed.iter().any(|pattern| covers(pattern, taint)));
+    let mut changed = node.object.clone();
+    changed.remove("spec", "taints");
+    changed.set_unless_empty("spec.taints", taints);
+    let result = change::send(cx, printer, node, "kubectl-taint", changed)?;
+    printer.print(cx, &result, operation)
+}

@@ -1,0 +1,191 @@
+//! `kubectl top`.
+
+use std::cmp::Reverse;
+
+use serde_json::Value;
+
+use crate::context::Context;
+use crate::discovery;
+use crate::error::{Result, fail};
+use crate::json::Json;
+use crate::quantity::Quantity;
+use crate::tabs;
+use crate::text::{SECOND_NANOS, format_duration};
+use crate::verbs::{Verb, get};
+
+const FLAGS: &str = "l/selector= no-headers sort-by= use-protocol-buffers !show-swap";
+const METRICS: &str = "metrics.k8s.io/v1beta1";
+
+pub(super) const POD: Verb = Verb {
+    name: "top pod",
+    aliases: &["pods", "po"],
+    usage: "[POD | -l SELECTOR]",
+    summary: "Display the CPU and memory usage of pods",
+    flags: &[FLAGS, "A/all-namespaces field-selector= containers sum"],
+    run: pods,
+};
+
+pub(super) const NODE: Verb = Verb {
+    name: "top node",
+    aliases: &["nodes", "no"],
+    usage: "[NODE | -l SELECTOR]",
+    summary: "Display the CPU and memory usage of nodes",
+    flags: &[FLAGS, "show-capacity"],
+    run: nodes,
+};
+
+/// The named object, or those that the selectors match.
+fn fetch(
+    cx: &mut Context<'_>,
+    api_version: &str,
+    plural: &str,
+    namespace: &str,
+) -> Result<Vec<Value>> {
+    let args = cx.args;
+    match args.operands.first() {
+        Some(name) => Ok(vec![cx.get(&discovery::path(api_version, plural, namespace, name))?]),
+        None => cx.list(
+            &discovery::path(api_version, plural, namespace, ""),
+            args.text("selector"),
+            args.text("field-selector"),
+        ),
+    }
+}
+
+fn metrics(
+    cx: &mut Context<'_>,
+    plural: &str,
+    namespace: &str,
+    selector_word: &str,
+) -> Result<Vec<Value>> {
+    let args = cx.args;
+    if args.operands.len() > 1 {
+        return args.usage(format!("{} [NAME | -l label]", plural.trim_end_matches('s')));
+    } else if !["", "cpu", "memory"].contains(&args.text("sort-by")) {
+        return fail("--sort-by accepts only cpu or memory");
+    } else if !args.operands.is_empty()
+        && args.get("selector").or(args.get("field-selector")).is_some()
+    {
+        return fail(format!("only one of NAME or {selector_word} can be provided"));
+    } else if !cx.discovery()?.api_versions.iter().any(|version| version == METRICS) {
+        return fail("Metrics API not available");
+    }
+    let mut metrics = fetch(cx, METRICS, plural, namespace)?;
+    sort(&mut metrics, args.text("sort-by"));
+    Ok(metrics)
+}
+
+/// The usage of a node, a container, or all containers of a pod.
+fn usage(metrics: &Value, resource: &str) -> Quantity {
+    let parts = metrics.list("containers").iter().chain([metrics]);
+    parts
+        .fold(Quantity::default(), |sum, part| sum.plus(Quantity::of(part["usage"].text(resource))))
+}
+
+fn sort(metrics: &mut [Value], resource: &str) {
+    metrics.sort_by_cached_key(|entry| {
+        let amount = if resource.is_empty() { 0 } else { usage(entry, resource).millis() };
+        (
+            Reverse(amount),
+            entry.namespace().to_owned(),
+            entry.name().to_owned(),
+            entry.shown("name"),
+        )
+    });
+}
+
+fn cells(metrics: &[&Value]) -> [String; 2] {
+    let sum = |resource| {
+        metrics.iter().fold(Quantity::default(), |sum, entry| sum.plus(usage(entry, resource)))
+    };
+    [format!("{}m\t", sum("cpu").millis()), format!("{}Mi\t", sum("memory").units() >> 20)]
+}
+
+fn nodes(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    let metrics = metrics(cx, "nodes", "", "--selector")?;
+    if metrics.is_empty() {
+        return fail("metrics not available yet");
+    }
+    let nodes = fetch(cx, "v1", "nodes", "")?;
+    let mut text = if args.is_on("no-headers") {
+        ""
+    } else {
+        "NAME\tCPU(cores)\tCPU(%)\tMEMORY(bytes)\tMEMORY(%)\t\n"
+    }
+    .to_owned();
+    let whole = if args.is_on("show-capacity") { "status.capacity" } else { "status.allocatable" };
+    for entry in &metrics {
+        text += &format!("{}\t", entry.name());
+        let node = nodes.iter().find(|node| node.name() == entry.name());
+        for (resource, cell) in ["cpu", "memory"].into_iter().zip(cells(&[entry])) {
+            text += &cell;
+            if let Some(node) = node {
+                text += &format!(
+                    "{}%\t",
+                    usage(entry, resource).percent_of(Quantity::of(node.at(whole).text(resource)))
+                );
+            }
+        }
+        text += "\n";
+    }
+    for node in nodes.iter().filter(|node| !metrics.iter().any(|entry| entry.name() == node.name()))
+    {
+        text += &format!("{}\t{}\n", node.name(), "<unknown>\t".repeat(4));
+    }
+    cx.print(tabs::table(&text))
+}
+
+fn pods(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    let mut metrics = metrics(cx, "pods", args.scope(), "selector")?;
+    if metrics.is_empty() {
+        return explain_missing_metrics(cx);
+    }
+    let (with_namespace, with_containers) = (args.scope().is_empty(), args.is_on("containers"));
+    let leading = [(with_namespace, "NAMESPACE\t"), (with_containers, "POD\t")];
+    let leading: Vec<_> = leading
+        .iter()
+        .filter(|(is_on, _)| *is_on && !args.is_on("no-headers"))
+        .map(|(_, title)| *title)
+        .collect();
+    let mut text = leading.concat()
+        + if args.is_on("no-headers") { "" } else { "NAME\tCPU(cores)\tMEMORY(bytes)\t\n" };
+    for pod in &mut metrics {
+        let namespace =
+            if with_namespace { format!("{}\t", pod.namespace()) } else { String::new() };
+        let start = format!("{namespace}{}\t", pod.name());
+        if !with_containers {
+            text += &format!("{start}{}\n", cells(&[pod]).concat());
+            continue;
+        }
+        sort(pod.list_mut("containers"), args.text("sort-by"));
+        for container in pod.list("containers") {
+            text +=
+                &format!("{start}{}\t{}\n", container.text("name"), cells(&[container]).concat());
+        }
+    }
+    if args.is_on("sum") {
+        let (indent, all) = ("\t".repeat(leading.len() + 1), metrics.iter().collect::<Vec<_>>());
+        text += &format!("{indent}________\t________\t\n{indent}{}\n", cells(&all).concat());
+    }
+    cx.print(tabs::table(&text))
+}
+
+fn explain_missing_metrics(cx: &mut Context<'_>) -> Result {
+    let pods = fetch(cx, "v1", "pods", cx.args.namespace())?;
+    for pod in &pods {
+        let (created, _) =
+            prova_protocol::time::parse(pod.text("metadata.creationTimestamp")).unwrap_or_default();
+        let age_nanos = cx.now_nanos.saturating_sub(created.saturating_mul(SECOND_NANOS));
+        if age_nanos > 120 * SECOND_NANOS {
+            let (namespace, name, age) = (pod.namespace(), pod.name(), format_duration(age_nanos));
+            return fail(format!("Metrics not available for pod {namespace}/{name}, age: {age}"));
+        }
+    }
+    if !pods.is_empty() {
+        return fail("metrics not available yet");
+    }
+    get::note_nothing_found(cx, true);
+    Ok(())
+}

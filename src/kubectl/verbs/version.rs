@@ -1,0 +1,29 @@
+//! `kubectl version`.
+
+use crate::client::VERSION;
+use crate::context::Context;
+use crate::error::{Result, fail};
+use crate::json::Json;
+use crate::verbs::Verb;
+
+pub(super) const VERB: Verb = Verb {
+    name: "version",
+    aliases: &[],
+    usage: "",
+    summary: "Print the client and server version information",
+    flags: &["client !o/output="],
+    run,
+};
+
+/// The client's version says that this is not the real kubectl, and there is no Kustomize.
+fn run(cx: &mut Context<'_>) -> Result {
+    if !cx.args.operands.is_empty() {
+        return fail(format!("extra arguments: [{}]", cx.args.operands.join(" ")));
+    }
+    cx.say(format!("Client Version: {VERSION}+prova"))?;
+    if cx.args.is_on("client") {
+        return Ok(());
+    }
+    let version = cx.get("/version")?;
+    cx.say(format!("Server Version: {}", version.text("gitVersion")))
+}

@@ -1,0 +1,165 @@
+//! `kubectl wait`.
+
+use prova_protocol::jsonpath;
+use serde_json::Value;
+
+use crate::context::Context;
+use crate::error::{Catch, Result, all_of, fail};
+use crate::json::{Json, go_format};
+use crate::print::{self, Printer};
+use crate::selection::{Item, Select};
+use crate::table::relaxed_path;
+use crate::text::{SECOND_NANOS, quote};
+use crate::verbs::Verb;
+
+pub(super) const VERB: Verb = Verb {
+    name: "wait",
+    aliases: &[],
+    usage: "(TYPE [NAME... | -l SELECTOR | --all] | TYPE/NAME... | -f FILE) --for=CONDITION",
+    summary: "Wait for a specific condition on one or many resources",
+    flags: &[
+        print::FLAGS,
+        "f/filename= all A/all-namespaces l/selector= field-selector= for= timeout=duration !local !R/recursive",
+    ],
+    run,
+};
+
+pub(super) const TIMED_OUT: &str = "timed out waiting for the condition";
+
+enum Condition {
+    Created,
+    Deleted,
+    Status { condition_type: String, status: String },
+    Field { path: String, value: Option<String> },
+}
+
+impl Condition {
+    fn parse(text: &str) -> Result<Condition> {
+        match text.split_once('=') {
+            _ if text.eq_ignore_ascii_case("create") => Ok(Condition::Created),
+            _ if text.eq_ignore_ascii_case("delete") => Ok(Condition::Deleted),
+            Some(("condition", rest)) => {
+                let (name, status) = rest.split_once('=').unwrap_or((rest, "true"));
+                Ok(Condition::Status { condition_type: name.to_owned(), status: status.to_owned() })
+            }
+            Some(("jsonpath", "")) => fail("jsonpath expression cannot be empty"),
+            // `==` belongs to a filter of the path.
+            Some(("jsonpath", rest)) => match rest
+                .replace("==", "\0")
+                .split('=')
+                .map(|part| part.replace('\0', "=="))
+                .collect::<Vec<_>>()
+                .as_slice()
+            {
+                [path] => Ok(Condition::Field { path: relaxed_path(path)?, value: None }),
+                [_, value] if value.is_empty() => fail(
+                    "jsonpath wait has to have a value after equal sign, like \
+                     --for=jsonpath='{.status.readyReplicas}'=3",
+                ),
+                [path, value] => {
+                    let value = Some(value.trim_matches(['\'', '"']).trim().to_owned());
+                    Ok(Condition::Field { path: relaxed_path(path)?, value })
+                }
+                _ => fail(
+                    "jsonpath wait format must be --for=jsonpath='{.status.readyReplicas}'=3 or \
+                     --for=jsonpath='{.status.readyReplicas}'",
+                ),
+            },
+            _ => fail(format!("unrecognized condition: {}", quote(text))),
+        }
+    }
+
+    fn holds(&self, object: &Value) -> Result<bool> {
+        match self {
+            Condition::Created => Ok(true),
+            Condition::Deleted => Ok(false),
+            Condition::Status { condition_type, status } => {
+                let is_it = |c: &&Value| c.text("type").eq_ignore_ascii_case(condition_type);
+                let Some(found) = object.list("status.conditions").iter().find(is_it) else {
+                    return Ok(false);
+                };
+                let observed = found["observedGeneration"]
+                    .as_i64()
+                    .or(object.at("status.observedGeneration").as_i64());
+                let is_stale =
+                    observed.is_some_and(|observed| observed < object.int("metadata.generation"));
+                Ok(!is_stale && found.text("status").eq_ignore_ascii_case(status))
+            }
+            Condition::Field { path, value } => match (&jsonpath::find(path, object)?[..], value) {
+                ([], _) => Ok(false),
+                ([_], None) => Ok(true),
+                ([Value::Array(_) | Value::Object(_)], _) => {
+                    fail("jsonpath leads to a nested object or list which is not supported")
+                }
+                ([found], Some(value)) => Ok(go_format(found).trim() == value),
+                _ => fail("given jsonpath expression matches more than one value"),
+            },
+        }
+    }
+}
+
+fn run(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    let printer = Printer::new(cx)?;
+    let condition = Condition::parse(args.text("for"))?;
+    let timeout = args.duration_nanos("timeout").unwrap_or(30 * SECOND_NANOS);
+    let deadline = Some(cx.now_nanos.saturating_add(timeout)).filter(|_| timeout >= 0);
+    let selection = cx.repeat((), |cx, ()| {
+        let selection = cx.select(Select::named(&args.operands))?;
+        let is_missing = selection.errors.iter().all(|error| error.code() == 404)
+            && (selection.items.is_empty() || !selection.errors.is_empty());
+        if !(matches!(condition, Condition::Created) && is_missing) {
+            return Ok(Some(selection));
+        }
+        if deadline.is_some_and(|deadline| cx.now_nanos >= deadline) {
+            return fail(TIMED_OUT);
+        }
+        cx.sleep(500).map(|()| None)
+    })?;
+    let is_deletion = matches!(condition, Condition::Deleted);
+    let mut errors = selection.errors.clone();
+    errors.retain(|error| !(is_deletion && error.code() == 404));
+    if selection.items.is_empty() && errors.is_empty() && !is_deletion {
+        return fail("no matching resources found");
+    }
+    errors.extend(cx.each(&selection.items, |cx, item| {
+        if timeout == 0 && !condition.holds(&item.object)? {
+            return fail(format!("condition not met for {}", item.short_name()));
+        }
+        if is_deletion {
+            until_deleted(cx, item, item.object.text("metadata.uid"), deadline)?;
+            return printer.print(cx, &item.object, "condition met");
+        }
+        let is_met =
+            cx.await_object(&item.collection(), &item.name, deadline, &mut |cx, current| {
+                let Some(current) = current else { return Ok(false) };
+                let holds = condition.holds(current)?;
+                if holds {
+                    printer.print(cx, current, "condition met")?;
+                }
+                Ok(holds)
+            })?;
+        if is_met { Ok(()) } else { fail(format!("{TIMED_OUT} on {}", item.short_name())) }
+    })?);
+    all_of(errors)
+}
+
+/// Waits until the object with this UID is gone; another one may have taken its name.
+pub(super) fn until_deleted(
+    cx: &mut Context<'_>,
+    item: &Item,
+    uid: &str,
+    deadline_nanos: Option<i64>,
+) -> Result {
+    let is_gone = |object: Option<&Value>| {
+        object.is_none_or(|o| !uid.is_empty() && o.text("metadata.uid") != uid)
+    };
+    if is_gone(cx.get(&item.path()).if_found()?.as_ref())
+        || cx.await_object(&item.collection(), &item.name, deadline_nanos, &mut |_, object| {
+            Ok(is_gone(object))
+        })?
+    {
+        return Ok(());
+    }
+    fail(format!("{TIMED_OUT} on {}", item.short_name()))
+}
