@@ -199,7 +199,14 @@ impl Decoder {
             }
             let wires = messages[path].all(*number);
             if !wires.is_empty() {
-                map.insert(field.name.to_owned(), self.value(&field.shape, wires, depth)?);
+                let value = self.value(&field.shape, wires, depth)?;
+                // The table has no type for a struct without fields, such as a CRD's `subresources.status`.
+                let is_empty_struct =
+                    value.is_null() && matches!(field.shape, Type::Any) && field.is("pointer");
+                map.insert(
+                    field.name.to_owned(),
+                    if is_empty_struct { Map::new().into() } else { value },
+                );
             }
         }
         Ok(map)

@@ -70,8 +70,12 @@ fn after_keyword<'a>(action: &'a [Step], keyword: &str) -> Option<&'a [Step]> {
 
 impl Walk {
     fn spend(&mut self, work: usize) -> Result<(), String> {
-        self.budget = self.budget.checked_sub(work).ok_or("the expression has too many results")?;
-        Ok(())
+        self.budget = self.budget.saturating_sub(work);
+        if self.budget == 0 {
+            Err("the expression has too many results".to_owned())
+        } else {
+            Ok(())
+        }
     }
 
     fn print(
@@ -190,7 +194,7 @@ impl Walk {
     ) -> Result<bool, String> {
         let left = self.evaluate(left, item);
         if operator.is_empty() {
-            self.spend(1)?;
+            self.spend(left.as_ref().map_or_else(String::len, Vec::len))?;
             return Ok(left.is_ok_and(|found| !found.is_empty()));
         }
         let (left, right) = match (&left?[..], &self.evaluate(right, item)?[..]) {

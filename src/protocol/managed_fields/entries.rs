@@ -12,6 +12,9 @@ use super::set::Set;
 /// How many entries of updates an object keeps; older ones are merged.
 const UPDATERS_MAX: usize = 10;
 
+/// The longest name in an entry that is read; each conflict repeats it. Valid names are shorter.
+const NAME_MAX: usize = 512;
+
 /// What tells entries apart.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Owner {
@@ -65,7 +68,9 @@ fn read_entry(json: &Value) -> Option<(Owner, Entry)> {
     let text = |key: &str| json[key].as_str().unwrap_or_default().to_owned();
     let (is_update, api_version) = (json["operation"] == "Update", text("apiVersion"));
     let has_operation = is_update || json["operation"] == "Apply";
-    if !has_operation || api_version.is_empty() || json["fieldsType"] != "FieldsV1" {
+    let is_too_long =
+        ["manager", "subresource", "apiVersion"].iter().any(|key| text(key).len() > NAME_MAX);
+    if !has_operation || is_too_long || api_version.is_empty() || json["fieldsType"] != "FieldsV1" {
         return None;
     }
     let mut fields = if json["fieldsV1"].is_null() {

@@ -24,6 +24,11 @@ pub const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration
 const UNOWNED: &str = "f:name f:namespace f:creationTimestamp f:selfLink f:uid f:clusterName \
     f:generation f:managedFields f:resourceVersion";
 
+/// After how many bytes of paths no more conflicts are reported.
+///
+/// Simplified: the real API server has no limit.
+const CONFLICT_BYTES_MAX: usize = 256 << 10;
+
 /// Who writes, and through which endpoint.
 #[derive(Clone, Debug, Default)]
 pub struct Manager {
@@ -84,10 +89,19 @@ pub fn apply(
     strip_ignored(&mut fields, schema, applied, manager);
     let mut owned = fields.clone();
     entries.values().for_each(|entry| owned.add(&entry.fields));
-    let mut merged = prune(shape, typed::merge(shape, live, applied), last.fields, owned);
     strip_unowned(&mut fields);
-
-    let comparison = compare(schema, live, &merged, manager);
+    let merge = |live, drops_emptied| {
+        let merged = typed::merge(shape, live, applied);
+        if last.fields.is_empty() {
+            return merged;
+        }
+        without(shape, &merged, &abandoned(shape, &merged, &last.fields, &owned), drops_emptied)
+    };
+    // Owners are worked out on the object as a real API server holds it. The result builds on the live
+    // object as it is, so that no empty values appear in what the configuration does not touch.
+    let held = normalized(schema, live);
+    let (mut merged, held_merged) = (merge(live, true), merge(&held, false));
+    let comparison = compare_held(schema, &held, &held_merged, manager);
     if !force {
         let mut contested = comparison.changed.clone();
         if manager.name == "kubectl" {
@@ -96,8 +110,7 @@ pub fn apply(
         check_conflicts(&entries, &contested)?;
     }
     release(&mut entries, &comparison);
-    let is_same = normalized(schema, &merged) == normalized(schema, live);
-    let time = if is_same { last.time } else { manager.time.clone() };
+    let time = if held_merged == held { last.time } else { manager.time.clone() };
     entries.insert(owner, Entry { api_version: manager.api_version.clone(), time, fields });
     if manager.name == "kubectl" {
         refresh_last_applied(&mut merged, applied);
@@ -177,10 +190,13 @@ fn normalized(schema: &Schema, object: &Value) -> Value {
 }
 
 fn compare(schema: &Schema, old: &Value, new: &Value, manager: &Manager) -> Comparison {
-    let (old, new) = (normalized(schema, old), normalized(schema, new));
-    let mut comparison = typed::compare(schema.root(), Some(&old), Some(&new));
+    compare_held(schema, &normalized(schema, old), &normalized(schema, new), manager)
+}
+
+fn compare_held(schema: &Schema, old: &Value, new: &Value, manager: &Manager) -> Comparison {
+    let mut comparison = typed::compare(schema.root(), Some(old), Some(new));
     for set in [&mut comparison.changed, &mut comparison.removed] {
-        strip_ignored(set, schema, &new, manager);
+        strip_ignored(set, schema, new, manager);
         strip_unowned(set);
     }
     comparison
@@ -227,37 +243,37 @@ fn record_update(entries: &mut Entries, comparison: &Comparison, manager: &Manag
         let entry = entries.entry(Owner::of(manager, true)).or_default();
         entry.fields.add(&comparison.changed);
         entry.api_version.clone_from(&manager.api_version);
-        entry.time.clone_from(&manager.time);
+        // The real scale endpoint records no time.
+        entry.time =
+            if manager.subresource == "scale" { String::new() } else { manager.time.clone() };
     }
     entries::limit(entries);
 }
 
-/// Removes what the manager applied last time and nobody owns now.
-fn prune(shape: Shape<'_>, merged: Value, last: Set, mut owned: Set) -> Value {
-    if last.is_empty() {
-        return merged;
-    }
+/// What the manager applied last time and nobody owns now.
+fn abandoned(shape: Shape<'_>, merged: &Value, last: &Set, owned: &Set) -> Set {
+    let (last, mut owned) = (last.clone(), owned.clone());
     // The name and its like keep `metadata` from going with its last owned field.
     let mut metadata = owned.take("f:metadata");
     metadata.is_member = true;
     owned.put("f:metadata", metadata);
     let fields_of = |value: &Value| field_set(shape, value).with_named_parents(shape);
-    let (all, last) = (fields_of(&merged), last.with_named_parents(shape));
+    let (all, last) = (fields_of(merged), last.with_named_parents(shape));
     let lost_without = |set: &Set| {
         let mut lost = all.clone();
-        lost.subtract(&fields_of(&without(shape, &merged, set, false)));
+        lost.subtract(&fields_of(&without(shape, merged, set, false)));
         lost
     };
     let mut unowned = lost_without(&last);
     unowned.subtract(&owned.with_named_parents(shape));
-    without(shape, &merged, &lost_without(&unowned).intersection(&last), true)
+    lost_without(&unowned).intersection(&last)
 }
 
 fn check_conflicts(entries: &Entries, changed: &Set) -> Result<(), ApplyError> {
-    let (mut causes, mut lines) = (Vec::new(), Vec::new());
+    let (mut causes, mut lines, mut budget) = (Vec::new(), Vec::new(), CONFLICT_BYTES_MAX);
     for (owner, entry) in entries {
         let (owner, mut paths) = (owner.describe(), Vec::new());
-        entry.fields.intersection(changed).paths("", &mut paths);
+        entry.fields.intersection(changed).paths("", &mut paths, &mut budget);
         if !paths.is_empty() {
             lines.push(format!("conflicts with {owner}:\n- {}", paths.join("\n- ")));
         }

@@ -88,12 +88,23 @@ impl Set {
     }
 
     /// The members as messages print them, such as `.spec.containers[name="a"].image`.
-    pub(super) fn paths(&self, prefix: &str, paths: &mut Vec<String>) {
-        let path = |element| format!("{prefix}{}", describe(element));
-        paths.extend(
-            self.children.iter().filter(|(_, own)| own.is_member).map(|(own, _)| path(own)),
-        );
-        self.children.iter().for_each(|(element, child)| child.paths(&path(element), paths));
+    /// It stops when it has used up a budget of bytes.
+    pub(super) fn paths(&self, prefix: &str, paths: &mut Vec<String>, budget: &mut usize) {
+        let members = self.children.iter().filter(|(_, own)| own.is_member).map(|own| (own, true));
+        let parents =
+            self.children.iter().filter(|(_, own)| own.has_children()).map(|own| (own, false));
+        for ((element, child), is_member) in members.chain(parents) {
+            if *budget == 0 {
+                return;
+            }
+            let path = format!("{prefix}{}", describe(element));
+            if is_member {
+                *budget = budget.saturating_sub(path.len());
+                paths.push(path);
+            } else {
+                child.paths(&path, paths, budget);
+            }
+        }
     }
 
     pub(super) fn to_json(&self) -> Value {

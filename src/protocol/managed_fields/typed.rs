@@ -169,14 +169,14 @@ fn merge_lists(shape: Shape<'_>, live: &[Value], applied: &[Value]) -> Vec<Value
     merged
 }
 
-/// A value without the members of a set. A collection that loses its last part becomes null, or with
-/// `drops_emptied` is left out.
+/// A value without the members of a set. A collection that loses its last part becomes null, which
+/// a custom kind keeps. With `drops_emptied`, a built-in type leaves it out, as its Go type would.
 pub(super) fn without(shape: Shape<'_>, value: &Value, set: &Set, drops_emptied: bool) -> Value {
     let keep = |shape, element: &str, value: &Value| match set.child(element) {
         None => Some(value.clone()),
         Some(own) if own.is_member => None,
         Some(own) => Some(without(shape, value, own, drops_emptied))
-            .filter(|own| !drops_emptied || !own.is_null()),
+            .filter(|own| !(own.is_null() && drops_emptied && matches!(shape, Shape::BuiltIn(..)))),
     };
     match value {
         Value::Object(map) if !shape.is_atomic_map() => {

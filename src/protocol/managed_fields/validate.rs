@@ -9,10 +9,7 @@ use serde_json::Value;
 use super::set::describe;
 use super::typed::{element_of, is_associative};
 use crate::go;
-use crate::schema::Shape;
-
-/// Simplified: the real message has no limit.
-const ERRORS_MAX: usize = 100;
+use crate::schema::{Shape, has_room};
 
 pub(super) fn validate(shape: Shape<'_>, value: &Value) -> Result<(), String> {
     let mut walk = Walk { path: String::new(), errors: Vec::new() };
@@ -31,7 +28,7 @@ struct Walk {
 
 impl Walk {
     fn fail(&mut self, step: &str, message: &str) {
-        if self.errors.len() < ERRORS_MAX {
+        if has_room(&self.errors) {
             self.errors.push(format!("{}{step}: {message}", self.path));
         }
     }

@@ -14,10 +14,9 @@ use table::Type;
 
 static DELETE_OPTIONS: Type = Type::Struct("meta.v1.DeleteOptions");
 
-/// How many unknown fields are reported.
-///
-/// Source: kubernetes-sigs/json:internal/golang/encoding/json/kubernetes_patch.go `saveStrictError`.
-const UNKNOWN_MAX: usize = 100;
+/// How many errors of one object are reported, and after how many bytes of them no more are.
+const ERRORS_MAX: usize = 100;
+const ERROR_BYTES_MAX: usize = 64 << 10;
 
 /// The schema of one version of a kind. It is cheap to clone.
 #[derive(Clone, Debug)]
@@ -110,6 +109,11 @@ pub(crate) fn built_in_type(api_version: &str, kind: &str) -> Option<&'static Ty
     row.map(|own| &own.shape)
 }
 
+/// Whether another error may be reported. Each repeats its path, whose keys may be long.
+pub(crate) fn has_room(errors: &[String]) -> bool {
+    errors.len() < ERRORS_MAX && errors.iter().map(String::len).sum::<usize>() < ERROR_BYTES_MAX
+}
+
 fn prune(shape: Shape<'_>, value: &mut Value, path: &mut String, unknown: &mut Vec<String>) {
     let length = path.len();
     if matches!(shape, Shape::Unknown) {
@@ -122,7 +126,7 @@ fn prune(shape: Shape<'_>, value: &mut Value, path: &mut String, unknown: &mut V
             let child = shape.child(key);
             match child {
                 Some(child) => prune(child, value, path, unknown),
-                None if unknown.len() < UNKNOWN_MAX => unknown.push(path.clone()),
+                None if has_room(unknown) => unknown.push(path.clone()),
                 None => {}
             }
             path.truncate(length);

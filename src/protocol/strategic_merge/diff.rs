@@ -106,6 +106,13 @@ impl Diff {
                 _ => {}
             }
         }
+        if key.is_none() {
+            // Upstream compares the new scalars with the old ones sorted. That decides whether `kubectl apply`
+            // says "configured". A two-way patch also keeps the one new order that this would miss.
+            let mut sorted = old.to_vec();
+            sorted.sort_by_cached_key(go::print);
+            is_reordered = sorted != new || (is_reordered && self.has_deletions);
+        }
         let wanted = positions(new, key)?;
         items.sort_by_cached_key(|item| wanted.get(&identity(item, key).unwrap_or_default()));
         let name = |item: &Value| key.map_or(item.clone(), |key| json!({key: item[key]}));

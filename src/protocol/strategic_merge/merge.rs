@@ -1,6 +1,6 @@
 //! Applies a strategic merge patch, with its directives.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::mem::{discriminant, take};
 
 use serde_json::Value;
@@ -9,6 +9,11 @@ use super::order::{Positions, arrange, identity, is_deletion, positions};
 use super::{DELETE_FROM_LIST, Object, PATCH, RETAIN_KEYS, SET_ORDER};
 use crate::go;
 use crate::schema::Shape;
+
+/// How often a patch may name one item. Each time costs as much as the item is large.
+///
+/// Simplified: the real API server has no limit.
+const REPEATS_MAX: usize = 16;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Merge {
@@ -147,8 +152,16 @@ impl Merge {
             !deleted.contains(&own) && (key.is_some() || seen.insert(own))
         });
         let mut known = positions(items, key)?;
+        let mut merges = BTreeMap::new();
         for change in &changes {
             let position = *known.entry(identity(change, key)?).or_insert(items.len());
+            if key.is_some()
+                && *merges.entry(position).and_modify(|own| *own += 1).or_insert(1) > REPEATS_MAX
+            {
+                return Err(format!(
+                    "more than {REPEATS_MAX} items of the patch have the same merge key"
+                ));
+            }
             match (items.get_mut(position), change) {
                 (Some(Value::Object(own)), Value::Object(change)) => {
                     self.maps(shape.item(), own, change)?

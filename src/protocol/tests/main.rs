@@ -1,0 +1,59 @@
+//! The package's tests: records of a real API server and kubectl, and seeded properties.
+
+#![cfg(test)]
+
+mod managed_fields;
+mod openapi;
+mod output;
+mod patches;
+mod properties;
+mod schema;
+
+use prova_protocol::schema::Schema;
+use serde_json::Value;
+
+/// The cases of a file that `.ci/protocol-records` wrote.
+fn cases(lines: &str) -> Vec<Value> {
+    let cases: Vec<Value> = lines.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    assert!(!cases.is_empty());
+    cases
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+/// The schema of an object's kind, which is `custom` unless the kind is built in.
+fn schema_of(object: &Value, custom: &Value) -> Schema {
+    Schema::built_in(text(&object["apiVersion"]), text(&object["kind"]))
+        .unwrap_or_else(|| Schema::custom(Some(custom)))
+}
+
+fn unhex(text: &str) -> Vec<u8> {
+    let byte = |at| u8::from_str_radix(&text[at..at + 2], 16).unwrap();
+    (0..text.len()).step_by(2).map(byte).collect()
+}
+
+/// Collects the differences from a record, so that one run shows them all.
+#[derive(Default)]
+struct Differences(Vec<String>);
+
+impl Differences {
+    fn compare(&mut self, place: &str, ours: &Value, real: &Value) {
+        match (ours, real) {
+            (Value::Object(a), Value::Object(b)) if a.keys().eq(b.keys()) => {
+                a.iter()
+                    .for_each(|(key, own)| self.compare(&format!("{place}.{key}"), own, &b[key]));
+            }
+            (Value::Array(a), Value::Array(b)) if a.len() == 1 && b.len() == 1 => {
+                self.compare(place, &a[0], &b[0]);
+            }
+            _ if ours != real => self.0.push(format!("{place}\n  ours {ours}\n  real {real}")),
+            _ => {}
+        }
+    }
+
+    fn assert_none(self) {
+        assert!(self.0.is_empty(), "{} differences:\n{}", self.0.len(), self.0.join("\n"));
+    }
+}

@@ -1,0 +1,142 @@
+//! Server-side apply and field tracking against recorded dialogues.
+
+use prova_protocol::managed_fields::{self, ApplyError, Manager};
+use prova_protocol::schema::Schema;
+use serde_json::{Value, json};
+
+use super::{Differences, cases, schema_of, text};
+
+/// Fields that the API server fills in after the merge.
+const DEFAULTED: &str = "imagePullPolicy terminationMessagePath terminationMessagePolicy dnsPolicy \
+    restartPolicy schedulerName securityContext terminationGracePeriodSeconds protocol strategy \
+    progressDeadlineSeconds revisionHistoryLimit namespace";
+
+fn without_defaults(value: &mut Value) {
+    if let Value::Object(map) = value {
+        map.retain(|key, _| !DEFAULTED.split(' ').any(|own| own == key));
+        // A volume without a source becomes an emptyDir.
+        map.retain(|key, own| key != "emptyDir" || *own != json!({}));
+        map.values_mut().for_each(without_defaults);
+    } else if let Value::Array(items) = value {
+        items.iter_mut().for_each(without_defaults);
+    }
+}
+
+/// The part of an object that the endpoint writes, with the entries by position.
+fn comparable(schema: &Schema, mut object: Value, subresource: &str) -> Value {
+    schema.normalize(&mut object);
+    without_defaults(&mut object);
+    let entries = object["metadata"]["managedFields"].take();
+    object[if subresource == "status" { "spec" } else { "status" }] = Value::Null;
+    for (index, entry) in entries.as_array().into_iter().flatten().enumerate() {
+        object["metadata"]["managedFields"][index.to_string()] = entry.clone();
+    }
+    object
+}
+
+fn manager(step: &Value, live: &Value) -> Manager {
+    let entries = &step["after"]["metadata"]["managedFields"];
+    let latest = entries.as_array().into_iter().flatten().map(|own| text(&own["time"])).max();
+    // A time that stands out shows if a write that changes nothing takes it.
+    let time = latest.filter(|_| step["after"] != *live).unwrap_or("2099-01-01T00:00:00Z");
+    let object = if live.is_null() { &step["body"] } else { live };
+    Manager {
+        name: text(&step["manager"]).to_owned(),
+        api_version: text(&object["apiVersion"]).to_owned(),
+        subresource: text(&step["subresource"]).to_owned(),
+        time: time.to_owned(),
+        has_status_subresource: object["kind"] != "PodTemplate",
+    }
+}
+
+fn play(schema: &Schema, step: &Value, live: &Value) -> Result<Value, ApplyError> {
+    let (manager, live) = (manager(step, live), Some(live).filter(|own| !own.is_null()));
+    if step["verb"] == "apply" || step["verb"] == "force" {
+        return managed_fields::apply(
+            schema,
+            live,
+            &step["body"],
+            &manager,
+            step["verb"] == "force",
+        );
+    }
+    let mut new = step["after"].clone();
+    new["metadata"]["managedFields"] = step["body"]["metadata"]["managedFields"].clone();
+    managed_fields::update(schema, live, &mut new, &manager);
+    Ok(new)
+}
+
+/// The real order of several managers' causes is random.
+fn sorted(causes: &Value) -> Vec<Value> {
+    let mut causes = causes.as_array().unwrap().clone();
+    causes.sort_by_key(|own| own["message"].to_string());
+    causes
+}
+
+/// So is that of several type errors.
+fn sorted_lines(message: &str) -> Vec<&str> {
+    let mut lines: Vec<_> = message.lines().collect();
+    lines.sort_unstable();
+    lines
+}
+
+fn failure(error: ApplyError) -> Value {
+    match error {
+        ApplyError::Conflict { message, causes } => {
+            let cause = |(message, field)| json!({"reason": "FieldManagerConflict", "message": message, "field": field});
+            json!([409, message, sorted(&causes.into_iter().map(cause).collect())])
+        }
+        ApplyError::BadRequest(message) => json!([400, message, []]),
+        ApplyError::Undeclared(message) => json!([500, sorted_lines(&message), []]),
+    }
+}
+
+#[test]
+fn objects_owners_and_conflicts_are_those_of_a_real_api_server() {
+    let mut differences = Differences::default();
+    let (mut custom, mut live) = (Value::Null, Value::Null);
+    for (index, step) in cases(include_str!("records/managed_fields.jsonl")).iter().enumerate() {
+        if let Some(schema) = step.get("schema") {
+            (custom, live) = (schema.clone(), Value::Null);
+            continue;
+        }
+        let schema = schema_of(if live.is_null() { &step["body"] } else { &live }, &custom);
+        if step["code"] == 422 {
+            // Validation comes after the merge.
+            assert!(
+                step["verb"] == "update" || play(&schema, step, &live).is_ok(),
+                "line {}",
+                index + 1
+            );
+            continue;
+        }
+        let comparable = |object| comparable(&schema, object, text(&step["subresource"]));
+        let ours = play(&schema, step, &live).map_or_else(failure, comparable);
+        let real = match step.get("after") {
+            Some(after) => comparable(after.clone()),
+            None if step["code"] == 500 => json!([500, sorted_lines(text(&step["error"])), []]),
+            None => json!([step["code"], step["error"], sorted(&step["causes"])]),
+        };
+        differences.compare(&format!("line {}", index + 1), &ours, &real);
+        live = step.get("after").cloned().unwrap_or(live);
+    }
+    differences.assert_none();
+}
+
+#[test]
+fn the_report_of_conflicts_below_a_long_key_is_bounded() {
+    let widget = |value: u8| {
+        let fields: serde_json::Map<_, _> =
+            (0..500).map(|key| (key.to_string(), value.into())).collect();
+        json!({"apiVersion": "a/v1", "kind": "Widget", "metadata": {}, "spec": {"k".repeat(100_000): fields}})
+    };
+    let schema = Schema::custom(None);
+    let manager = |name: &str| Manager {
+        name: name.into(),
+        api_version: "a/v1".into(),
+        ..Manager::default()
+    };
+    let live = managed_fields::apply(&schema, None, &widget(1), &manager("a"), false).unwrap();
+    let result = managed_fields::apply(&schema, Some(&live), &widget(2), &manager("b"), false);
+    assert!(matches!(result, Err(ApplyError::Conflict { causes, .. }) if causes.len() == 3));
+}

@@ -1,0 +1,78 @@
+//! What clients look for in the OpenAPI documents.
+
+use prova_protocol::openapi::{self, Resource};
+use prova_protocol::schema::table;
+use serde_json::{Value, json};
+
+fn resource(api_version: &str, kind: &str) -> Resource {
+    let (group, version) = api_version.split_once('/').unwrap_or(("", api_version));
+    Resource {
+        group: group.to_owned(),
+        version: version.to_owned(),
+        kind: kind.to_owned(),
+        plural: format!("{}s", kind.to_lowercase()),
+        namespaced: true,
+        subresources: vec!["status".to_owned(), "scale".to_owned()],
+        custom_schema: None,
+    }
+}
+
+#[test]
+fn every_reference_of_every_kind_resolves() {
+    for kind in table::kinds() {
+        let resources = [resource(kind.api_version, kind.kind)];
+        let document =
+            openapi::document(&resources[0].group, &resources[0].version, &resources).unwrap();
+        for rest in document.to_string().split("\"#/components/schemas/").skip(1) {
+            let name = rest.split('"').next().unwrap();
+            assert!(document["components"]["schemas"][name].is_object(), "{name}");
+        }
+    }
+}
+
+#[test]
+fn fields_carry_their_merge_marks() {
+    let document = openapi::document("apps", "v1", &[resource("apps/v1", "Deployment")]).unwrap();
+    let container = &document["components"]["schemas"]["io.k8s.api.core.v1.Container"];
+    assert_eq!(container["required"], json!(["name"]));
+    let ports = &container["properties"]["ports"];
+    assert_eq!(ports["x-kubernetes-patch-merge-key"], "containerPort");
+    assert_eq!(ports["x-kubernetes-list-map-keys"], json!(["containerPort", "protocol"]));
+}
+
+#[test]
+fn only_built_in_kinds_offer_strategic_merge_patches() {
+    let offers = |group: &str, kind: &str| {
+        let resources = [resource(&format!("{group}/v1"), kind)];
+        let document = openapi::document(group, "v1", &resources).unwrap();
+        let path =
+            format!("/apis/{group}/v1/namespaces/{{namespace}}/{}/{{name}}", resources[0].plural);
+        let patch = &document["paths"][path]["patch"];
+        assert_eq!(patch["x-kubernetes-group-version-kind"]["kind"], kind);
+        assert!(
+            patch["parameters"]
+                .as_array()
+                .unwrap()
+                .iter()
+                .any(|own| own["name"] == "fieldValidation")
+        );
+        patch["requestBody"]["content"]["application/strategic-merge-patch+json"].is_object()
+    };
+    assert!(offers("apps", "Deployment"));
+    assert!(!offers("example.com", "Widget"));
+}
+
+#[test]
+fn a_changed_schema_changes_only_its_own_hash() {
+    let paths = |custom_schema: Option<Value>| {
+        let widget = Resource { custom_schema, ..resource("example.com/v1", "Widget") };
+        openapi::index(&[resource("v1", "Pod"), widget])["paths"].take()
+    };
+    let (old, new) = (paths(None), paths(Some(json!({"type": "object"}))));
+    assert!(old["api/v1"].is_object() && old["api/v1"] == new["api/v1"]);
+    assert_ne!(old["apis/example.com/v1"], new["apis/example.com/v1"]);
+    assert_eq!(
+        openapi::document("example.com", "v2", &[resource("example.com/v1", "Widget")]),
+        None
+    );
+}

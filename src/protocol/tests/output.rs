@@ -1,0 +1,77 @@
+//! YAML, JSONPath and times as kubectl prints them.
+
+use prova_protocol::{jsonpath, time, yaml};
+use serde_json::json;
+
+use super::{Differences, cases, text};
+
+#[test]
+fn yaml_is_what_kubectl_prints() {
+    let mut differences = Differences::default();
+    for case in cases(include_str!("records/yaml.jsonl")) {
+        let (ours, real) = (yaml::to_string(&case["object"]), text(&case["output"]));
+        for (ours, real) in ours.split('\n').zip(real.split('\n')) {
+            differences.compare("a line", &ours.into(), &real.into());
+        }
+        differences.compare("the length", &ours.len().into(), &real.len().into());
+    }
+    differences.assert_none();
+}
+
+#[test]
+fn templates_print_and_fail_as_in_kubectl() {
+    let mut differences = Differences::default();
+    let cases = cases(include_str!("records/jsonpath.jsonl"));
+    for case in &cases[1..] {
+        let template = text(&case["template"]);
+        match jsonpath::render(template, &cases[0]["object"], case["strict"] == false) {
+            Ok(output) => differences.compare(template, &output.into(), &case["output"]),
+            Err(error) if text(&case["error"]).contains(&error) => {}
+            Err(error) => differences.compare(template, &error.into(), case),
+        }
+    }
+    differences.assert_none();
+}
+
+#[test]
+fn a_path_finds_values_with_or_without_braces() {
+    let object = json!({"a": [{"b": 1}, {"b": 2}, {}]});
+    for path in [".a[*].b", "{.a[*].b}"] {
+        assert_eq!(jsonpath::find(path, &object).unwrap(), [&json!(1), &json!(2)]);
+    }
+    assert_eq!(jsonpath::find(".missing", &object).unwrap().len(), 0);
+}
+
+#[test]
+fn a_template_whose_results_multiply_is_stopped() {
+    let template = format!("{{.a{}}}", "[0,0,0,0,0,0,0,0]".repeat(12));
+    let object = json!({"a": [[[[[[[[[[[[1]]]]]]]]]]]]});
+    let error = jsonpath::render(&template, &object, true).unwrap_err();
+    assert_eq!(error, "the expression has too many results");
+}
+
+#[test]
+fn times_convert_in_both_directions() {
+    assert_eq!(time::parse("2026-01-01T03:00:00.5+03:00"), Some((1_767_225_600, 500_000_000)));
+    assert_eq!(time::format(-1, Some(7)), "1969-12-31T23:59:59.000007Z");
+    for seconds in (-62_135_596_800..253_402_300_799).step_by(99_999_989) {
+        assert_eq!(time::parse(&time::format(seconds, None)), Some((seconds, 0)));
+    }
+    for bad in [
+        "",
+        "2026-02-29T00:00:00Z",
+        "2026-01-01T24:00:00Z",
+        "2026-01-01T00:00:00",
+        "2026-01-01T00:00:0éZ",
+    ] {
+        assert_eq!(time::parse(bad), None, "{bad}");
+    }
+}
+
+#[test]
+fn ages_lose_precision_as_they_grow() {
+    let seconds =
+        [-2, -1, 119, 120, 599, 600, 10_799, 10_860, 28_800, 176_400, 691_200, 63_158_400];
+    let expected = "<invalid> 0s 119s 2m 9m59s 10m 179m 3h1m 8h 2d1h 8d 2y1d";
+    assert_eq!(seconds.map(time::human_duration).join(" "), expected);
+}

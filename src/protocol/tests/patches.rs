@@ -1,0 +1,60 @@
+//! Strategic and JSON merge patches against the records.
+
+use prova_protocol::{merge_patch, strategic_merge};
+use serde_json::{Value, json};
+
+use super::{Differences, cases, schema_of};
+
+#[test]
+fn strategic_merge_patches_apply_as_on_a_real_api_server() {
+    let mut differences = Differences::default();
+    for (index, case) in cases(include_str!("records/strategic_merge.jsonl")).iter().enumerate() {
+        let schema = schema_of(&case["before"], &Value::Null);
+        let place = format!("line {}", index + 1);
+        match strategic_merge::apply(&schema, &case["before"], &case["patch"]) {
+            Ok(mut after) => {
+                schema.normalize(&mut after);
+                differences.compare(&place, &after, &case["after"]);
+            }
+            Err(error) => differences.compare(&place, &error.into(), &case["error"]),
+        }
+    }
+    differences.assert_none();
+}
+
+#[test]
+fn patches_are_those_that_kubectl_apply_and_edit_send() {
+    let mut differences = Differences::default();
+    for (index, case) in cases(include_str!("records/created_patches.jsonl")).iter().enumerate() {
+        let (original, modified, current) =
+            (&case["original"], &case["modified"], &case["current"]);
+        let schema = schema_of(modified, &Value::Null);
+        let patch = match schema.is_custom() {
+            _ if current.is_null() => {
+                strategic_merge::two_way(&schema, original, modified).unwrap()
+            }
+            true => merge_patch::three_way(original, modified, current),
+            false => strategic_merge::three_way(&schema, original, modified, current).unwrap(),
+        };
+        differences.compare(&format!("line {}", index + 1), &patch, &case["patch"]);
+    }
+    differences.assert_none();
+}
+
+#[test]
+fn a_merge_patch_deletes_with_null_and_replaces_lists() {
+    let mut object = json!({"a": {"b": 1, "c": 2}, "d": [1, 2], "e": 1});
+    merge_patch::apply(&mut object, &json!({"a": {"b": null}, "d": [3], "e": {"f": null, "g": 1}}));
+    assert_eq!(object, json!({"a": {"c": 2}, "d": [3], "e": {"g": 1}}));
+}
+
+#[test]
+fn a_patch_cannot_merge_into_one_item_without_limit() {
+    let pod = json!({"apiVersion": "v1", "kind": "Pod", "spec": {"containers": [{"name": "a"}]}});
+    let apply = |count| {
+        let patch = json!({"spec": {"containers": vec![json!({"name": "a"}); count]}});
+        strategic_merge::apply(&schema_of(&pod, &Value::Null), &pod, &patch)
+    };
+    assert_eq!(apply(16).as_ref(), Ok(&pod));
+    assert_eq!(apply(17).unwrap_err(), "more than 16 items of the patch have the same merge key");
+}

@@ -1,0 +1,158 @@
+//! Seeded properties: patches round-trip, and mutated input gives a result or an error.
+
+use prova_protocol::managed_fields::{self, Manager};
+use prova_protocol::{jsonpath, merge_patch, openapi, protobuf, strategic_merge, time, yaml};
+use serde_json::{Value, json};
+
+use super::{cases, schema_of, text, unhex};
+
+const KEYS: &str = "$patch $retainKeys $setElementOrder/env $setElementOrder/finalizers name env \
+    $deleteFromPrimitiveList/finalizers metadata managedFields annotations . k:{ f: properties items";
+
+/// A xorshift generator.
+struct Random(u64);
+
+impl Random {
+    fn below(&mut self, limit: usize) -> usize {
+        self.0 ^= self.0 << 13;
+        self.0 ^= self.0 >> 7;
+        self.0 ^= self.0 << 17;
+        usize::try_from(self.0 >> 33).unwrap() % limit.max(1)
+    }
+
+    fn pick<'a, T>(&mut self, items: &'a [T]) -> &'a T {
+        &items[self.below(items.len())]
+    }
+
+    /// Replaces, adds or repeats one value somewhere.
+    fn mutate(&mut self, value: &mut Value) {
+        let odd = json!([null, 1, -0.5, "", "delete", "replace", true, [], {}, [[]], [null], [{}], ["a", 1], [{"name": {}}]]);
+        let odd = self.pick(odd.as_array().unwrap()).clone();
+        let choice = self.below(10);
+        if let (Value::Object(map), 1..) = (&mut *value, choice) {
+            let index = self.below(map.len());
+            match map.values_mut().nth(index).filter(|_| choice > 1) {
+                Some(child) => self.mutate(child),
+                None => drop(
+                    map.insert((*self.pick(&KEYS.split(' ').collect::<Vec<_>>())).to_owned(), odd),
+                ),
+            }
+        } else if let (Value::Array(items), 1..) = (&mut *value, choice) {
+            let index = self.below(items.len());
+            match items.get_mut(index).filter(|_| choice > 2) {
+                Some(child) => self.mutate(child),
+                None => items.push(items.first().cloned().filter(|_| choice == 1).unwrap_or(odd)),
+            }
+        } else {
+            *value = odd;
+        }
+    }
+
+    fn mutate_bytes(&mut self, bytes: &mut Vec<u8>, alphabet: &[u8]) {
+        for _ in 0..=self.below(3) {
+            let (at, byte) = (self.below(bytes.len()), *self.pick(alphabet));
+            let end = (at + self.below(2)).min(bytes.len());
+            bytes.splice(at..end, std::iter::repeat_n(byte, self.below(3)));
+        }
+    }
+}
+
+#[test]
+fn a_two_way_patch_turns_the_original_into_the_modified_object() {
+    let cases = cases(include_str!("records/created_patches.jsonl"));
+    let mut random = Random(1);
+    for _ in 0..2000 {
+        let (original, modified) =
+            (&random.pick(&cases)["original"], &random.pick(&cases)["modified"]);
+        let mut merged = original.clone();
+        merge_patch::apply(&mut merged, &merge_patch::two_way(original, modified));
+        assert_eq!(merged, *modified);
+        let schema = schema_of(original, &Value::Null);
+        let patch = strategic_merge::two_way(&schema, original, modified).unwrap();
+        assert_eq!(
+            strategic_merge::apply(&schema, original, &patch).as_ref(),
+            Ok(modified),
+            "{patch}"
+        );
+    }
+}
+
+#[test]
+fn mutated_protobuf_is_decoded_or_refused() {
+    let cases = cases(include_str!("records/protobuf.jsonl"));
+    let bodies: Vec<_> = cases.iter().map(|case| unhex(text(&case["body"]))).collect();
+    let (mut random, mut decoded, alphabet) = (Random(2), 0, Vec::from_iter(0..=255));
+    for round in 0..6000 {
+        let mut body = random.pick(&bodies).clone();
+        if round % 4 == 0 {
+            random.mutate_bytes(&mut body, &alphabet);
+        } else {
+            let at = random.below(body.len());
+            body[at] = *random.pick(&alphabet);
+        }
+        decoded += usize::from(protobuf::decode(&body).is_ok());
+    }
+    assert!((600..5400).contains(&decoded), "{decoded}");
+}
+
+#[test]
+fn mutated_patches_are_applied_or_refused() {
+    let cases = cases(include_str!("records/strategic_merge.jsonl"));
+    let (mut random, mut applied) = (Random(3), 0);
+    for _ in 0..3000 {
+        let case = random.pick(&cases);
+        let schema = schema_of(&case["before"], &Value::Null);
+        let (mut before, mut patch) = (case["before"].clone(), case["patch"].clone());
+        random.mutate(&mut before);
+        (0..2).for_each(|_| random.mutate(&mut patch));
+        applied += usize::from(strategic_merge::apply(&schema, &before, &patch).is_ok());
+        drop(strategic_merge::three_way(&schema, &case["before"], &patch, &before));
+        drop(merge_patch::three_way(&case["before"], &patch, &before));
+        drop((schema.check_types(&patch), schema.prune(&mut before), yaml::to_string(&patch)));
+    }
+    assert!((300..2700).contains(&applied), "{applied}");
+}
+
+#[test]
+fn mutated_configurations_owners_and_schemas_are_applied_or_refused() {
+    let steps = cases(include_str!("records/managed_fields.jsonl"));
+    let widget = steps.iter().map(|own| &own["schema"]).find(|own| own.is_object()).unwrap();
+    let steps: Vec<_> = steps.iter().filter(|own| own["after"].is_object()).collect();
+    let (mut random, mut applied) = (Random(4), 0);
+    for _ in 0..1000 {
+        let step = *random.pick(&steps);
+        let mut values = [step["after"].clone(), step["body"].clone(), widget.clone()];
+        let which = random.below(3);
+        (0..2).for_each(|_| random.mutate(&mut values[which]));
+        let [live, mut body, custom] = values;
+        let schema = schema_of(&step["after"], &custom);
+        let api_version = text(&step["after"]["apiVersion"]).to_owned();
+        let name = (*random.pick(&["a", "kubectl"])).to_owned();
+        let manager = Manager { name, api_version, ..Manager::default() };
+        applied +=
+            usize::from(managed_fields::apply(&schema, Some(&live), &body, &manager, true).is_ok());
+        managed_fields::update(&schema, Some(&live), &mut body, &manager);
+        let resource = openapi::Resource { custom_schema: Some(custom), ..Default::default() };
+        assert!(openapi::document("", "", &[resource]).is_some());
+    }
+    assert!((100..900).contains(&applied), "{applied}");
+}
+
+#[test]
+fn mutated_templates_and_times_are_read_or_refused() {
+    let cases = cases(include_str!("records/jsonpath.jsonl"));
+    let (mut random, mut rendered) = (Random(5), 0);
+    let mutated = |random: &mut Random, text: &str| {
+        let mut bytes = text.as_bytes().to_vec();
+        random.mutate_bytes(&mut bytes, b"{}[]()?@.,:*'\"\\-+=<09 uTZ\xff");
+        String::from_utf8_lossy(&bytes).into_owned()
+    };
+    for _ in 0..10_000 {
+        let template = text(&random.pick(&cases)["template"]);
+        let template = mutated(&mut random, template);
+        rendered += usize::from(jsonpath::render(&template, &cases[0]["object"], true).is_ok());
+        let stamp = mutated(&mut random, "2026-01-02T03:04:05.678+09:00");
+        drop((time::parse(&stamp), yaml::to_string(&json!({&stamp: template}))));
+    }
+    assert!((1000..9000).contains(&rendered), "{rendered}");
+}
