@@ -216,7 +216,7 @@ impl Reading<'_> {
         let empty = std::mem::take(&mut early.found);
         let nulls = Nulls::of(&root);
         normalize::metadata(&mut root, is_namespaced);
-        normalize::typed(&mut root, &row.shape);
+        normalize::typed(&mut root, row.shape);
         normalize::values(&mut root, row.kind);
         let mut cx = Cx::new(self.file, self.id);
         cx.rules = Some(rules::check);

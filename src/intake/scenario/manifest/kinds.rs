@@ -1,6 +1,10 @@
 //! Every kind that a manifest may hold.
 
-use super::type_schemas::{Fits, SHAPES, Type};
+use std::sync::LazyLock;
+
+use prova_protocol::schema::table;
+
+use super::type_schemas::{Fits, Type};
 use crate::api::Kind;
 use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
 use crate::scenario::expect::field_path::FieldPath;
@@ -17,7 +21,7 @@ pub(super) struct KindRow {
     /// The value of `apiVersion:`.
     pub(super) api_version: &'static str,
     /// What its documents look like.
-    pub(super) shape: Type,
+    pub(super) shape: &'static Type,
 }
 
 impl KindRow {
@@ -30,13 +34,19 @@ impl KindRow {
 
     /// Whether a document has the shape of the kind; what is wrong is told.
     pub(super) fn fits(&'static self, node: &Node, cx: &mut Cx<'_>) -> bool {
-        de::read_as(Fits(&self.shape), (node, self.kind), cx).is_some()
+        de::read_as(Fits(self.shape), (node, self.kind), cx).is_some()
     }
 }
 
 /// Every kind that is read; a kind may have a row per version, the one to recommend first.
 pub(super) fn all() -> &'static [KindRow] {
-    &SHAPES.kinds
+    static ROWS: LazyLock<Vec<KindRow>> = LazyLock::new(|| {
+        let kinds = table::kinds().iter().filter(|own| own.is_manifest);
+        kinds
+            .map(|own| KindRow { kind: own.kind, api_version: own.api_version, shape: &own.shape })
+            .collect()
+    });
+    &ROWS
 }
 
 /// The row of a kind in a version; without a version the one to recommend.

@@ -1,139 +1,18 @@
-//! The schemas of Kubernetes' types, and the check of a document against them.
+//! The check of a document against Kubernetes' types.
 //!
-//! `shapes.txt` says which fields a type has; `tests/shapes` writes it from `k8s-openapi` and holds it against
-//! that package. Its own types would do here, but the compiler makes the reading of each of 500 types anew,
-//! which took a third of this package's time.
+//! The table in `prova-protocol` says which fields a type has. The types of `k8s-openapi` would do here, but
+//! the compiler makes the reading of each of 500 types anew, which took a third of this package's time.
 
 use std::fmt;
-use std::sync::LazyLock;
 
+pub(super) use prova_protocol::schema::table::Type;
 use serde::Deserialize as _;
 use serde::de::{
     DeserializeSeed, Deserializer, Error, IgnoredAny, MapAccess, SeqAccess, Unexpected, Visitor,
 };
 
-use super::kinds::KindRow;
 use super::rules::is_base64;
 use crate::api::Time;
-use crate::kernel::OrderedMap;
-
-/// The table, read.
-pub(super) static SHAPES: LazyLock<Shapes> =
-    LazyLock::new(|| Shapes::of(include_str!("shapes.txt")));
-
-pub(super) struct Shapes {
-    /// All kinds; of several versions the one to recommend first.
-    pub(super) kinds: Vec<KindRow>,
-    structs: OrderedMap<&'static str, Fields>,
-}
-
-/// The fields of one type, and their types.
-#[derive(Default)]
-struct Fields {
-    names: Vec<&'static str>,
-    types: Vec<Type>,
-}
-
-/// What a field may hold.
-pub(super) enum Type {
-    Text,
-    Bool,
-    Int32,
-    Int64,
-    Number,
-    /// Text in base64.
-    Bytes,
-    /// By the name of Kubernetes' type: `Time` or `MicroTime`.
-    Time(&'static str),
-    Quantity,
-    IntOrText,
-    /// Any JSON.
-    Any,
-    List(Box<Type>),
-    /// Its keys are the writer's own.
-    Map(Box<Type>),
-    /// By its name in the table.
-    Struct(&'static str),
-    /// An object of the first, or one of the second.
-    Either(Box<Type>, Box<Type>),
-}
-
-impl Shapes {
-    fn of(table: &'static str) -> Shapes {
-        let (mut kinds, mut structs) = (Vec::new(), OrderedMap::new());
-        for line in table.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
-            let words: Vec<&str> = line.split(' ').collect();
-            if let ["kind", kind, api_version, name] = words[..] {
-                kinds.push(KindRow { kind, api_version, shape: Type::Struct(name) });
-                continue;
-            }
-            let fields = words[1..].iter().filter_map(|own| own.split_once(':'));
-            let (names, types) = fields.map(|(name, of)| (name, Type::of(of))).unzip();
-            structs.insert(words[0], Fields { names, types });
-        }
-        Shapes { kinds, structs }
-    }
-}
-
-impl Type {
-    fn of(word: &'static str) -> Type {
-        let inner = |open: char, close: char| word.strip_prefix(open)?.strip_suffix(close);
-        if let Some(item) = inner('[', ']') {
-            return Type::List(Box::new(Type::of(item)));
-        }
-        if let Some(value) = inner('{', '}') {
-            return Type::Map(Box::new(Type::of(value)));
-        }
-        if let Some((one, other)) = word.split_once('|') {
-            return Type::Either(Box::new(Type::of(one)), Box::new(Type::of(other)));
-        }
-        match word {
-            "text" => Type::Text,
-            "bool" => Type::Bool,
-            "int32" => Type::Int32,
-            "int64" => Type::Int64,
-            "number" => Type::Number,
-            "bytes" => Type::Bytes,
-            "time" => Type::Time("Time"),
-            "micro-time" => Type::Time("MicroTime"),
-            "quantity" => Type::Quantity,
-            "int-or-text" => Type::IntOrText,
-            "any" => Type::Any,
-            name => Type::Struct(name),
-        }
-    }
-
-    /// The type of what stands under `key` in a value of this type.
-    pub(super) fn under(&'static self, key: &str) -> Option<&'static Type> {
-        if let Type::Map(value) = self {
-            return Some(value);
-        }
-        let Type::Struct(name) = self else { return None };
-        let fields = SHAPES.structs.get(name)?;
-        fields.types.get(fields.names.iter().position(|own| *own == key)?)
-    }
-
-    /// The name as Kubernetes spells it; it is what an error asks for.
-    fn name(&self) -> &'static str {
-        match self {
-            Type::Time(name) => name,
-            Type::Quantity => "Quantity",
-            Type::IntOrText => "IntOrString",
-            Type::Struct(name) => name.rsplit('.').next().unwrap_or_default(),
-            Type::Either(_, other) if matches!(**other, Type::Bool) => "JSONSchemaPropsOrBool",
-            Type::Either(..) => "JSONSchemaPropsOrArray",
-            Type::Text
-            | Type::Bool
-            | Type::Int32
-            | Type::Int64
-            | Type::Number
-            | Type::Bytes
-            | Type::Any
-            | Type::List(_)
-            | Type::Map(_) => "",
-        }
-    }
-}
 
 /// Reads a value only to see whether it has a type.
 #[derive(Clone, Copy)]
@@ -155,8 +34,8 @@ impl<'de> DeserializeSeed<'de> for Fits {
             Type::Any => IgnoredAny::deserialize(from).map(drop),
             Type::List(_) => from.deserialize_seq(self),
             Type::Map(_) => from.deserialize_map(self),
-            Type::Struct(name) => {
-                let fields = SHAPES.structs.get(name).map_or(&[][..], |own| &own.names);
+            Type::Struct(_) => {
+                let fields = self.0.as_struct().map_or(&[][..], |own| &own.names);
                 from.deserialize_struct(self.0.name(), fields, self)
             }
         }
@@ -234,13 +113,12 @@ impl<'de> Visitor<'de> for Fits {
             }
             return Ok(());
         }
-        let fields = if let Type::Struct(name) = of { SHAPES.structs.get(name) } else { None };
-        let Some(fields) = fields else {
+        let Some(fields) = of.as_struct() else {
             return Err(A::Error::invalid_type(Unexpected::Map, &self));
         };
         while let Some(key) = entries.next_key::<String>()? {
-            match fields.names.iter().position(|own| **own == *key) {
-                Some(place) => entries.next_value_seed(OrNull(&fields.types[place]))?,
+            match fields.field(&key) {
+                Some(field) => entries.next_value_seed(OrNull(&field.shape))?,
                 None => entries.next_value::<IgnoredAny>().map(drop)?,
             }
         }
@@ -285,21 +163,6 @@ fn has_microseconds(time: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn every_type_of_a_field_is_in_the_table() {
-        fn check(own: &Type) {
-            if let Type::Struct(name) = own {
-                assert!(SHAPES.structs.contains_key(name), "{name}");
-            } else if let Type::List(of) | Type::Map(of) = own {
-                check(of);
-            } else if let Type::Either(one, other) = own {
-                [one, other].into_iter().for_each(|own| check(own));
-            }
-        }
-        SHAPES.kinds.iter().for_each(|own| check(&own.shape));
-        SHAPES.structs.iter().flat_map(|(_, own)| &own.types).for_each(check);
-    }
 
     #[test]
     fn times_have_zones() {
