@@ -77,6 +77,11 @@ const LIFTED: &[(&str, &str)] = &[("kernel/fixed_map.rs", "clippy::disallowed_ty
 /// Folders of `src/` that are packages of their own; their modules stand one level deeper.
 const PACKAGES: &[&str] = &["engine", "intake", "run"];
 
+/// Packages outside the table of layers: their manifests say what they import. Each with whether it may
+/// use sockets, threads and clocks.
+const API_PACKAGES: &[(&str, bool)] =
+    &[("protocol", false), ("kubectl", false), ("rest", false), ("http", true)];
+
 /// Longest file.
 const LINES_MAX: usize = 500;
 
@@ -95,6 +100,11 @@ fn sources() -> Vec<Source> {
         .into_iter()
         .map(|file| {
             let path = file.strip_prefix(&root).unwrap().to_string_lossy().replace('\\', "/");
+            let is_own = |(name, _): &&(&str, bool)| path.starts_with(&format!("{name}/"));
+            if let Some((name, _)) = API_PACKAGES.iter().find(is_own) {
+                let text = std::fs::read_to_string(&file).unwrap();
+                return Source { module: format!("prova-{name}"), path, text };
+            }
             let inner = path.split_once('/').filter(|(first, _)| PACKAGES.contains(first));
             let path = inner.map_or(path.clone(), |(_, rest)| rest.to_owned());
             let module = path.split('/').next().unwrap().trim_end_matches(".rs").to_owned();
@@ -112,6 +122,12 @@ fn collect(folder: &Path, files: &mut Vec<PathBuf>) {
             files.push(path);
         }
     }
+}
+
+/// Whether a module is one of the `API_PACKAGES`, and may use sockets, threads and clocks.
+fn does_io(module: &str) -> Option<bool> {
+    let name = module.strip_prefix("prova-")?;
+    API_PACKAGES.iter().find(|(own, _)| *own == name).map(|(_, does_io)| *does_io)
 }
 
 fn layer_of(module: &str) -> Option<u32> {
@@ -183,7 +199,7 @@ fn every_module_is_listed_and_says_what_it_imports() {
         modules.remove(source.module.as_str());
     }
     for (module, uses) in used {
-        if ["lib", "main", "aliases", "unit-tests"].contains(&module) {
+        if ["lib", "main", "aliases", "unit-tests"].contains(&module) || does_io(module).is_some() {
             continue;
         }
         let Some(layer) = layer_of(module) else {
@@ -255,7 +271,8 @@ fn every_file_opens_with_a_header_and_stays_short() {
 fn below_layer_5_the_real_world_does_not_exist() {
     let mut wrong = Vec::new();
     for source in sources() {
-        if layer_of(&source.module).is_none_or(|layer| layer >= 5) {
+        let is_pure = does_io(&source.module) == Some(false) && !source.path.contains("tests");
+        if !is_pure && layer_of(&source.module).is_none_or(|layer| layer >= 5) {
             continue;
         }
         for (number, line) in code_lines(&source.text) {
@@ -272,7 +289,7 @@ fn bans_are_lifted_only_where_it_is_allowed() {
     let mut wrong = Vec::new();
     for source in sources() {
         let is_front_end =
-            layer_of(&source.module).is_some_and(|layer| layer >= 7) || source.module == "main";
+            layer_of(&source.module).is_some_and(|layer| layer >= 7) || source.module == "main" || does_io(&source.module) == Some(true);
         for ban in
             ["clippy::disallowed_types", "clippy::disallowed_methods", "clippy::print_stdout"]
         {
