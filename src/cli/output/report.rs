@@ -95,7 +95,7 @@ pub(in crate::cli) fn to_json(staged: &Prepared, run: &Run, report: &Report, lan
         "bookmarks": bookmarks,
         "drains": drains(report),
         "remarks": remarks(staged, run, report, lang),
-        "again": staged.again( report.seed),
+        "again": staged.again(report.seed),
     });
     if let Some(seen) = run.seen() {
         let remarks = report.verdict.remarks.iter();

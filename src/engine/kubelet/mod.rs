@@ -49,7 +49,6 @@ mod context;
 mod environment;
 mod eviction;
 mod go_format;
-
 mod image_puller;
 mod initial_state;
 mod kube_reserved;

@@ -60,7 +60,6 @@ mod required_watches;
 mod resize;
 mod routing;
 mod sandbox;
-
 mod tmpfs;
 mod usage;
 mod webhook;
@@ -83,7 +82,6 @@ pub use images::matches_image;
 pub use inspect::Life;
 pub use kube_proxy::is_kube_proxy;
 use process::Process;
-
 pub(crate) use proven::Proven;
 use sandbox::Sandbox;
 pub use usage::NodeUsage;

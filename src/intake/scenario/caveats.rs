@@ -17,7 +17,6 @@ mod missing_files;
 mod mounts;
 pub(super) mod network_policies;
 mod nginx;
-
 pub(super) mod object_index;
 pub(super) mod operators;
 mod peer_dns;

@@ -52,7 +52,6 @@ mod probe_responses;
 mod python;
 mod required_files;
 mod required_privileges;
-
 mod runtime_failures;
 mod service_dependencies;
 mod service_env_conflicts;

@@ -62,7 +62,7 @@ crate::texts! {
     #[non_exhaustive]
     pub enum CatalogOption {
         Help {
-            tr: "bu klasördeki *.ron girdilerini program kataloğuna ekler (diğer adı: --katalog)",
+            tr: "bu klasördeki *.ron girdilerini program kataloğuna ekler (ya da: --katalog)",
             en: "Add the *.ron entries in this folder to the catalogue of programs",
         },
         Folder { tr: "KLASÖR", en: "FOLDER" },
