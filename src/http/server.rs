@@ -28,7 +28,7 @@ pub const CONTROL_PREFIX: &str = "/prova/";
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Event {
     /// A request, with a number that no other has. Numbers start at 1.
-    Request(u64, Request),
+    Request(u64, Box<Request>),
     /// The client of an unanswered request or of an open stream went away, or was dropped.
     Closed(u64),
 }
@@ -116,7 +116,7 @@ impl Server {
             match self.messages.recv_timeout(timeout).ok()? {
                 Message::Request(id, request, reply) => {
                     self.unanswered.insert(id, reply);
-                    return Some(Event::Request(id, *request));
+                    return Some(Event::Request(id, request));
                 }
                 Message::Departed(id) => {
                     if self.unanswered.remove(&id).is_some() || self.streams.remove(&id).is_some() {

@@ -21,7 +21,7 @@ fn start() -> (Server, Kubeconfig, Client) {
 
 fn next(server: &mut Server) -> (u64, Request) {
     match server.receive(PATIENCE) {
-        Some(Event::Request(id, request)) => (id, request),
+        Some(Event::Request(id, request)) => (id, *request),
         other => panic!("{other:?}"),
     }
 }

@@ -117,7 +117,7 @@ impl Serving {
         }
         for _ in 0..EVENTS_MAX {
             match self.woken_by.take().or_else(|| self.server.receive(Duration::ZERO)) {
-                Some(Event::Request(id, request)) => self.accept(id, request, timeline),
+                Some(Event::Request(id, request)) => self.accept(id, *request, timeline),
                 Some(Event::Closed(id)) => self.forget(id),
                 None => break,
             }
