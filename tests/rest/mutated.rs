@@ -257,7 +257,9 @@ fn mutated_requests_never_panic() {
             let request = request(&mut random, &mut session, &corpus);
             if let Some(Output::Response(response)) = session.output(request.clone()) {
                 let is_error = response.status >= 400;
-                assert!(!is_error || body(&response)["kind"] == "Status", "{request:?}");
+                // A path outside every API group gets a line of text, as from a real server.
+                let is_status = || response.status == 404 || body(&response)["kind"] == "Status";
+                assert!(!is_error || is_status(), "{request:?}");
                 *(if is_error { &mut refused } else { &mut accepted }) += 1;
             }
             session.hang_up();
