@@ -65,6 +65,7 @@ impl Play<'_> {
         {
             *code = self.python(arguments);
         }
+        self.record_program(name, arguments);
         self.print_of(name, arguments, &ran);
         // What it may write comes after what it has to read.
         if let Ran::Needs(file, code) = &ran
@@ -275,7 +276,9 @@ impl Play<'_> {
             return self.unknown(place);
         }
         self.depth += 1;
+        self.forks += u32::from(longest.is_some());
         let flow = self.program(words, place);
+        self.forks -= u32::from(longest.is_some());
         self.depth -= 1;
         let Some(longest) = longest else { return flow };
         if matches!(flow, Flow::End(Way::Never | Way::Unknown)) || self.elapsed > start + longest {

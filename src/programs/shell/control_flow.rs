@@ -1,16 +1,18 @@
 //! Interprets a script's loops and `case` statements.
 
+use super::endless_loops::Loop;
 use super::interpreter::{Flow, Place, Play, STEPS_MAX, Way};
 use super::known_commands::Argument;
 use super::lexer::Word;
 use super::output::plain;
 use super::parser::{Node, is_constant, leaves};
+use super::transcript::Effect;
 
 /// Longer words and patterns are not compared \[letters\].
 const PATTERN_MAX: usize = 256;
 
 /// What one round of a loop leads to.
-enum Round {
+pub(super) enum Round {
     /// The next one.
     On,
     /// The end of the loop.
@@ -19,7 +21,7 @@ enum Round {
 
 impl Flow {
     /// What follows in a loop whose body came to this.
-    fn round(self) -> Round {
+    pub(super) fn round(self) -> Round {
         match self {
             Flow::Next | Flow::Continue(0 | 1) => Round::On,
             Flow::Break(0 | 1) => Round::Over(Flow::Next),
@@ -52,7 +54,10 @@ impl Play<'_> {
                 self.status = Some(0);
                 return Flow::Next;
             }
-            if let Round::Over(flow) = self.node(&both.1, inner).round() {
+            self.forks += u32::from(goes_on.is_none());
+            let flow = self.node(&both.1, inner);
+            self.forks -= u32::from(goes_on.is_none());
+            if let Round::Over(flow) = flow.round() {
                 return flow;
             }
             if let Some(step) = step {
@@ -69,13 +74,13 @@ impl Play<'_> {
             let stands = before == (self.changes, self.files.changes.len(), self.jobs.len());
             let never_left = is_fixed && self.functions.is_empty() && !leaves(&both.1);
             if never_left || stands && rounds > 1 {
-                return Flow::End(Way::Never);
+                return self.continue_loop(Loop { until, both, step }, true, place);
             }
             if self.steps > STEPS_MAX || rounds > STEPS_MAX {
                 let in_function = |body: &std::sync::Arc<Node>| leaves(body);
                 self.unsure |=
                     !is_fixed || leaves(&both.1) || self.functions.values().any(in_function);
-                return Flow::End(Way::Never);
+                return self.continue_loop(Loop { until, both, step }, false, place);
             }
         }
     }
@@ -92,6 +97,7 @@ impl Play<'_> {
             }
             if self.steps > STEPS_MAX {
                 self.unsure = true;
+                self.record(Effect::Omits);
                 return Flow::End(Way::Never);
             }
         }

@@ -165,6 +165,7 @@ impl Play<'_> {
         match words.as_slice() {
             ["echo", rest @ ..] => Some(rest.join(" ")),
             ["expr", sum @ ..] => Some(self.sum(&sum.join(" "))?.to_string()),
+            ["date"] => self.recorder.map(|own| (own.date)(self.elapsed)),
             ["seq", last] => numbers("1", last),
             ["seq", first, last] => numbers(first, last),
             // The machines here have Linux on Intel's processors.

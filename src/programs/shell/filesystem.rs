@@ -23,6 +23,8 @@ pub(super) struct Inside<'s> {
     spec: &'s PodSpec,
     index: ContainerIndex,
     pub(super) container: &'s Container,
+    /// A client reads the container's log.
+    pub(super) is_log_read: bool,
 }
 
 /// Where a shell looks for programs.
@@ -60,7 +62,11 @@ impl<'s> Inside<'s> {
         spec: &'s PodSpec,
         index: ContainerIndex,
     ) -> Option<Self> {
-        Some(Inside { catalog, spec, index, container: index.of(spec)? })
+        Some(Inside { catalog, spec, index, container: index.of(spec)?, is_log_read: false })
+    }
+
+    pub(super) const fn with_log_read(self, is_log_read: bool) -> Self {
+        Inside { is_log_read, ..self }
     }
 
     /// The entry of its image.

@@ -16,6 +16,7 @@ use super::known_commands::is_in;
 use super::load_generators::Load;
 use super::output::Output;
 use super::parser::{Command, Node};
+use super::transcript::Recorder;
 use super::{Files, NOT_STARTED, Need, ServiceLookup};
 
 /// How a script ends.
@@ -101,6 +102,10 @@ pub(super) struct Play<'s> {
     pub(super) last_words: Option<Str>,
     /// What it has printed; none when nobody reads it.
     pub(super) output: Option<Output>,
+    /// Gets what it prints and writes; none unless a client asks.
+    pub(super) recorder: Option<&'s Recorder<'s>>,
+    /// How many enclosing parts may not run, or not at this time.
+    pub(super) forks: u32,
     pub(super) elapsed: Span,
     /// The result of the last command, if it is known.
     pub(super) status: Option<i32>,
@@ -173,6 +178,8 @@ impl<'s> Play<'s> {
             stdin,
             last_words: None,
             output: None,
+            recorder: None,
+            forks: 0,
             elapsed: Span::ZERO,
             status: Some(0),
             variables: OrderedMap::new(),
@@ -267,6 +274,7 @@ impl<'s> Play<'s> {
             Node::Subshell(node) => self.apart(place, |play| play.node(node, place)),
             Node::Redirected(node) => {
                 self.print_unknown();
+                self.record_change("/");
                 self.unheard(|play| play.node(node, place))
             }
             Node::If(parts) => {
@@ -348,6 +356,7 @@ impl<'s> Play<'s> {
         }
         let by = self.blank.clone().filter(|_| !self.guessed);
         let teller = self.teller.clone();
+        self.forks += 1;
         let mut other = self.clone();
         let known = self.others.len();
         let one = yes(self);
@@ -355,6 +364,8 @@ impl<'s> Play<'s> {
         other.steps = self.steps;
         let two = no(&mut other);
         self.steps = other.steps;
+        self.forks -= 1;
+        other.forks = self.forks;
         let unsure = self.unsure || other.unsure;
         (self.unsure, other.unsure) = (unsure, unsure);
         let more = other.others.split_off(known.min(other.others.len()));
@@ -423,7 +434,10 @@ impl<'s> Play<'s> {
                     return self.checked(place);
                 }
                 has_last_word |= self.is_for_last_words(&file);
+                self.record_opening(command, &file);
                 self.files.change(file, self.elapsed, true);
+            } else {
+                self.record_change("/");
             }
         }
         if command.words.is_empty() && !self.is_broken {
@@ -446,7 +460,7 @@ impl<'s> Play<'s> {
         if self.is_heard(command) {
             return self.heard(command.joins_errors, |play| play.program(&words, place));
         }
-        let flow = self.unheard(|play| play.program(&words, place));
+        let flow = self.redirect(command, &words, place);
         if words.len() == 1 && words[0].as_deref() == Some("exec") {
             // From now on everything goes elsewhere.
             self.output = None;

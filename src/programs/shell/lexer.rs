@@ -45,8 +45,8 @@ pub(super) enum Token {
     Word(Word),
     /// `;` (also for the end of a line), `;;`, `&`, `&&`, `|`, `||`, `(`, `)`.
     Sign(&'static str),
-    /// A stream goes to this file; whether that is the standard output.
-    Into(Word, bool),
+    /// A stream goes to this file; whether that is the standard output; whether it appends.
+    Into(Word, bool, bool),
     /// `>&2`: the standard output goes where errors go.
     ToErrors,
     /// `2>&1`: errors go where the standard output goes.
@@ -207,6 +207,7 @@ impl Cutter {
         let first = self.take();
         let is_output = !std::mem::take(&mut self.is_other_stream);
         let writes = first == Some('>');
+        let appends = writes && self.peek(0) == Some('>');
         let here = !writes && self.eat('<');
         let line = here && self.eat('<');
         if !here && self.eat('(') {
@@ -235,7 +236,7 @@ impl Cutter {
             let is_aside = writes && is_output && target.plain() != Some("1");
             return Some(is_aside.then_some(Token::ToErrors));
         }
-        Some(writes.then_some(Token::Into(target, is_output)))
+        Some(writes.then_some(Token::Into(target, is_output, appends)))
     }
 
     fn skip_here_documents(&mut self) {

@@ -21,6 +21,7 @@
 //! | `runtime_failures` | programs that start but fail at their work |
 //! | `probe_responses` `health_ports` | probe responses and health ports of well-known servers |
 //! | `output` `termination_log` | a script's output; the termination message |
+//! | `transcript` `endless_loops` `exec` | what a command printed and wrote, for `logs`; the command of `exec` |
 //! | `python` | small programs whose exit code follows from their environment |
 //! | `daemons` | servers that daemonize |
 //! | `entrypoint_override` | servers without the entry point of their image |
@@ -34,8 +35,10 @@ mod command_results;
 mod control_flow;
 mod daemons;
 mod default_exits;
+mod endless_loops;
 mod entrypoint_override;
 mod environment;
+mod exec;
 mod expansion;
 mod filesystem;
 mod health_ports;
@@ -61,6 +64,7 @@ mod subshell;
 mod termination_log;
 #[cfg(test)]
 mod tests;
+mod transcript;
 mod volume_ownership;
 
 use crate::Catalog;
@@ -69,6 +73,8 @@ use crate::container::ContainerIndex;
 use crate::kernel::Span;
 
 use environment::Environment;
+#[doc(hidden)]
+pub use exec::{Finished, Host, execute};
 use filesystem::Inside;
 pub use health_ports::{answers as answers_health, opens_by_options};
 pub use image_defaults::{is_namesake, is_server, is_set, is_told_file, ports, serves};
@@ -81,6 +87,8 @@ pub use parser::DEPTH_MAX as NESTING_MAX;
 pub use probe_responses::refuses;
 pub use runtime_failures::falters;
 pub use service_links::Links;
+#[doc(hidden)]
+pub use transcript::{Effect, Subject, Transcript, transcript};
 
 /// Whether a Service can be found, or answers; none when nobody can tell.
 pub type ServiceLookup<'s> = &'s dyn Fn(&Need) -> Option<bool>;
@@ -235,9 +243,21 @@ pub fn course_among(
     meta: &ObjectMeta,
     (sight, links): (ServiceLookup<'_>, Option<Links<'_>>),
 ) -> Option<Behavior> {
+    interpret(catalog, (spec, index), meta, (sight, links), None)
+}
+
+/// The same; `recorder` gets what the command prints and writes.
+fn interpret(
+    catalog: &Catalog,
+    (spec, index): (&PodSpec, ContainerIndex),
+    meta: &ObjectMeta,
+    (sight, links): (ServiceLookup<'_>, Option<Links<'_>>),
+    recorder: Option<&transcript::Recorder<'_>>,
+) -> Option<Behavior> {
     let container = index.of(spec)?;
     let environment = Environment::of(catalog, container, (meta, spec), links);
-    let inside = Inside::of(catalog, spec, index);
+    let is_log = recorder.is_some();
+    let inside = Inside::of(catalog, spec, index).map(|own| own.with_log_read(is_log));
     let refused = required_privileges::refused(catalog, spec, index);
     let misled = || default_exits::misled(inside?, &environment);
     let fails = || entrypoint_override::fails(inside?);
@@ -256,7 +276,11 @@ pub fn course_among(
     };
     let mut play = Play::new(sight, image_defaults::has_stdin(spec, index));
     play.inside = inside;
-    let log = output::Output { has_errors: true, ..output::Output::default() };
+    if let Some(recorder) = recorder {
+        recorder.has_command.set(true);
+        play.recorder = Some(recorder);
+    }
+    let log = output::Output { has_errors: true, is_log, ..output::Output::default() };
     play.output = termination_log::falls_back(inside).then_some(log);
     let words = environment.command(&words);
     (play.variables, play.has_more) = (environment.variables, environment.has_more);

@@ -26,6 +26,8 @@ pub(super) struct Output {
     pub(super) text: String,
     /// The reader gets the standard error, too.
     pub(super) has_errors: bool,
+    /// The text goes to a transcript instead.
+    pub(super) is_log: bool,
 }
 
 impl Output {
@@ -70,7 +72,9 @@ pub(super) fn echoed(arguments: &[Argument]) -> String {
 impl Play<'_> {
     /// Something is printed.
     pub(super) fn print(&mut self, text: &str) {
-        if let Some(output) = &mut self.output {
+        if self.is_logging() {
+            self.record_print(text);
+        } else if let Some(output) = &mut self.output {
             output.add(text);
         }
     }
@@ -93,6 +97,9 @@ impl Play<'_> {
             return;
         }
         let words: Vec<Option<&str>> = arguments.iter().map(Option::as_deref).collect();
+        if let Some(text) = self.recorded_output(name.rsplit('/').next().unwrap_or(name), &words) {
+            return self.print(&text);
+        }
         let answers = if let Ran::Asks(need) = ran { (self.sight)(need) } else { None };
         let is_verbose =
             || words.iter().flatten().any(|own| own.starts_with('-') && own.contains('v'));

@@ -51,6 +51,8 @@ pub(super) struct Command {
     pub(super) writes: Vec<Word>,
     /// Its standard output goes to one of them.
     pub(super) to_file: bool,
+    /// One of them is appended to.
+    pub(super) appends: bool,
     /// Its standard output goes where errors go.
     pub(super) to_errors: bool,
     /// Its errors go where its standard output goes.
@@ -206,7 +208,7 @@ impl Reader {
         while let Some(token @ (Token::Into(..) | Token::ToErrors | Token::JoinsErrors)) =
             self.tokens.get(self.place)
         {
-            goes_elsewhere |= !matches!(token, Token::Into(_, false));
+            goes_elsewhere |= !matches!(token, Token::Into(_, false, _));
             self.place += 1;
         }
         if goes_elsewhere { Node::Redirected(Box::new(node)) } else { node }
@@ -309,7 +311,8 @@ impl Reader {
                         None => command.words.push(word.clone()),
                     }
                 }
-                Some(Token::Into(file, is_output)) => {
+                Some(Token::Into(file, is_output, appends)) => {
+                    command.appends |= *appends;
                     let is_stream = |name: &str| *is_output && file.plain() == Some(name);
                     command.to_errors |= is_stream("/dev/stderr");
                     command.to_file |=

@@ -45,6 +45,21 @@ pub(super) fn value(links: Links<'_>, variable: &str) -> Option<String> {
     })
 }
 
+/// Every variable that a Service brings, with its value.
+pub(super) fn variables(service: &Service) -> Vec<(String, String)> {
+    let mut ends = ["_SERVICE_HOST", "_SERVICE_PORT", "_PORT"].map(str::to_owned).to_vec();
+    for port in &service.spec.ports {
+        let protocol = if port.protocol.is_empty() { "TCP" } else { port.protocol.as_str() };
+        ends.push(format!("_SERVICE_PORT_{}", in_capitals(&port.name)));
+        let of_port = |end: &str| format!("_PORT_{}_{protocol}{end}", port.port);
+        ends.extend(["", "_PROTO", "_PORT", "_ADDR"].map(of_port));
+    }
+    let name = in_capitals(&service.metadata.name);
+    ends.iter()
+        .filter_map(|end| Some((format!("{name}{end}"), told(&service.spec, end)?)))
+        .collect()
+}
+
 /// The name of a Service or a port as it stands in that of a variable: `MY_DB` for `my-db`.
 fn in_capitals(name: &str) -> String {
     let own = name.to_ascii_uppercase().replace(['-', '.'], "_");

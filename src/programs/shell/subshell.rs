@@ -84,6 +84,7 @@ impl Play<'_> {
 
     pub(super) fn background(&mut self, node: &Node) -> Flow {
         let mut job = self.clone();
+        job.forks += 1;
         let flow = job.node(node, Place { last: true, asked: true });
         let reached = Reached { after: job.elapsed, way: job.way(flow), by: None };
         self.print_unknown();

@@ -30,9 +30,12 @@ impl Play<'_> {
     }
 }
 
-/// Whether the log speaks for a container that fails and has left nothing in the file.
+/// Whether the log speaks for a container that fails and has left nothing in the file, or a client
+/// reads it.
 pub(super) fn falls_back(inside: Option<Inside<'_>>) -> bool {
-    inside.and_then(|own| own.told("terminationMessagePolicy")) == Some("FallbackToLogsOnError")
+    inside.is_some_and(|own| {
+        own.is_log_read || own.told("terminationMessagePolicy") == Some("FallbackToLogsOnError")
+    })
 }
 
 /// What a command writes into the file.
