@@ -13,6 +13,7 @@ use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
 use crate::wire::Note;
 
+use super::Kubelet;
 use super::config_cache::{Known, Source, Sources};
 use super::context::Hub;
 use super::pod_worker::Worker;
@@ -76,6 +77,22 @@ impl Files {
         let shown: Vec<Shown> =
             volumes.flat_map(|volume| behind(volume).map(move |own| show(volume, own))).collect();
         (!shown.is_empty()).then_some(Files { shown, look_at })
+    }
+}
+
+impl Kubelet {
+    /// The `resourceVersion` of an object that a pod's volume shows; 0 for an object that was missing.
+    pub(crate) fn mounted_version(
+        &self,
+        pod: &Pod,
+        volume: &str,
+        (kind, name): (Kind, &str),
+    ) -> Option<u64> {
+        let files = self.pods.get(&pod.metadata.uid)?.extra.as_deref()?.files.as_ref()?;
+        let is_it = |own: &&Shown| {
+            own.volume == volume && own.source.kind == kind && own.source.key.name == name
+        };
+        files.shown.iter().find(is_it)?.version
     }
 }
 

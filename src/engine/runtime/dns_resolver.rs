@@ -77,7 +77,11 @@ impl Runtime {
     }
 
     /// Of the program at the address of a pod of DNS: how slow it is, whether it hangs, and what it knows.
-    fn name_server(&self, now: SimTime, server: &Target) -> Option<(Span, bool, &Rules)> {
+    pub(super) fn name_server(
+        &self,
+        now: SimTime,
+        server: &Target,
+    ) -> Option<(Span, bool, &Rules)> {
         let (sandbox, _, process) = self.program_at(server)?;
         let rules =
             process.informers.first().map_or(Some(&*self.rules), |own| own.rules(&self.rules))?;

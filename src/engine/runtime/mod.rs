@@ -13,6 +13,7 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `inspect` | the machine's actual state, for observers |
+//! | `read_access` | containers and the network, for `logs` and `exec` |
 //! | `config` | latencies, images, behaviour of applications |
 //! | `images` | the image store and pulls |
 //! | `process` | one container: lifecycle, work, CPU, queue |
@@ -56,6 +57,7 @@ mod probes;
 mod process;
 mod program_model;
 mod proven;
+mod read_access;
 mod required_watches;
 mod resize;
 mod routing;
@@ -85,6 +87,8 @@ pub use kube_proxy::is_kube_proxy;
 use process::Process;
 
 pub(crate) use proven::Proven;
+#[doc(hidden)]
+pub use read_access::{Arrival, ContainerRun};
 use sandbox::Sandbox;
 pub use usage::NodeUsage;
 

@@ -16,7 +16,7 @@ use crate::wire::runtime::{AppModel, Rules};
 use super::informers::{Informers, Knows};
 
 use super::required_watches::Unsynced;
-use crate::programs::shell::Behavior;
+use crate::programs::shell::{Behavior, Need};
 use crate::programs::{Catalog, rules};
 
 /// A container.
@@ -32,6 +32,8 @@ pub(super) struct Process {
     /// The Services that there were when the container was made: they decided its environment. Kept only
     /// while its command waits for a Service.
     pub(super) links: Option<Arc<Rules>>,
+    /// The Services that its command waited for, each with the container's age when it appeared.
+    pub(super) awaited: Vec<(Need, Span)>,
     /// What it has heard from the API server, if it is a program that listens there.
     pub(super) informers: Vec<Informers>,
     pub(super) state: RunState,
@@ -116,6 +118,7 @@ impl Process {
             model,
             played: None,
             links: None,
+            awaited: Vec::new(),
             informers: Vec::new(),
             state: RunState::Created,
             exit: Timer::default(),

@@ -317,11 +317,21 @@ impl Runtime {
         if !heard.is_empty() && heard.iter().all(|(need, found)| self.sees(need, &pod) == *found) {
             return true;
         }
+        let has_appeared = |(need, found): &&(Need, Option<bool>)| {
+            *found == Some(false) && self.sees(need, &pod) != Some(false)
+        };
+        let appeared: Vec<Need> =
+            heard.iter().filter(has_appeared).map(|(need, _)| need.clone()).collect();
         // Its environment stays as it was.
         let links = process.links.clone().unwrap_or_else(|| self.rules.clone());
         let Some(course) = self.course_of(&pod, index, (&links, &Questions::default())) else {
             return false;
         };
+        if let Some(process) = self.containers.get_mut(&id) {
+            let age = cx.now().since(since);
+            process.awaited.retain(|(need, _)| !appeared.contains(need));
+            process.awaited.extend(appeared.into_iter().map(|need| (need, age)));
+        }
         if known == Some((course.in_vain, course.asks.clone())) {
             let process = self.containers.get_mut(&id);
             if let Some(played) = process.and_then(|own| own.played.as_mut()) {
