@@ -61,7 +61,12 @@ pub(crate) fn has_quorum(env: Env<'_>) -> bool {
 
 /// Whether an API server that clients reach can forward a request to the metrics server.
 pub(crate) fn reaches_metrics_server(env: Env<'_>) -> bool {
-    reachable(env).any(|(_, server)| reaches(env, server, slot(env, Role::Metrics)))
+    is_reached_by_server(env, slot(env, Role::Metrics))
+}
+
+/// Whether an API server that clients reach can connect to a process.
+pub(crate) fn is_reached_by_server(env: Env<'_>, process: Slot) -> bool {
+    reachable(env).any(|(_, server)| reaches(env, server, process))
 }
 
 fn slot(env: Env<'_>, role: Role) -> Slot {
@@ -78,6 +83,7 @@ fn reachable(env: Env<'_>) -> impl Iterator<Item = (u32, Slot)> {
     servers(env).filter(move |(_, server)| reaches(env, client, *server))
 }
 
-fn reaches(env: Env<'_>, from: Slot, to: Slot) -> bool {
+/// Whether `to` runs, and no partition separates it from `from`.
+pub(crate) fn reaches(env: Env<'_>, from: Slot, to: Slot) -> bool {
     env.sim.state(to) == ActorState::Running && (from == to || !env.sim.links().severs(from, to))
 }

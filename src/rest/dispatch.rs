@@ -63,7 +63,7 @@ fn read(
 ) -> Result<Handled, Response> {
     let warning = route.resource.deprecation(env);
     let mut handled = match (target.verb.as_str(), route.subresource.as_str()) {
-        (_, "log" | "exec") => pods::handle(env, &route, request)?,
+        (_, "log" | "exec") => pods::handle(env, &route)?,
         _ if is_connection(&route) => return Err(status::not_simulated(&route)),
         ("watch", _) => watch::open(env, route, request)?,
         ("list", _) => list::list(env, &route, request)?,

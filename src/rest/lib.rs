@@ -89,6 +89,7 @@ pub struct Stream(Source);
 #[derive(Clone, Debug)]
 enum Source {
     Watch(Box<watch::Watch>),
+    Log(Box<pods::Follow>),
 }
 
 /// The next part of a streamed response.
@@ -105,6 +106,7 @@ impl Stream {
     pub fn poll(&mut self, env: Env<'_>) -> Chunk {
         match &mut self.0 {
             Source::Watch(watch) => watch.poll(env),
+            Source::Log(log) => log.poll(env),
         }
     }
 
@@ -114,6 +116,7 @@ impl Stream {
     pub fn expire(&self) -> Vec<u8> {
         match &self.0 {
             Source::Watch(watch) => watch.expire(),
+            Source::Log(_) => Vec::new(),
         }
     }
 }

@@ -36,6 +36,16 @@ impl<'a> Storage<'a> {
         object_of(self.versions.get_at(&etcd_keys::key(kind, key), self.revision)?)
     }
 
+    /// The pair of one object at a revision.
+    pub(crate) fn pair_at(
+        self,
+        kind: Kind,
+        key: &ObjectKey,
+        revision: Revision,
+    ) -> Option<&'a KeyValue> {
+        self.versions.get_at(&etcd_keys::key(kind, key), revision).map(|pair| &**pair)
+    }
+
     /// Whether there is an object of a kind.
     pub(crate) fn has_any(self, kind: Kind) -> bool {
         let range = KeyRange::prefix(etcd_keys::prefix(kind));

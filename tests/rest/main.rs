@@ -3,6 +3,7 @@
 #[path = "../dialogue/mod.rs"]
 mod dialogue;
 mod mutated;
+mod pods;
 mod reads;
 mod session;
 mod time_travel;

@@ -1,15 +1,45 @@
 //! The subresources `log` and `exec` of pods.
+//!
+//! Invariant: a line that no container printed begins with `[prova]`.
+//!
+//! | file | what lives there |
+//! |---|---|
+//! | `container` | the container that a request names, and the connection to its kubelet |
+//! | `inputs` | the inputs of a container's command: downward API, Services, the date |
+//! | `log` `log_lines` | the options and the stream of `log`; the lines of one run |
+//! | `exec` | the options of `exec`, and the programs that need the cluster |
+//! | `files` `volumes` `written_files` | `cat` and `ls`; files of API objects; files that scripts wrote |
+//! | `dns` `network` `http_clients` | name resolution and `nslookup`; connections; `wget` and `curl` |
 
-use prova_protocol::message::{Request, Response};
+mod container;
+mod dns;
+mod exec;
+mod files;
+mod http_clients;
+mod inputs;
+mod log;
+mod log_lines;
+mod network;
+mod volumes;
+mod written_files;
+
+use prova_engine::api::{Kind, Pod};
+use prova_protocol::message::Response;
 
 use crate::route::Route;
+use crate::storage::Storage;
 use crate::{Env, Handled, status};
 
+pub(crate) use log::Follow;
+
 /// Answers an authorized request for `pods/log` or `pods/exec`.
-pub(crate) fn handle(
-    _env: Env<'_>,
-    route: &Route,
-    _request: &Request,
-) -> Result<Handled, Response> {
-    Err(status::not_simulated(route))
+pub(crate) fn handle(env: Env<'_>, route: &Route) -> Result<Handled, Response> {
+    let object = Storage::of(env).get(Kind::Pod, &route.key());
+    let pod = object.as_ref().and_then(|object| object.as_kind::<Pod>());
+    let pod = pod.ok_or_else(|| status::not_found("pods", &route.name))?;
+    if route.subresource == "log" {
+        log::handle(env, pod, &route.query)
+    } else {
+        exec::handle(env, pod, &route.query).map(Handled::Response)
+    }
 }

@@ -1,0 +1,109 @@
+//! Finds the container that a request names, and connects to the kubelet of its node.
+
+use prova_engine::api::{Kind, ObjectKey, Pod};
+use prova_engine::cluster::Role;
+use prova_engine::kernel::ActorState;
+use prova_engine::runtime::{ContainerRun, Runtime};
+use prova_engine::wire::cri::ContainerIndex;
+use prova_protocol::message::Response;
+use serde_json::Value;
+
+use crate::route::Query;
+use crate::storage::Storage;
+use crate::{Env, availability, status};
+
+/// The container of the parameter `container`, or the only one.
+///
+/// Source: kubernetes/kubernetes:pkg/registry/core/pod/strategy.go `validateContainer`.
+pub(super) fn named<'p>(
+    pod: &'p Pod,
+    query: &Query,
+) -> Result<(ContainerIndex, &'p str), Response> {
+    let all = pod.spec.init_containers.iter().chain(pod.spec.containers.iter());
+    let names: Vec<&str> = all.map(|own| own.name.as_str()).collect();
+    let wanted = match (query.get("container").unwrap_or_default(), &*pod.spec.containers) {
+        ("", [only]) => only.name.as_str(),
+        ("", _) => {
+            return Err(status::bad_request(&format!(
+                "a container name must be specified for pod {}, choose one of: [{}]",
+                pod.metadata.name,
+                names.join(" ")
+            )));
+        }
+        (name, _) => name,
+    };
+    let found = (0..=u16::MAX).map(ContainerIndex).zip(names).find(|(_, name)| *name == wanted);
+    found.ok_or_else(|| {
+        let pod = &pod.metadata.name;
+        status::bad_request(&format!("container {wanted} is not valid for pod {pod}"))
+    })
+}
+
+/// Why the API server cannot connect to a kubelet.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Unreachable {
+    /// The machine is off, or gone.
+    MachineDown,
+    /// The machine runs without its kubelet.
+    KubeletDown,
+    /// A partition, or a kubelet that hangs.
+    ///
+    /// Simplified: the error comes at once, and not after the dial timeout.
+    TimedOut,
+}
+
+/// The runtime of a pod's node, if the API server reaches its kubelet.
+pub(super) fn connect<'a>(env: Env<'a>, pod: &Pod) -> Result<&'a Runtime, Unreachable> {
+    let (cluster, node) = (env.sim.world(), pod.spec.node_name.as_str());
+    let machine = cluster.runtime_of(node).filter(|own| env.sim.state(*own) != ActorState::Crashed);
+    let role = machine.and_then(|slot| cluster.directory().role(slot));
+    let (Some(Role::Runtime(number)), Some(runtime)) = (role, cluster.runtime(node)) else {
+        return Err(Unreachable::MachineDown);
+    };
+    let kubelet = cluster.directory().slot(Role::Kubelet(number));
+    if env.sim.state(kubelet) == ActorState::Crashed {
+        Err(Unreachable::KubeletDown)
+    } else if availability::is_reached_by_server(env, kubelet) {
+        Ok(runtime)
+    } else {
+        Err(Unreachable::TimedOut)
+    }
+}
+
+impl Unreachable {
+    /// Go's error for the connection to the kubelet at `endpoint`.
+    pub(super) fn dial_error(self, endpoint: &str) -> String {
+        let why = match self {
+            Unreachable::MachineDown => "connect: no route to host",
+            Unreachable::KubeletDown => "connect: connection refused",
+            Unreachable::TimedOut => "i/o timeout",
+        };
+        format!("dial tcp {endpoint}: {why}")
+    }
+}
+
+/// The address and the port of the kubelet of a pod's node.
+///
+/// Errors: 404 when the Node is deleted.
+pub(super) fn kubelet_endpoint(env: Env<'_>, pod: &Pod) -> Result<String, Response> {
+    let name = pod.spec.node_name.as_str();
+    let node = Storage::of(env).get(Kind::Node, &ObjectKey::new("", name));
+    let node = node.ok_or_else(|| status::not_found("nodes", name))?.to_json();
+    let mut addresses = node["status"]["addresses"].as_array().into_iter().flatten();
+    let internal = addresses.find(|own| own["type"] == "InternalIP");
+    Ok(format!("{}:10250", internal.and_then(|own| own["address"].as_str()).unwrap_or(name)))
+}
+
+/// The 500 for an error between the API server and a container.
+pub(super) fn backend_error(message: &str) -> Response {
+    status::failure(500, "", message, Value::Null)
+}
+
+/// The runs of one container, newest first.
+pub(super) fn runs<'a>(
+    runtime: &'a Runtime,
+    pod: &Pod,
+    index: ContainerIndex,
+) -> Vec<ContainerRun<'a>> {
+    runtime.runs_of(pod).into_iter().rev().filter(|run| run.index == index).collect()
+}

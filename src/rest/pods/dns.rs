@@ -1,0 +1,146 @@
+//! Name resolution in a container, `/etc/resolv.conf` and `nslookup`.
+//!
+//! Simplified: a query is answered while any DNS pod can answer it, as after a retry, and nothing
+//! is cached.
+
+use prova_engine::api::service::dns_service;
+use prova_engine::api::{Kind, ObjectKey, Service};
+use prova_engine::programs::shell::Finished;
+use prova_engine::wire::dns::{self, Record};
+use prova_engine::wire::runtime::Rules;
+
+use super::exec::Context;
+use super::network;
+use crate::storage::Storage;
+
+/// The address of DNS where no Service has one.
+/// Source: kubernetes/kubernetes:cmd/kubeadm/app/apis/kubeadm/v1beta4/defaults.go `DefaultClusterDNSIP`.
+const DEFAULT_SERVER: &str = "10.96.0.10";
+const ZONE: &str = ".svc.cluster.local";
+/// The most CNAME records that are followed.
+const ALIASES_MAX: usize = 8;
+
+/// What comes of a query.
+pub(super) enum Resolution {
+    /// CNAME records, then A records unless the last alias leads out of the cluster.
+    Records(Vec<Record>),
+    /// NXDOMAIN.
+    NoName,
+    /// No DNS pod answers.
+    NoServer,
+}
+
+/// Whether the pod has the resolver settings of `dnsPolicy: ClusterFirst`, and no others.
+fn uses_cluster_dns(context: &Context<'_>) -> bool {
+    let spec = &context.pod.spec;
+    let is_cluster_first = match spec.rest.get("dnsPolicy").and_then(|own| own.as_str()) {
+        None | Some("ClusterFirst") => !spec.host_network,
+        Some(policy) => policy == "ClusterFirstWithHostNet",
+    };
+    is_cluster_first && spec.rest.get("dnsConfig").is_none()
+}
+
+fn server(context: &Context<'_>) -> String {
+    let stored = Storage::of(context.env).get(Kind::Service, &dns_service());
+    let service = stored.as_ref().and_then(|own| own.as_kind::<Service>());
+    service.map_or(DEFAULT_SERVER, |own| own.spec.cluster_ip.as_str()).to_owned()
+}
+
+/// Source: kubernetes.io/docs/concepts/services-networking/dns-pod-service.
+pub(super) fn resolv_conf(context: &Context<'_>) -> Option<String> {
+    let (namespace, server) = (&context.pod.metadata.namespace, server(context));
+    let search = format!("search {namespace}{ZONE} svc.cluster.local cluster.local");
+    uses_cluster_dns(context).then(|| format!("{search}\nnameserver {server}\noptions ndots:5\n"))
+}
+
+/// The Services that the DNS pod knows which answers this container.
+fn view<'a>(context: &Context<'a>) -> Option<&'a Rules> {
+    let (runtime, env) = (context.runtime, context.env);
+    let rules = runtime.packet_rules();
+    if rules.policies().is_some_and(|policies| policies.bars_names(context.pod).is_some()) {
+        return None;
+    }
+    let Some(servers) = runtime.dns_pods() else { return Some(rules) };
+    servers.iter().find_map(|(server, node)| match env.sim.world().runtime(node) {
+        // It stands outside the simulated machines, where nothing fails.
+        None => Some(rules),
+        Some(host) => {
+            host.dns_view(env.sim.now(), server).filter(|_| network::reaches(context, node))
+        }
+    })
+}
+
+/// The A and CNAME records of a fully qualified name.
+fn records(rules: &Rules, name: &str) -> Option<Vec<Record>> {
+    let mut labels = name.strip_suffix(ZONE)?.rsplit('.');
+    let (namespace, service) = (labels.next()?, labels.next()?);
+    let own = rules.get(&ObjectKey::new(namespace, service))?;
+    let mut records = dns::records(&own.service, &own.slices);
+    records.retain(|record| record.name == name && record.kind != "SRV");
+    (!records.is_empty()).then_some(records)
+}
+
+/// Errors: what is not simulated.
+pub(super) fn resolve(context: &Context<'_>, name: &str) -> Result<Resolution, String> {
+    if !uses_cluster_dns(context) || context.pod.spec.rest.get("hostAliases").is_some() {
+        return Err("name resolution with this dnsPolicy, dnsConfig or hostAliases".to_owned());
+    }
+    let Some(rules) = view(context) else { return Ok(Resolution::NoServer) };
+    let (name, namespace) = (name.to_ascii_lowercase(), &context.pod.metadata.namespace);
+    let candidates = match name.strip_suffix('.') {
+        Some(absolute) => vec![absolute.to_owned()],
+        None => vec![
+            format!("{name}.{namespace}{ZONE}"),
+            format!("{name}{ZONE}"),
+            format!("{name}.cluster.local"),
+            name.clone(),
+        ],
+    };
+    let Some(mut found) = candidates.iter().find_map(|own| records(rules, own)) else {
+        return if is_internal(context, rules, name.trim_end_matches('.')) {
+            Ok(Resolution::NoName)
+        } else {
+            Err(format!("the name {name}, which is not that of a Service,"))
+        };
+    };
+    for _ in 0..ALIASES_MAX {
+        let Some(alias) = found.last().filter(|own| own.kind == "CNAME") else { break };
+        let Some(more) = records(rules, alias.data.trim_end_matches('.')) else { break };
+        found.extend(more);
+    }
+    Ok(Resolution::Records(found))
+}
+
+/// Whether a name could only be that of a Service or of one of its pods.
+fn is_internal(context: &Context<'_>, rules: &Rules, name: &str) -> bool {
+    let Some((_, last)) = name.rsplit_once('.') else { return name != "localhost" };
+    let namespace = context.pod.metadata.namespace.as_str();
+    name.ends_with(ZONE)
+        || last == "svc"
+        || rules.get(&ObjectKey::new(namespace, last)).is_some()
+        || Storage::of(context.env).get(Kind::Namespace, &ObjectKey::new("", last)).is_some()
+}
+
+/// Simplified: BusyBox also reports each search domain that lacks the name.
+pub(super) fn nslookup(context: &Context<'_>, arguments: &[&str]) -> Result<Finished, String> {
+    let name = match arguments {
+        [name] if !name.starts_with('-') => *name,
+        _ => return Err("nslookup with anything but one name".to_owned()),
+    };
+    let server = server(context);
+    let head = format!("Server:\t\t{server}\nAddress:\t{server}:53\n\n");
+    let entry = |record: &Record| match record.kind {
+        "CNAME" => format!("{}\tcanonical name = {}\n", record.name, record.data),
+        _ => format!("Name:\t{}\nAddress: {}\n", record.name, record.data),
+    };
+    let (stdout, code) = match resolve(context, name)? {
+        Resolution::Records(all) => {
+            (format!("{head}{}\n", all.iter().map(entry).collect::<String>()), 0)
+        }
+        Resolution::NoName => (format!("{head}** server can't find {name}: NXDOMAIN\n\n"), 1),
+        Resolution::NoServer => {
+            (";; connection timed out; no servers could be reached\n\n".to_owned(), 1)
+        }
+    };
+    Ok(Finished { stdout, stderr: String::new(), code })
+}

@@ -1,0 +1,85 @@
+//! The subresource `exec`: one command that reads the simulation and takes no virtual time.
+
+use std::cell::{Cell, OnceCell};
+
+use prova_engine::api::Pod;
+use prova_engine::programs::shell::{self, Files, Finished};
+use prova_engine::runtime::Runtime;
+use prova_engine::wire::cri::RunState;
+use prova_protocol::message::{EXEC_RESULT, Response};
+use serde_json::json;
+
+use super::files::FileSystem;
+use super::inputs::Inputs;
+use super::{container, dns, http_clients};
+use crate::route::Query;
+use crate::{Env, status};
+
+/// The container that a command runs in.
+pub(super) struct Context<'a> {
+    pub(super) env: Env<'a>,
+    /// Its pod in etcd.
+    pub(super) pod: &'a Pod,
+    pub(super) runtime: &'a Runtime,
+    pub(super) inputs: Inputs<'a>,
+    /// How many connections the command has opened.
+    pub(super) connections: Cell<u64>,
+    files: OnceCell<FileSystem>,
+}
+
+pub(super) fn handle(env: Env<'_>, pod: &Pod, query: &Query) -> Result<Response, Response> {
+    let (index, name) = container::named(pod, query)?;
+    if pod.spec.node_name.is_empty() {
+        let name = &pod.metadata.name;
+        return Err(status::bad_request(&format!("pod {name} does not have a host assigned")));
+    }
+    let command: Vec<&str> = query.all("command").collect();
+    if command.is_empty() {
+        return Err(status::bad_request("you must specify at least one command for the container"));
+    }
+    if query.flag("tty") == Some(true) || query.flag("stdin") == Some(true) {
+        return Err(not_simulated("a session with a terminal or standard input (-t, -i)"));
+    }
+    let endpoint = container::kubelet_endpoint(env, pod)?;
+    let runtime = container::connect(env, pod).map_err(|why| {
+        container::backend_error(&format!("error dialing backend: {}", why.dial_error(&endpoint)))
+    })?;
+    let mut runs = container::runs(runtime, pod, index).into_iter();
+    let run = runs.find(|run| matches!(run.state, RunState::Running { .. }) && runtime.daemon_up());
+    let inputs = run
+        .and_then(|run| Inputs::of(env, pod, run))
+        .ok_or_else(|| container::backend_error(&format!("container not found ({name:?})")))?;
+    let age = env.sim.now().since(inputs.started);
+    let made = inputs.run.behavior.map_or_else(Files::default, |own| own.files.after(age));
+    let (connections, files) = (Cell::new(0), OnceCell::new());
+    let context = Context { env, pod, runtime, inputs, connections, files };
+    let host = |name: &str, arguments: &[&str]| context.run(name, arguments);
+    let result = shell::execute(context.inputs.subject(), made, &command, &host);
+    let Finished { stdout, stderr, code } = result.map_err(|part| not_simulated(&part))?;
+    let response =
+        Response::json(200, &json!({"stdout": stdout, "stderr": stderr, "exitCode": code}));
+    Ok(Response { content_type: EXEC_RESULT.to_owned(), ..response })
+}
+
+fn not_simulated(part: &str) -> Response {
+    status::bad_request(&format!(
+        "{part} is not simulated: Prova runs no real containers. exec can run env, printenv, \
+         hostname, echo, printf, cat and ls of mounted files, nslookup, wget and curl, also \
+         within sh -c, without -i and -t"
+    ))
+}
+
+impl Context<'_> {
+    /// Errors: the part of the command that is not simulated.
+    fn run(&self, name: &str, arguments: &[&str]) -> Result<Finished, String> {
+        let files = || self.files.get_or_init(|| FileSystem::of(self));
+        match name {
+            "cat" => files().cat(arguments),
+            "ls" => files().list(arguments),
+            "nslookup" => dns::nslookup(self, arguments),
+            "wget" => http_clients::wget(self, arguments),
+            "curl" => http_clients::curl(self, arguments),
+            _ => Err(format!("the command {name:?}")),
+        }
+    }
+}

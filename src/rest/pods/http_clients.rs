@@ -1,0 +1,139 @@
+//! `wget` and `curl`: whether a request is answered, and by which pod.
+//!
+//! Simplified: the response is not known, so every answer counts as a success.
+//! Source: busybox.net/downloads/BusyBox.html, `wget`; curl(1), "Exit codes".
+
+use prova_engine::programs::shell::Finished;
+use prova_engine::wire::runtime::Target;
+
+use super::exec::Context;
+use super::network::{self, Outcome};
+
+/// The options of a program that change nothing about its connection.
+struct Options {
+    program: &'static str,
+    /// Without a value.
+    switches: &'static [&'static str],
+    valued: &'static [&'static str],
+}
+
+const WGET: Options = Options {
+    program: "wget",
+    switches: &["-q", "-S", "--quiet", "--spider", "--server-response", "--no-check-certificate"],
+    valued: &["-O", "-T", "-t", "-U", "--output-document", "--timeout", "--tries", "--header"],
+};
+const CURL: Options = Options {
+    program: "curl",
+    switches: &[
+        "-f",
+        "-i",
+        "-I",
+        "-k",
+        "-L",
+        "-s",
+        "-S",
+        "-v",
+        "--fail",
+        "--head",
+        "--insecure",
+        "--location",
+        "--show-error",
+        "--silent",
+    ],
+    valued: &["-H", "-m", "-o", "-X", "--connect-timeout", "--header", "--max-time", "--output"],
+};
+
+/// A parsed command line.
+struct Call<'w> {
+    host: &'w str,
+    port: i32,
+    switches: Vec<String>,
+}
+
+impl Options {
+    fn parse<'w>(&self, arguments: &[&'w str]) -> Result<Call<'w>, String> {
+        let (mut switches, mut urls) = (Vec::new(), Vec::new());
+        let mut words = arguments.iter().copied();
+        while let Some(word) = words.next() {
+            // Each option of the word, with the value that is attached to it.
+            let options: Vec<(String, &str)> = if word.starts_with("--") {
+                let (name, value) = word.split_once('=').unwrap_or((word, ""));
+                vec![(name.to_owned(), value)]
+            } else if word.starts_with('-') {
+                let rest = |place: usize, letter: char| word.split_at(place + letter.len_utf8()).1;
+                let letters = word.char_indices().skip(1);
+                letters.map(|(place, letter)| (format!("-{letter}"), rest(place, letter))).collect()
+            } else {
+                urls.push(word);
+                continue;
+            };
+            for (name, attached) in options {
+                if self.valued.contains(&name.as_str()) {
+                    if attached.is_empty() {
+                        words.next();
+                    }
+                    break;
+                }
+                if !self.switches.contains(&name.as_str()) {
+                    return Err(format!("{} {name}", self.program));
+                }
+                switches.push(name);
+            }
+        }
+        let [url] = urls[..] else {
+            return Err(format!("{} without exactly one URL", self.program));
+        };
+        let (host, port) = authority(url).ok_or_else(|| format!("the URL {url}"))?;
+        Ok(Call { host, port, switches })
+    }
+}
+
+/// The host and the port of a URL.
+fn authority(url: &str) -> Option<(&str, i32)> {
+    let (default, rest) = match url.split_once("://") {
+        None => ("80", url),
+        Some(("http", rest)) => ("80", rest),
+        Some(("https", rest)) => ("443", rest),
+        Some(_) => return None,
+    };
+    let authority = rest.split(['/', '?', '#']).next()?;
+    let (host, port) = authority.split_once(':').unwrap_or((authority, default));
+    let port = port.parse::<u16>().ok().filter(|port| *port > 0)?;
+    (!host.is_empty() && !host.contains('@')).then_some((host, i32::from(port)))
+}
+
+fn answered(by: &Target) -> Finished {
+    let (namespace, name, address, port) = (&by.pod.namespace, &by.pod.name, &by.address, by.port);
+    let stderr = format!(
+        "[prova] answered by pod {namespace}/{name} at {address}:{port}; the response is not simulated\n"
+    );
+    Finished { stderr, ..Finished::default() }
+}
+
+pub(super) fn wget(context: &Context<'_>, arguments: &[&str]) -> Result<Finished, String> {
+    let Call { host, port, .. } = WGET.parse(arguments)?;
+    let error = match network::connect(context, host, port)? {
+        Outcome::Answered(by) => return Ok(answered(&by)),
+        Outcome::NoAddress => format!("bad address '{host}'"),
+        Outcome::Refused(address) => {
+            format!("can't connect to remote host ({address}): Connection refused")
+        }
+        Outcome::TimedOut => "download timed out".to_owned(),
+    };
+    Ok(Finished::failing(1, format!("wget: {error}\n")))
+}
+
+pub(super) fn curl(context: &Context<'_>, arguments: &[&str]) -> Result<Finished, String> {
+    let Call { host, port, switches } = CURL.parse(arguments)?;
+    let failed = format!("Failed to connect to {host} port {port}");
+    let (code, error) = match network::connect(context, host, port)? {
+        Outcome::Answered(by) => return Ok(answered(&by)),
+        Outcome::NoAddress => (6, format!("Could not resolve host: {host}")),
+        Outcome::Refused(_) => (7, format!("{failed}: Connection refused")),
+        Outcome::TimedOut => (28, format!("{failed}: Timeout was reached")),
+    };
+    let has = |short: &str, long: &str| switches.iter().any(|own| own == short || own == long);
+    let is_silent = has("-s", "--silent") && !has("-S", "--show-error");
+    let stderr = if is_silent { String::new() } else { format!("curl: ({code}) {error}\n") };
+    Ok(Finished::failing(code, stderr))
+}
