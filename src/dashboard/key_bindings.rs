@@ -111,6 +111,12 @@ pub enum Command {
     Language,
     /// Leaves.
     Quit,
+    /// Opens the kubectl prompt.
+    Kubectl,
+    /// Serves the timeline to API clients.
+    Serve,
+    /// Closes the server.
+    StopServing,
 }
 
 /// A command with its keys and words.
@@ -179,6 +185,7 @@ pub const BINDINGS: &[Binding] = &[
     bind(Command::Raw, &[letter('y')], words::RAW, None),
     bind(Command::LastView, &[letter('0')], words::LAST_VIEW, None),
     bind(Command::Palette, &[letter(':'), Press::ctrl('p')], words::PALETTE, Some(words::PALETTE_BAR)),
+    bind(Command::Kubectl, &[letter('K')], words::KUBECTL, Some(words::KUBECTL_BAR)),
     bind(Command::Branches, &[letter('v')], words::BRANCHES, None),
     bind(Command::Seeds, &[], words::SEEDS, None),
     bind(Command::Save, &[], words::SAVE, None),
@@ -188,6 +195,8 @@ pub const BINDINGS: &[Binding] = &[
     bind(Command::Motion, &[], words::MOTION, None),
     bind(Command::Projector, &[], words::PROJECTOR, None),
     bind(Command::Language, &[], words::LANGUAGE, None),
+    bind(Command::Serve, &[], words::SERVE, None),
+    bind(Command::StopServing, &[], words::STOP_SERVING, None),
     bind(Command::Hint, &[letter('h')], words::HINT, Some(words::HINT_BAR)),
     bind(Command::Exercises, &[letter('l')], words::EXERCISES, Some(words::EXERCISES_BAR)),
     bind(Command::Edit, &[letter('e')], words::EDIT, None),
@@ -197,6 +206,10 @@ pub const BINDINGS: &[Binding] = &[
     bind(Command::Help, &[letter('?')], words::HELP, None),
     bind(Command::Quit, &[letter('q')], words::QUIT, Some(words::QUIT_BAR)),
 ];
+
+/// Commands that got their keys after release 0.1.0. A user's file may have given such a key to
+/// another command, which keeps it.
+pub(super) const YIELDING: &[Command] = &[Command::Kubectl];
 
 /// The row of a command; a view has none.
 #[must_use]

@@ -20,7 +20,7 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::{Label, keys as codes, ron as ron_codes};
 use crate::texts::{Pair, fold};
 
-use super::key_bindings::{BINDINGS, Command, row_named, row_names};
+use super::key_bindings::{BINDINGS, Command, YIELDING, row_named, row_names};
 use super::keymap::{Keymap, view_of};
 use super::keys::{Key, Press, named, names};
 use super::views::VIEWS;
@@ -212,6 +212,7 @@ impl Reading {
                 let alone = |command| rows.iter().all(|row| row.command != command);
                 let untouched = BINDINGS
                     .iter()
+                    .filter(|one| !YIELDING.contains(&one.command))
                     .find(|one| one.keys.contains(press) && alone(one.command))
                     .map(|one| (one.command, one.name));
                 match (owner, untouched) {

@@ -6,7 +6,7 @@
 use crate::kernel::OrderedMap;
 use crate::texts::{Key as TextKey, Lang, Pair, fill, holes};
 
-use super::key_bindings::{BINDINGS, Command, binding_of};
+use super::key_bindings::{BINDINGS, Command, YIELDING, binding_of};
 use super::keys::{Key, Press};
 use super::views::VIEWS;
 
@@ -24,7 +24,15 @@ impl Keymap {
     /// With these keys for a command, in place of those it has.
     #[must_use]
     pub fn with(mut self, command: Command, keys: Vec<Press>) -> Keymap {
-        self.own.insert(command, keys.into_iter().map(Press::plain).collect());
+        let keys: Vec<Press> = keys.into_iter().map(Press::plain).collect();
+        for other in YIELDING {
+            if self.keys(*other).iter().any(|key| keys.contains(key)) {
+                let rest = self.keys(*other).iter().filter(|key| !keys.contains(key));
+                let rest = rest.copied().collect();
+                self.own.insert(*other, rest);
+            }
+        }
+        self.own.insert(command, keys);
         self
     }
 
@@ -208,6 +216,7 @@ mod tests {
         assert!(hints.into_iter().all(|hole| spoken_of(hole).is_some()));
         check::<Say>();
         check::<Task>();
+        check::<crate::texts::dashboard::kubectl::Kubectl>();
         check::<Talk>();
     }
 }

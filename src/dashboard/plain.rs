@@ -5,6 +5,7 @@
 
 use crate::tell::number_format;
 use crate::texts::Key as _;
+use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::dashboard::screen::Say;
 use crate::texts::escape::printable;
 
@@ -81,6 +82,14 @@ fn all(screen: &Screen) -> Vec<Said> {
         said.push(plain(format!("{}:", over.title)));
         said.extend(over.input.iter().map(|(label, typed)| plain(format!("{label}: {typed}"))));
         said.extend(spoken(&over.page, lang).into_iter().skip(1).map(on(Focus::Main)));
+        return said;
+    }
+    if let Some(console) = &screen.console {
+        said.push(plain(format!("{}:", console.title)));
+        said.extend(console.latest.iter().cloned().map(plain));
+        let typed = format!("{}{}", console.input.0, console.input.1);
+        said.extend((!typed.is_empty()).then(|| plain(format!("kubectl: {typed}"))));
+        said.push(plain(console.status.as_deref().unwrap_or(Kubectl::Spoken.text(lang)).into()));
         return said;
     }
     for panel in &screen.panels {

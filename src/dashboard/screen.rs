@@ -48,6 +48,37 @@ pub struct Screen {
     pub overlay: Option<Over>,
     /// A word about what just happened.
     pub notice: Option<Text>,
+    /// The kubectl prompt, while it is open.
+    pub console: Option<Console>,
+}
+
+/// The kubectl prompt.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Console {
+    /// The moment at which commands run, and whether the clock plays.
+    pub title: String,
+    /// The visible rows of the output.
+    pub rows: Vec<Text>,
+    /// The latest command and all its output, in whole lines.
+    pub latest: Vec<String>,
+    /// The input line before and after the cursor.
+    pub input: (String, String),
+    /// What stands in place of the input line while a command waits.
+    pub status: Option<String>,
+}
+
+/// The rows of the kubectl prompt on a screen of `rows`, and whether the panels stay above it.
+pub(super) fn console_rows(rows: u16) -> (u16, bool) {
+    // The whole picture of a cluster, and the key bar.
+    const PICTURE: u16 = 22;
+    // The top line, the timeline and the key bar.
+    const CHROME: u16 = 4;
+    const LEAST: u16 = 8;
+    match rows.saturating_sub(PICTURE) {
+        left @ LEAST.. => (left.min(rows / 2), true),
+        _ => (rows.saturating_sub(CHROME), false),
+    }
 }
 
 /// A view's key and name.

@@ -48,8 +48,8 @@ crate::texts! {
             en: "session saved (digest {digest}), but it does not load as it is; to see why: prova check {shell_file}",
         },
         Unsavable {
-            tr: "bu girdiler tek bir senaryoya dönüştürülemediği için oturum kaydedilemez; bir senaryo dosyasıyla başlatın",
-            en: "the session cannot be saved, because these inputs do not fit into one scenario; start from a scenario file",
+            tr: "bu girdiler tek bir senaryoya dönüştürülemediği için oturum kaydedilemez; bir senaryo dosyasıyla başlatın (küme gösterge panelinden sunuluyorsa orada `: kaydet` kullanın)",
+            en: "the session cannot be saved, because these inputs do not fit into one scenario; start from a scenario file (if a dashboard serves the cluster, use `: save` there)",
         },
         ClockAbout { tr: "Çalışan `prova serve` komutunun saatini yönetir", en: "Control the clock of a running `prova serve`" },
         ClockCommand {

@@ -9,9 +9,11 @@ mod crowds;
 mod diagrams;
 mod english;
 mod journeys;
+mod kubectl;
 mod lessons;
 mod own_keys;
 mod picture;
+mod serving;
 mod sessions;
 mod sitting;
 mod spare;
@@ -220,6 +222,11 @@ fn a_saved_session_is_a_scenario_that_plays_the_same() {
         | Effect::Edit(_)
         | Effect::Progress(_)
         | Effect::Apply(_)
+        | Effect::ReadManifests(_)
+        | Effect::ReadFile(_)
+        | Effect::EditText(_)
+        | Effect::Serve
+        | Effect::StopServing
         | Effect::Write { .. }
         | Effect::Answer { .. } => None,
     });

@@ -138,6 +138,11 @@ fn a_prediction_opens_the_run_and_is_written_into_the_learners_own_file() {
             | Effect::Edit(_)
             | Effect::Progress(_)
             | Effect::Apply(_)
+            | Effect::ReadManifests(_)
+            | Effect::ReadFile(_)
+            | Effect::EditText(_)
+            | Effect::Serve
+            | Effect::StopServing
             | Effect::Write { .. }
             | Effect::Save { .. } => None,
         });

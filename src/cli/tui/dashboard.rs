@@ -27,7 +27,6 @@ use crate::texts::cli::Talk;
 
 use crate::cli::commands::dashboard::DashboardArgs;
 use crate::cli::exercises::editor::edit;
-use crate::cli::exercises::watch::Watch;
 use crate::cli::exercises::workspace;
 use crate::cli::exit::Exit;
 use crate::cli::output::console::Screen;
@@ -35,6 +34,7 @@ use crate::cli::output::io_errors::reason;
 use crate::cli::prepare::{Prepared, load_given};
 use crate::cli::tui::colour_depth::{Depth, depth};
 use crate::cli::tui::effects::{Host, Next};
+use crate::cli::tui::kubectl_files::edited;
 use crate::cli::tui::plain_dashboard;
 use crate::cli::tui::signals::Ending;
 use crate::cli::tui::terminal::{Held, press};
@@ -47,6 +47,8 @@ const HELD: Duration = Duration::from_millis(100);
 const LOOK: Duration = Duration::from_millis(250);
 /// How long an idle loop waits before it looks whether the program shall end.
 const IDLE: Duration = Duration::from_millis(500);
+/// How long a request may lie unseen while the dashboard serves.
+const SERVE: Duration = Duration::from_millis(4);
 
 /// Opens the dashboard.
 pub(in crate::cli) fn dashboard(wishes: &DashboardArgs, screen: &mut Screen) -> Exit {
@@ -195,7 +197,7 @@ fn on_terminal(
             state.dirty = false;
             state.drawn = Some(Instant::now());
         }
-        let wait = state.wait(app, &host.watch);
+        let wait = state.wait(app, host);
         let came = poll(wait)?;
         if came {
             if !app.is_busy() {
@@ -215,20 +217,19 @@ fn on_terminal(
         if !came || state.ticked.elapsed() >= HELD {
             state.tick(app);
         }
-        state.dirty |= host.watch.look(app);
+        state.dirty |= host.server.pump(app) | host.watch.look(app);
         host.session.keep(app);
         // What is carried out is seen at once.
         state.dirty |= app.wants();
         match host.carry_out(app) {
-            Next::On => {}
+            Next::On => continue,
             Next::End => break,
-            Next::Edit(file) => {
-                edit(app, &file, &held)?;
-                ending.forget_keyboard();
-                terminal.clear()?;
-                state.dirty = true;
-            }
+            Next::Edit(file) => edit(app, &file, &held)?,
+            Next::EditText(text) => app.provide(held.lend(|| edited(&text))?),
         }
+        ending.forget_keyboard();
+        terminal.clear()?;
+        state.dirty = true;
     }
     drop(held);
     Ok(())
@@ -247,7 +248,11 @@ impl Loop {
         self.drawn.is_none_or(|drawn| drawn.elapsed() >= FRAME)
     }
 
-    fn wait(&self, app: &App, watch: &Watch) -> Duration {
+    fn wait(&self, app: &App, host: &Host) -> Duration {
+        if app.wants() || host.server.is_busy() {
+            return Duration::ZERO;
+        }
+        let watch = &host.watch;
         if app.is_busy() {
             // While a run plays on its own pace there is time until the next frame.
             let hurries = app.is_chasing() || app.is_behind();
@@ -255,6 +260,7 @@ impl Loop {
         }
         let left = self.drawn.map_or(Duration::ZERO, |drawn| FRAME.saturating_sub(drawn.elapsed()));
         match (self.dirty, watch.is_busy()) {
+            _ if app.is_served() => SERVE,
             (true, _) => left,
             (false, true) => FRAME,
             (false, false) if watch.is_on() => LOOK,

@@ -1,5 +1,5 @@
 //! Executes the effects that the dashboard requests of its host: writing, watching and editing
-//! files.
+//! files, and serving.
 
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
@@ -11,6 +11,7 @@ use crate::scenario::insert_entry::{reads, with_field};
 use crate::texts::Key as _;
 use crate::texts::cli::Talk;
 use crate::texts::compatibility::Compatibility;
+use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::dashboard::task::Task;
 use crate::texts::output::Output;
 
@@ -19,6 +20,8 @@ use crate::cli::exercises::workspace::{self, Trouble, trouble};
 use crate::cli::exit::Exit;
 use crate::cli::output::console::Screen;
 use crate::cli::sources::Shelf;
+use crate::cli::tui::kubectl_files;
+use crate::cli::tui::server::Server;
 use crate::cli::tui::session::{SESSION, Session};
 use crate::cli::{commands::new, output::atomic};
 
@@ -31,6 +34,8 @@ pub(in crate::cli) enum Next {
     End,
     /// It gives the terminal to an editor for this file.
     Edit(String),
+    /// It gives the terminal to an editor for this text, and the result to kubectl.
+    EditText(String),
 }
 
 /// What a write was for.
@@ -51,6 +56,8 @@ pub(in crate::cli) struct Host {
     pub(in crate::cli) watch: Watch,
     /// The session.
     pub(in crate::cli) session: Session,
+    /// The server of `:serve`.
+    pub(in crate::cli) server: Server,
     /// The writes that failed and did not succeed later.
     failed: BTreeMap<Purpose, Trouble>,
     /// [`App::done`] when the session was saved by name.
@@ -61,7 +68,7 @@ impl Host {
     /// Nothing is watched or written yet.
     pub(in crate::cli) fn new() -> Host {
         let (session, failed) = (Session::default(), BTreeMap::new());
-        Host { watch: Watch::new(), session, failed, saved: None }
+        Host { watch: Watch::new(), session, server: Server::default(), failed, saved: None }
     }
 
     /// Carries out what the dashboard wants; says what is to be done with the terminal.
@@ -82,6 +89,15 @@ impl Host {
                 Effect::Write { file, text } => self.write(app, &file, &text),
                 Effect::Answer { file, name, value } => self.answer(app, &file, (&name, &value)),
                 Effect::Save { name, text } => self.save(app, &name, &text),
+                Effect::ReadManifests(name) if name == "-" => {
+                    app.provide(Err(Kubectl::NoStdin.text(app.look().lang).to_owned()));
+                }
+                Effect::ReadManifests(name) => app.provide(kubectl_files::manifests(&name)),
+                Effect::ReadFile(name) => app.provide(kubectl_files::file(&name)),
+                Effect::EditText(text) if next == Next::On => next = Next::EditText(text),
+                Effect::EditText(_) => {}
+                Effect::Serve => self.server.start(app),
+                Effect::StopServing => self.server.stop(app),
             }
         }
         next

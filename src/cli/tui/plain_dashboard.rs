@@ -2,9 +2,12 @@
 //!
 //! The same product with another renderer: the screen is said, a line is read, the screen is said
 //! again. A line holds keys (`⇧→` is `shift+right`), a command of the palette after `:`, or
-//! `seç 3` to stand on what the third sentence speaks of.
+//! `seç 3` to stand on what the third sentence speaks of. While the kubectl prompt is open, a line
+//! is a kubectl command.
 
-use std::io::BufRead as _;
+#![expect(clippy::disallowed_types, reason = "a served cluster plays in real time")]
+
+use std::time::Instant;
 
 use crate::dashboard::app::App;
 use crate::dashboard::key_bindings::Command;
@@ -14,6 +17,7 @@ use crate::dashboard::plain::{choice, keys, numbered};
 use crate::kernel::Span;
 use crate::texts::Key as _;
 use crate::texts::cli::Talk;
+use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::dashboard::task::Task;
 use crate::texts::fold;
 
@@ -32,7 +36,7 @@ pub(in crate::cli) fn converse(app: &mut App, screen: &mut Screen) -> Exit {
     let mut views_told = tell_keys(app, screen);
     screen.flush();
     let mut host = Host::new();
-    for line in std::io::stdin().lock().lines().map_while(Result::ok) {
+    while let Some(line) = next_line(app, &mut host) {
         obey(app, line.trim(), screen);
         while app.is_chasing() {
             app.tick(STRETCH);
@@ -50,6 +54,25 @@ pub(in crate::cli) fn converse(app: &mut App, screen: &mut Screen) -> Exit {
     host.close(app, false, screen)
 }
 
+/// Reads a line; a server answers its clients meanwhile.
+fn next_line(app: &mut App, host: &mut Host) -> Option<String> {
+    let read = || std::io::stdin().lines().next()?.ok();
+    if !app.is_served() {
+        return read();
+    }
+    std::thread::scope(|scope| {
+        let (reader, mut ticked) = (scope.spawn(read), Instant::now());
+        while !reader.is_finished() && app.is_served() {
+            host.server.pump(app);
+            host.session.keep(app);
+            host.server.wait();
+            let passed = std::mem::replace(&mut ticked, Instant::now()).elapsed();
+            app.tick(Span::nanos(u64::try_from(passed.as_nanos()).unwrap_or(0)).min(STRETCH));
+        }
+        reader.join().ok().flatten()
+    })
+}
+
 /// Carries out what the dashboard wants, until nothing is wanted; true when it wants to end.
 fn obeyed(app: &mut App, host: &mut Host) -> bool {
     loop {
@@ -61,6 +84,7 @@ fn obeyed(app: &mut App, host: &mut Host) -> bool {
                 let lang = app.look().lang;
                 app.tell(Role::Unknown, Task::NoScreenToLend.fill(lang, &[("file", file)]));
             }
+            Next::EditText(_) => app.provide(Err(Kubectl::NoEditor.text(app.look().lang).into())),
         }
         host.watch.settle(app);
         if !app.wants() {
@@ -98,13 +122,28 @@ fn obey(app: &mut App, line: &str, screen: &mut Screen) {
         }
         return;
     }
+    let seen = app.screen();
+    let console = seen.console.filter(|_| seen.overlay.is_none());
     if let Some(words) = line.strip_prefix(':') {
-        // The palette is never without a key.
-        let palette = app.keys().first(Command::Palette, false);
-        palette.into_iter().for_each(|press| app.press(press));
+        // The palette is never without a key, but a prompt or a text may take that as a letter.
+        let is_free = console.is_none() && seen.overlay.is_none();
+        match app.keys().first(Command::Palette, false).filter(|_| is_free) {
+            Some(press) => app.press(press),
+            None => app.command(Command::Palette),
+        }
         app.paste(words.trim());
         app.press(Press::of(Key::Enter));
         return;
+    }
+    if let Some(console) = console {
+        if line.is_empty() || fold(line) == "esc" {
+            return app.press(Press::of(Key::Esc));
+        }
+        // While a command waits, a line holds keys.
+        if console.status.is_none() {
+            app.paste(line);
+            return app.press(Press::of(Key::Enter));
+        }
     }
     let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
     if let ("sec" | "select", Ok(number)) = (fold(word).as_str(), rest.trim().parse::<usize>()) {
@@ -113,8 +152,8 @@ fn obey(app: &mut App, line: &str, screen: &mut Screen) {
     }
     for press in line_of_keys(line) {
         app.press(press);
-        // What plays in a terminal plays one second here.
-        if app.keys().command_of(press) == Some(Command::Play) {
+        // What plays in a terminal plays one second here, unless it is served.
+        if app.keys().command_of(press) == Some(Command::Play) && !app.is_served() {
             app.tick(STRETCH);
             while app.is_chasing() {
                 app.tick(STRETCH);
@@ -138,8 +177,14 @@ fn choose(app: &mut App, number: usize, screen: &mut Screen) {
 }
 
 fn say(app: &mut App, screen: &mut Screen) {
-    for sentence in numbered(&app.screen()) {
-        screen.wrapped("", &sentence, Paint::Plain, 4);
+    let seen = app.screen();
+    for sentence in numbered(&seen) {
+        if seen.console.is_some() && seen.overlay.is_none() {
+            // The columns and the indentation of kubectl's output carry meaning.
+            screen.line(&sentence);
+        } else {
+            screen.wrapped("", &sentence, Paint::Plain, 4);
+        }
     }
     screen.line("");
 }

@@ -140,11 +140,13 @@ impl App {
         let (now, anew) = (stage.now(), change.begins_anew());
         let timeline = stage.timeline().fork_off(change).map_err(|why| why.to_string())?;
         stage.branches.push(Branch { name: name.clone(), text, timeline, given: None });
-        stage.current = stage.branches.len() - 1;
+        let from = std::mem::replace(&mut stage.current, stage.branches.len() - 1);
         stage.saved = false;
         stage.forget_numbers();
         if anew {
             stage.go(now);
+        } else {
+            stage.continues = Some((from, stage.current));
         }
         let args = [("number", (stage.current + 1).to_string()), ("name", name)];
         self.tell(Role::Mark, self.words().fill(Say::Forked, &args));

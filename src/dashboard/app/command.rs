@@ -18,11 +18,7 @@ impl App {
             Command::Quit => self.effects.push(Effect::Quit),
             Command::Help => self.ask_help(),
             Command::Palette => self.ask_palette(),
-            Command::Theme => {
-                self.look.theme = self.look.theme.next();
-                let name = self.look.theme.name.template(lang);
-                self.tell(Role::Accent, Say::ThemeIs.fill(lang, &[("name", name)]));
-            }
+            Command::Theme => self.next_theme(),
             Command::Ascii => self.look.ascii = !self.look.ascii,
             Command::Motion => self.turn_motion(),
             Command::Projector => self.turn_projector(),
@@ -32,6 +28,9 @@ impl App {
                     Lang::En => Lang::Tr,
                 };
             }
+            Command::Up if self.is_in_kubectl() => self.scroll_kubectl(1),
+            Command::Down if self.is_in_kubectl() => self.scroll_kubectl(-1),
+            Command::StopServing => self.ask_to_stop_serving(),
             Command::Up => self.step_lines(-1),
             Command::Down => self.step_lines(1),
             Command::In | Command::Details => self.go_in(),
@@ -80,8 +79,17 @@ impl App {
             | Command::Menu
             | Command::Lessons
             | Command::Seeds
+            | Command::Kubectl
+            | Command::Serve
             | Command::Save => self.stage_command(command),
         }
+    }
+
+    fn next_theme(&mut self) {
+        let lang = self.look.lang;
+        self.look.theme = self.look.theme.next();
+        let name = self.look.theme.name.template(lang);
+        self.tell(Role::Accent, Say::ThemeIs.fill(lang, &[("name", name)]));
     }
 
     /// Keeps the picture still, or lets it move again.
@@ -137,11 +145,7 @@ impl App {
                     self.tell(Role::Unknown, Say::NoList.text(lang));
                 }
             }
-            Command::Panel => {
-                if let Some(next) = self.next_panel() {
-                    self.look_into(next);
-                }
-            }
+            Command::Panel => self.next_panel().into_iter().for_each(|next| self.look_into(next)),
             Command::NextMatch => self.match_on(true),
             Command::PreviousMatch => self.match_on(false),
             Command::Out => self.go_out(),
@@ -158,6 +162,8 @@ impl App {
             Command::Menu => self.ask_menu(),
             Command::Seeds => self.ask_seeds(),
             Command::Save => self.ask_save(),
+            Command::Kubectl => self.open_kubectl(),
+            Command::Serve => self.ask_to_serve(),
             Command::Quit
             | Command::Help
             | Command::Palette
@@ -175,6 +181,7 @@ impl App {
             | Command::Edit
             | Command::Again
             | Command::Solution
+            | Command::StopServing
             | Command::Skip => {}
         }
     }

@@ -56,6 +56,9 @@ impl App {
         if stage.branches.len() > 1 {
             top = top.and(Role::Mark, format!("  {}", self.branch_name(stage.current)));
         }
+        if let Some(serving) = self.serving_words() {
+            top = top.and(Role::Good, format!("  {serving}"));
+        }
         top
     }
 

@@ -2,9 +2,10 @@
 
 use crate::dashboard::key_bindings::{BINDINGS, Command, binding_of};
 use crate::dashboard::screen::Hint;
-use crate::texts::Key as _;
+use crate::texts::Key as TextKey;
 use crate::texts::Pair;
 use crate::texts::dashboard::keys;
+use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::dashboard::screen::Say;
 use crate::texts::dashboard::views::compare::Fate;
 
@@ -12,8 +13,37 @@ use super::App;
 use super::open_scenario::Focus;
 
 impl App {
-    /// The keys that matter, the most important first.
+    /// The keys that matter, the most important first. A running server is shown before them,
+    /// since every layout has this line.
     pub(super) fn bar(&self) -> Vec<Hint> {
+        if self.is_in_kubectl() {
+            return self.kubectl_bar();
+        }
+        let sign = |word| Hint { key: "●".to_owned(), said: String::new(), word };
+        self.serving_words().map(sign).into_iter().chain(self.panel_bar()).collect()
+    }
+
+    fn kubectl_bar(&self) -> Vec<Hint> {
+        let (play, scroll) =
+            (self.key_of(Command::Play, None), self.fixed("PgUp", Kubectl::BarScroll));
+        let keys = if self.kubectl.is_waiting() {
+            let [step, fact] =
+                [Command::Forward, Command::NextFact].map(|it| self.key_of(it, None));
+            vec![Some(self.fixed("Esc", Kubectl::BarStop)), play, step, fact, Some(scroll)]
+        } else {
+            vec![
+                Some(self.fixed("Enter", Kubectl::BarRun)),
+                Some(self.fixed("Tab", Kubectl::BarComplete)),
+                Some(self.fixed("↑↓", Kubectl::BarHistory)),
+                Some(scroll),
+                play.filter(|hint| hint.key == "Space"),
+                Some(self.fixed("Esc", Say::BarClose)),
+            ]
+        };
+        keys.into_iter().flatten().collect()
+    }
+
+    fn panel_bar(&self) -> Vec<Hint> {
         if self.look.projector.is_some() && self.overlay.is_none() && self.stage.is_some() {
             return self.projector_bar();
         }
@@ -103,7 +133,7 @@ impl App {
     }
 
     /// A key that nobody can give away, and its word.
-    fn fixed(&self, key: &str, word: Say) -> Hint {
+    fn fixed(&self, key: &str, word: impl TextKey) -> Hint {
         let signs = if self.look.ascii && key == "↑↓" { "^v" } else { key };
         let word = word.text(self.look.lang).to_owned();
         Hint { key: signs.to_owned(), said: key.to_owned(), word }

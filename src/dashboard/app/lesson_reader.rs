@@ -154,7 +154,7 @@ impl App {
         let then = std::mem::take(&mut stage.then);
         // Who reads the lesson sees there what it asks and says.
         let reads = stage.focus == Focus::Lesson;
-        if working || reads || self.overlay.is_some() {
+        if working || reads || self.overlay.is_some() || self.is_in_kubectl() || self.is_served() {
             return false;
         }
         let unasked = self.bet_due().filter(|name| {

@@ -6,12 +6,16 @@ use crate::api::{Deployment, Kind, ObjectKey, Pod};
 use crate::cluster::Role as Seat;
 use crate::dashboard::page_model::{Role, Target, Text};
 use crate::kernel::Slot;
+use crate::scenario::action_now;
 use crate::scenario::steps::{Action, Chosen, Offer};
 use crate::tell::sentence;
 use crate::texts::Key as _;
+use crate::texts::Lang;
+use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::dashboard::screen::Say;
 
 use super::App;
+use super::kubectl_line::kubectl_line;
 use super::open_scenario::{Focus, Stage};
 use super::prompt::{Ask, Item};
 use super::prompt_actions::Doing;
@@ -35,7 +39,8 @@ impl App {
                 Doing::Act(words.clone())
             };
             let text = Text::plain(offer.text.template(lang));
-            Item::new(text, Text::new(Role::Faint, words), doing)
+            let line = line_of(stage, &words).map(|line| Text::new(Role::Accent, line));
+            Item::new(text, line.unwrap_or_else(|| Text::new(Role::Faint, words)), doing)
         };
         let mut items: Vec<Item> = offers.into_iter().map(item).collect();
         let free = Doing::Further(Ask::Action, String::new());
@@ -48,7 +53,16 @@ impl App {
         };
         self.ask_titled(Ask::Menu, &title, None, items);
         self.explain(if nothing { Say::MenuNothing } else { Say::MenuHow });
+        if let Some(overlay) = self.overlay.as_mut().filter(|_| !nothing) {
+            overlay.text.push(Text::new(Role::Faint, Kubectl::MenuLines.text(lang)));
+        }
     }
+}
+
+/// The kubectl line that does the same as the step `words`.
+fn line_of(stage: &Stage, words: &str) -> Option<String> {
+    let action = action_now(words, &stage.as_it_is(), Lang::En).ok()?;
+    kubectl_line(&action, stage.seen())
 }
 
 fn name_of(stage: &Stage, target: &Target) -> String {
@@ -141,12 +155,12 @@ mod tests {
     use crate::course::assets;
     use crate::dashboard::app::open_scenario::Opened;
     use crate::kernel::SimTime;
-    use crate::scenario::{Overrides, action_now, load};
-    use crate::texts::{Lang, assert_pair};
+    use crate::scenario::{Overrides, load};
+    use crate::texts::assert_pair;
 
-    #[test]
-    fn every_offer_is_a_word_of_the_scenario_language() {
-        let name = "scenarios/leader-election.ron".to_owned();
+    /// A scenario at 65 s, with the offers for all its objects and processes.
+    fn all_offers(scenario: &str) -> (Stage, Vec<Offer>) {
+        let name = format!("scenarios/{scenario}.ron");
         let plan = load(&[&name], &Overrides::default(), &assets::Shelf).value.expect("a plan");
         let plan = std::sync::Arc::new(plan);
         let opened = Opened { name, text: None, plan, lesson: None };
@@ -158,8 +172,39 @@ mod tests {
         });
         let slots = seen.directory.machines().iter().flat_map(|machine| &machine.slots);
         let all: Vec<Target> = objects.chain(slots.map(|slot| Target::Process(*slot))).collect();
+        let all = all.iter().flat_map(|target| offers(&stage, target)).collect();
+        (stage, all)
+    }
+
+    #[test]
+    fn kubectl_accepts_the_line_of_every_offer_that_is_not_a_fault() {
+        let beyond_kubectl = ["recover", "resume", "heal", "etcdctl", "snapshot_save"];
+        let (stage, offers) = all_offers("node-failure");
+        let unoffered = ["uncordon(\"n1\")".to_owned()];
+        let mut verbs = std::collections::BTreeSet::new();
+        for words in offers.into_iter().map(|offer| offer.words).chain(unoffered) {
+            let action = action_now(&words, &stage.as_it_is(), Lang::En).expect(&words);
+            let has_none = action.written().is_some() || beyond_kubectl.contains(&action.word());
+            let line = line_of(&stage, &words);
+            assert_eq!(line.is_none(), has_none, "{words}: {line:?}");
+            let Some(line) = line else { continue };
+            prova_kubectl::Invocation::new(&prova_kubectl::split(&line).expect(&line))
+                .expect(&line);
+            verbs.insert(action.word());
+        }
+        assert_eq!(verbs.len(), 10, "{verbs:?}");
+
+        let action = crate::scenario::load::action("create_job(\"cronjob/shop/mail\")", Lang::En);
+        let line = kubectl_line(&action.expect("a step"), stage.seen()).expect("a line");
+        assert_eq!(line, "kubectl -n shop create job mail-manual --from=cronjob/mail");
+        prova_kubectl::Invocation::new(&prova_kubectl::split(&line).expect(&line)).expect(&line);
+    }
+
+    #[test]
+    fn every_offer_is_a_word_of_the_scenario_language() {
+        let (stage, offers) = all_offers("leader-election");
         let mut told = 0;
-        for Offer { text, words, .. } in all.iter().flat_map(|target| offers(&stage, target)) {
+        for Offer { text, words, .. } in offers {
             told += 1;
             assert_pair(&words, text);
             let read = action_now(&words, &stage.as_it_is(), Lang::Tr);

@@ -22,6 +22,9 @@
 //! | `display_options` | display options |
 //! | `lesson_reader` | a chapter beside the run |
 //! | `menu` | the action menu of the selected item |
+//! | `kubectl_line` | the kubectl line of each action in that menu |
+//! | `kubectl_prompt` `line_editor` `scrollback` | the kubectl prompt; its input; its output |
+//! | `clients` `serving` | lending the timeline to API clients; the state of `:serve` |
 //! | `home` | the list of lessons and scenarios |
 //! | `exercise` `questions` `violation` `exercise_commands` | an exercise: state, answers, violations, commands |
 //! | `side_panels` | previews in the space that a page leaves |
@@ -29,6 +32,7 @@
 
 mod animation;
 mod branch;
+mod clients;
 mod command;
 mod display_options;
 mod election;
@@ -39,7 +43,10 @@ mod goto;
 mod header;
 mod home;
 mod key_bar;
+mod kubectl_line;
+mod kubectl_prompt;
 mod lesson_reader;
+mod line_editor;
 mod menu;
 mod open_scenario;
 mod palette;
@@ -47,8 +54,10 @@ mod playback;
 mod prompt;
 mod prompt_actions;
 mod questions;
+mod scrollback;
 mod seek;
 mod selection;
+mod serving;
 mod side_panels;
 mod view;
 mod violation;
@@ -113,6 +122,16 @@ pub enum Effect {
         /// The text.
         text: String,
     },
+    /// Call [`App::provide`] with the manifests in this file or folder.
+    ReadManifests(String),
+    /// Call [`App::provide`] with the bytes of this file.
+    ReadFile(String),
+    /// Let the user edit this text, and call [`App::provide`] with the result.
+    EditText(String),
+    /// Start a server, call [`App::serving_began`], and from then on [`App::serve`] often.
+    Serve,
+    /// Close the server, and call [`App::serving_ended`].
+    StopServing,
 }
 
 /// What the arrows do before an audience: they are all that is needed.
@@ -147,6 +166,8 @@ pub struct App {
     /// The exercise that is open; its runs stand on the stage.
     sitting: Option<Box<Sitting>>,
     overlay: Option<Overlay>,
+    kubectl: kubectl_prompt::Prompt,
+    served: Option<serving::Served>,
     notice: Option<Text>,
     effects: Vec<Effect>,
     /// How many scenarios were opened.
@@ -166,6 +187,8 @@ impl App {
             stage: None,
             sitting: None,
             overlay: None,
+            kubectl: kubectl_prompt::Prompt::default(),
+            served: None,
             notice: None,
             effects: Vec::new(),
             opened: 0,
@@ -183,6 +206,7 @@ impl App {
         self.sitting = None;
         self.opened += 1;
         self.overlay = None;
+        self.kubectl.close();
         self.cache = view::Cache::default();
         if chapter {
             self.begin_reading();
@@ -291,12 +315,22 @@ impl App {
         let Some(stage) = &mut self.stage else { return false };
         let told = stage.tick(passed);
         let heard = self.hear(told);
-        self.tell_where_it_stands() || heard
+        let polled = self.poll_kubectl();
+        self.tell_where_it_stands() || heard || polled
     }
 
     /// A key was pressed.
     pub fn press(&mut self, press: Press) {
         self.notice = None;
+        if self.is_in_kubectl() {
+            self.press_in_kubectl(press);
+        } else {
+            self.press_in_panels(press);
+        }
+        self.poll_kubectl();
+    }
+
+    fn press_in_panels(&mut self, press: Press) {
         if press.ctrl && press.key == Key::Letter('c') {
             self.effects.push(Effect::Quit);
             return;
@@ -322,6 +356,9 @@ impl App {
 
     /// Text was pasted: it goes into the open line, or nowhere.
     pub fn paste(&mut self, text: &str) {
+        if self.is_in_kubectl() {
+            return self.paste_in_kubectl(text);
+        }
         for letter in text.chars().filter(|letter| !letter.is_control()) {
             if self.overlay.is_some() {
                 self.press_in_overlay(Press::letter(letter));
@@ -336,6 +373,7 @@ impl App {
         }
         self.stage = None;
         self.sitting = None;
+        self.kubectl.close();
         self.cache = view::Cache::default();
     }
 
@@ -384,5 +422,6 @@ impl App {
         if let Some(stage) = &mut self.stage {
             stage.go_share(share);
         }
+        self.poll_kubectl();
     }
 }

@@ -133,6 +133,12 @@ pub(super) struct Stage {
     pub(super) votes: Option<Votes>,
     /// Where the last one that was watched began.
     pub(super) watched: Option<FactId>,
+    /// The last change of branch, from and to, if the new branch began with the old one's present.
+    pub(super) continues: Option<(usize, usize)>,
+    /// A branch's number and its timeline as it was before API clients could write to it.
+    pub(super) copy: Option<(usize, Timeline)>,
+    /// A server lends the timeline to API clients.
+    pub(super) is_served: bool,
 }
 
 /// The short name of a scenario: `node-failure` for `scenarios/node-failure.ron`.
@@ -214,6 +220,9 @@ impl Stage {
             then: Then::default(),
             votes: None,
             watched: None,
+            continues: None,
+            copy: None,
+            is_served: false,
         })
     }
 
@@ -375,7 +384,7 @@ impl Stage {
         let numbered = |target: &Target| {
             matches!(target, Target::Fact(_) | Target::Message(_) | Target::Call(_))
         };
-        self.other = None;
+        (self.other, self.continues) = (None, None);
         self.why = self.why.take().filter(|target| !numbered(target));
         if self.why.is_none() && self.focus == Focus::Why {
             self.focus = Focus::Main;

@@ -27,15 +27,16 @@ const SILENCE: Span = Span::secs(3);
 /// So long does a silence take, however long it is.
 const GLIDE: Span = Span::millis(2_500);
 /// Paces in virtual hundredths of a second per real second.
-const PACES: &[u64] = &[10, 100, 500, 1_000, 3_000, 6_000, 30_000, 60_000];
+const PACES: &[u64] = &[10, 100, 500, 1_000, 3_000, 6_000, 30_000, FASTEST];
+const FASTEST: u64 = 60_000;
 
 /// How fast a run plays.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Pace {
     /// One interesting fact after the other: waiting bores nobody.
     Facts,
-    /// By the place in the list of paces.
-    Seconds(usize),
+    /// Virtual hundredths of a second per real second.
+    Hundredths(u64),
 }
 
 /// A silence that runs by; what ends it, unless it is the beginning of a lesson.
@@ -48,7 +49,7 @@ pub(super) struct Glide {
 
 impl Default for Pace {
     fn default() -> Self {
-        Pace::Seconds(2)
+        Pace::Hundredths(500)
     }
 }
 
@@ -57,8 +58,13 @@ impl Pace {
     pub(super) fn hundredths(self) -> Option<u64> {
         match self {
             Pace::Facts => None,
-            Pace::Seconds(place) => PACES.get(place).copied(),
+            Pace::Hundredths(hundredths) => Some(hundredths),
         }
+    }
+
+    /// A multiple of real time, at most the fastest pace.
+    pub(super) fn times(factor: u32) -> Pace {
+        Pace::Hundredths((u64::from(factor) * 100).min(FASTEST))
     }
 }
 
@@ -76,9 +82,9 @@ impl Stage {
         self.playing || self.is_chasing() || self.explores()
     }
 
-    /// Whether there is something left to play ahead.
+    /// Whether there is something left to play ahead. Every write of a client would discard it.
     fn explores(&self) -> bool {
-        !self.is_large() && !self.timeline().is_explored()
+        !self.is_large() && !self.is_served && !self.timeline().is_explored()
     }
 
     /// Steps of one bite.
@@ -147,7 +153,7 @@ impl Stage {
             self.chase = Some(Chase::To(Goal::Time(to), None));
         }
         let mut told = Told { moved: moved || !self.playing, ..Told::default() };
-        if there && self.now() >= end {
+        if there && self.now() >= end && !self.can_extend() {
             told.moved = true;
             self.playing = false;
             told.said = Some(Said::Key(Role::Warning, Say::AtTheEnd));
@@ -201,9 +207,10 @@ impl Stage {
         true
     }
 
-    /// Beside a lesson, playing stops at bookmarks: there it has something to say.
+    /// Beside a lesson, playing stops at bookmarks: there it has something to say. API clients
+    /// expect the clock to go on.
     fn stops_at(&self, to: SimTime) -> Option<SimTime> {
-        self.lesson.as_ref()?;
+        self.lesson.as_ref().filter(|_| !self.is_served)?;
         let now = self.now();
         let marks = self.timeline().marks();
         let told = marks.iter().filter(|mark| mark.kind == MarkKind::Bookmark);
@@ -344,11 +351,11 @@ impl Stage {
     pub(super) fn change_pace(&mut self, by: i64) {
         self.waited = Span::ZERO;
         self.glide = None;
-        self.pace = match (self.pace, by > 0) {
-            (Pace::Facts, true) => Pace::Seconds(0),
-            (Pace::Facts, false) | (Pace::Seconds(0), false) => Pace::Facts,
-            (Pace::Seconds(place), true) => Pace::Seconds((place + 1).min(PACES.len() - 1)),
-            (Pace::Seconds(place), false) => Pace::Seconds(place - 1),
+        let (now, mut paces) = (self.pace.hundredths().unwrap_or(0), PACES.iter().copied());
+        self.pace = if by > 0 {
+            Pace::Hundredths(paces.find(|pace| *pace > now).unwrap_or(FASTEST))
+        } else {
+            paces.rfind(|pace| *pace < now).map_or(Pace::Facts, Pace::Hundredths)
         };
     }
 

@@ -100,6 +100,17 @@ impl App {
         }
         let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
         let rest = rest.trim();
+        if matches!(word, "kubectl" | "k") {
+            self.command(Command::Kubectl);
+            if self.is_in_kubectl() && !rest.is_empty() {
+                self.run_kubectl(rest);
+            }
+            return Ok(true);
+        }
+        if matches!((word, rest), ("serve" | "sun", "stop" | "dur" | "bitir")) {
+            self.command(Command::StopServing);
+            return Ok(true);
+        }
         if let (Ok(kind), Some(stage)) = (word.parse::<Kind>(), &mut self.stage) {
             stage.show_kind(kind, rest);
             return Ok(true);

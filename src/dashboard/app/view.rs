@@ -66,6 +66,7 @@ impl App {
             stage.watch(&panel.page);
         }
         let overlay = self.overlay.as_ref().map(|overlay| self.over(overlay));
+        let console = self.console();
         Screen {
             lang: look.lang,
             ascii: look.ascii,
@@ -86,6 +87,7 @@ impl App {
             more: self.more(),
             overlay,
             notice: self.notice.clone(),
+            console,
         }
     }
 

@@ -106,11 +106,13 @@ impl Brush<'_> {
 }
 
 /// The end of a line that is too long: what is being typed must be seen.
-fn tail(text: &str, room: usize) -> String {
+pub(super) fn tail(text: &str, room: usize) -> String {
     if width(text) <= room {
         return text.to_owned();
     }
-    let mut letters: Vec<char> = text.chars().collect();
+    // A pasted line may be very long, and the loop below is quadratic.
+    let hidden = text.chars().count().saturating_sub(2 * room);
+    let mut letters: Vec<char> = text.chars().skip(hidden).collect();
     while width(&letters.iter().collect::<String>()) + 1 > room && !letters.is_empty() {
         letters.remove(0);
     }

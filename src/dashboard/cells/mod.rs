@@ -10,11 +10,13 @@
 //! | `page` `table` `map` `lanes` `diagram` | blocks as lines |
 //! | `picture` | the cluster, or an election, as a picture |
 //! | `timeline` `chrome` | the timeline; all elements around and over the panels |
+//! | `console` | the kubectl prompt |
 //! | `side_panels` | layout of the space that a page leaves |
 //! | `ascii` | conversion to ASCII |
 
 mod ascii;
 mod chrome;
+mod console;
 mod diagram;
 mod lanes;
 mod line;
@@ -103,17 +105,26 @@ struct Brush<'a> {
 
 impl Brush<'_> {
     fn whole(&mut self, area: Rect) {
+        let [body, bar] = Layout::vertical([Constraint::Min(1), Constraint::Length(1)]).areas(area);
+        match &self.screen.console {
+            Some(console) => self.with_console(console, body),
+            None => self.body(body),
+        }
+        self.bar(bar);
+    }
+
+    /// The panels with everything around them, except for the key bar.
+    fn body(&mut self, area: Rect) {
         if self.screen.panels.iter().any(|panel| panel.page.picture().is_some()) {
             return self.pictured(area);
         }
         let strip_rows = if self.screen.strip.is_some() { 2 } else { 0 };
         let tab_rows = if self.screen.tabs.is_empty() { 0 } else { 1 };
-        let [top, tabs, middle, strip, bar] = Layout::vertical([
+        let [top, tabs, middle, strip] = Layout::vertical([
             Constraint::Length(1),
             Constraint::Length(tab_rows),
             Constraint::Min(1),
             Constraint::Length(strip_rows),
-            Constraint::Length(1),
         ])
         .areas(area);
         self.text(top, &without_stumps(&self.screen.top, usize::from(top.width)));
@@ -124,15 +135,12 @@ impl Brush<'_> {
         }
         self.notice(middle);
         self.strip(strip);
-        self.bar(bar);
     }
 
     /// A picture takes the whole screen; what is read beside it has a column of its own.
-    fn pictured(&mut self, area: Rect) {
-        let [middle, bar] =
-            Layout::vertical([Constraint::Min(1), Constraint::Length(1)]).areas(area);
+    fn pictured(&mut self, middle: Rect) {
         let screen = self.screen;
-        let beside = if area.width >= 160 { BESIDE + 8 } else { BESIDE };
+        let beside = if middle.width >= 160 { BESIDE + 8 } else { BESIDE };
         // What is read stands in one column, one below the other.
         let mut columns: Vec<Vec<&Panel>> = Vec::new();
         for panel in &screen.panels {
@@ -155,7 +163,6 @@ impl Brush<'_> {
             self.over(over, middle);
         }
         self.notice(middle);
-        self.bar(bar);
     }
 
     /// What stands below takes no more rows than it fills: the text above it has the rest.

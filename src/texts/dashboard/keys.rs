@@ -49,6 +49,9 @@ commands! {
     DETAILS { "ayrıntı" "Seçili olanı açar", "details" "Opens what is chosen" },
     RAW { "yaml" "Seçili nesneyi YAML olarak gösterir", "as yaml" "Shows the chosen object as YAML" },
     MENU { "ne yapılabilir" "Seçili olana yapılabilecekler: çökert, dondur, sil, ölçekle …", "actions" "What can be done to it: crash, pause, delete, scale …" },
+    KUBECTL { "kubectl" "kubectl istemini açar; komutlar bulunduğunuz anda çalışır", "kubectl" "Opens the kubectl prompt; commands run at the current moment" },
+    SERVE { "sun" "Kümeyi gerçek kubectl, Helm ve k9s için sunar", "serve" "Serves the cluster to the real kubectl, Helm and k9s" },
+    STOP_SERVING { "sunmayı bitir" "Sunucuyu ve bütün bağlantıları kapatır", "stop serving" "Closes the server and every connection" },
     HINT { "ipucu" "Bu ekranda ne var, ne denenebilir", "hint" "What this screen shows, what to try" },
     EXERCISES { "alıştırmalar" "Alıştırmaları listeler; Enter birini açar", "exercises" "Lists the exercises; Enter opens one" },
     EDIT { "düzenle" "Alıştırmada: dosyanızı düzenleyicide açar", "edit" "In an exercise: opens your file in an editor" },
@@ -105,6 +108,8 @@ pub const FILTER_BAR: Pair = pair("süzgeç", "filter");
 pub const MARKS_BAR: Pair = pair("yer imleri", "bookmarks");
 /// On the bar.
 pub const PALETTE_BAR: Pair = pair("komutlar", "commands");
+/// On the bar.
+pub const KUBECTL_BAR: Pair = pair("kubectl", "kubectl");
 /// On the bar.
 pub const HINT_BAR: Pair = pair("ipucu", "hint");
 /// On the bar.

@@ -1,6 +1,7 @@
 //! Texts of the dashboard, by component.
 
 pub mod keys;
+pub mod kubectl;
 pub mod screen;
 pub mod screen_reader;
 pub mod task;

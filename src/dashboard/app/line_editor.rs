@@ -1,0 +1,98 @@
+//! An input line with a cursor and a history.
+
+use crate::dashboard::keys::{Key, Press};
+
+/// How many lines the history keeps.
+const HISTORY_MAX: usize = 500;
+
+#[derive(Debug, Default)]
+pub(super) struct LineEditor {
+    /// The text before the cursor.
+    pub(super) before: String,
+    /// The text after the cursor.
+    pub(super) after: String,
+    /// Oldest first.
+    history: Vec<String>,
+    /// The recalled entry, and the line that was being typed before.
+    recalled: Option<(usize, String)>,
+}
+
+impl LineEditor {
+    pub(super) fn is_empty(&self) -> bool {
+        self.before.is_empty() && self.after.is_empty()
+    }
+
+    /// Empties the line and returns it.
+    pub(super) fn take(&mut self) -> String {
+        self.recalled = None;
+        std::mem::take(&mut self.before) + &std::mem::take(&mut self.after)
+    }
+
+    pub(super) fn remember(&mut self, line: &str) {
+        if self.history.last().is_none_or(|last| last != line) {
+            self.history.push(line.to_owned());
+        }
+        if self.history.len() > HISTORY_MAX {
+            self.history.remove(0);
+        }
+    }
+
+    /// Edits as readline does.
+    pub(super) fn press(&mut self, press: Press) {
+        match (press.key, press.ctrl) {
+            (Key::Letter(letter), false) => self.before.push(letter),
+            (Key::Backspace, _) | (Key::Letter('h'), true) => {
+                self.before.pop();
+            }
+            (Key::Delete, _) => self.after = self.after.chars().skip(1).collect(),
+            (Key::Left, _) => {
+                if let Some(letter) = self.before.pop() {
+                    self.after.insert(0, letter);
+                }
+            }
+            (Key::Right, _) if !self.after.is_empty() => self.before.push(self.after.remove(0)),
+            (Key::Home, _) | (Key::Letter('a'), true) => {
+                self.after.insert_str(0, &std::mem::take(&mut self.before));
+            }
+            (Key::End, _) | (Key::Letter('e'), true) => {
+                self.before.push_str(&std::mem::take(&mut self.after));
+            }
+            (Key::Letter('u'), true) => self.before.clear(),
+            (Key::Letter('k'), true) => self.after.clear(),
+            (Key::Letter('w'), true) => {
+                self.before.truncate(before_last_word(self.before.trim_end()).len());
+            }
+            (Key::Up, _) => self.recall_older(),
+            (Key::Down, _) => self.recall_newer(),
+            _ => {}
+        }
+    }
+
+    fn recall_older(&mut self) {
+        let here = self.recalled.as_ref().map_or(self.history.len(), |(place, _)| *place);
+        let Some(place) = here.checked_sub(1) else { return };
+        let recalled = self.recalled.take();
+        let typed = self.take();
+        self.recall(place, recalled.map_or(typed, |(_, draft)| draft));
+    }
+
+    fn recall_newer(&mut self) {
+        if let Some((place, draft)) = self.recalled.take() {
+            self.recall(place + 1, draft);
+        }
+    }
+
+    /// Beyond the newest entry lies the draft.
+    fn recall(&mut self, place: usize, draft: String) {
+        self.after.clear();
+        (self.before, self.recalled) = match self.history.get(place) {
+            Some(line) => (line.clone(), Some((place, draft))),
+            None => (draft, None),
+        };
+    }
+}
+
+/// A text up to and including its last whitespace.
+pub(super) fn before_last_word(text: &str) -> &str {
+    text.trim_end_matches(|letter: char| !letter.is_whitespace())
+}

@@ -1,0 +1,88 @@
+//! `:serve`, with the test in the place of the server.
+
+use prova::dashboard::app::{App, Effect};
+use prova::kernel::{SimTime, Span};
+use prova::lab::{KubectlProgress, KubectlSession};
+
+use crate::stage::{English, digest_of, keys, open, screen_text};
+
+fn served() -> App {
+    let mut app = open("first-pod", English::look());
+    keys(&mut app, "g 30s enter : serve enter");
+    assert_eq!(app.effects(), [Effect::Serve]);
+    app.serving_began("https://127.0.0.1:1234", "config", vec!["export KUBECONFIG=x".to_owned()]);
+    assert!(screen_text(&mut app).contains("export KUBECONFIG=x"));
+    keys(&mut app, "esc");
+    app
+}
+
+/// A client's command, which must succeed.
+fn client(app: &mut App, line: &str) {
+    let words = prova_kubectl::split(line).expect("words");
+    let mut session = KubectlSession::new(&words).expect("a command");
+    let exited = KubectlProgress::Exited(0);
+    assert!(app.serve(|timeline, _| assert_eq!(session.poll(timeline), exited)));
+}
+
+fn is_rewound(app: &mut App) -> bool {
+    let mut told = None;
+    app.serve(|_, is_rewound| told = Some(is_rewound));
+    told.expect("the timeline is lent")
+}
+
+#[test]
+fn the_screen_shows_the_server_and_the_writes_of_its_clients() {
+    let mut app = served();
+    client(&mut app, "create configmap a");
+    let screen = screen_text(&mut app);
+    assert!(screen.contains("serving 127.0.0.1:1234"), "{screen}");
+    assert!(screen.contains("POST /api/v1/namespaces/default/configmaps"), "{screen}");
+    keys(&mut app, ": serve space stop enter");
+    assert_eq!(app.effects(), [Effect::StopServing]);
+    app.serving_ended();
+    assert!(!screen_text(&mut app).contains("127.0.0.1"));
+}
+
+#[test]
+fn only_going_back_or_changing_branch_ends_watches() {
+    let mut app = served();
+    client(&mut app, "create configmap a");
+    keys(&mut app, "pgdn");
+    assert!(!is_rewound(&mut app));
+    keys(&mut app, "pgup");
+    assert!(is_rewound(&mut app));
+    assert!(!is_rewound(&mut app));
+    keys(&mut app, "v enter");
+    assert!(is_rewound(&mut app));
+}
+
+#[test]
+fn a_write_in_the_past_keeps_the_former_future_as_a_branch() {
+    let mut app = served();
+    client(&mut app, "create configmap former");
+    keys(&mut app, "g 30s enter");
+    client(&mut app, "create configmap latter");
+    let session = app.session("benim.ron").expect("a session");
+    assert!(session.contains("latter") && !session.contains("former"), "{session}");
+    keys(&mut app, "v down enter");
+    assert!(app.session("benim.ron").is_some_and(|session| session.contains("former")));
+}
+
+#[test]
+fn a_served_run_goes_on_past_its_end_and_saves_as_the_same_run() {
+    let mut app = served();
+    client(&mut app, "create configmap a");
+    app.set_speed(10);
+    app.set_playing(true);
+    for _ in 0..60 {
+        app.tick(Span::millis(100));
+        assert!(!is_rewound(&mut app));
+    }
+    let (_, timeline) = app.timeline().expect("a timeline");
+    assert!(app.is_playing() && timeline.run().now() > SimTime::from_secs(60));
+    client(&mut app, "create configmap b");
+    app.serving_ended();
+    keys(&mut app, "end");
+    let session = app.session("benim.ron").expect("a session");
+    assert_eq!(Some(digest_of(&session)), app.digest(), "{session}");
+}
