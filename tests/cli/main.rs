@@ -13,6 +13,7 @@ use serde_json::Value;
 mod control_plane;
 mod conventions;
 mod dashboard_command;
+mod differential;
 mod explained;
 mod flags;
 mod input;

@@ -1,0 +1,9 @@
+//! `prova serve` against the records of a real control plane; see `book/manual/differential-test.md`.
+
+#[test]
+fn prova_agrees_with_the_real_control_plane() {
+    match prova_differential::check(env!("CARGO_BIN_EXE_prova").as_ref(), None) {
+        Ok(summary) => println!("{summary}"),
+        Err(report) => panic!("\n{report}"),
+    }
+}

@@ -1,0 +1,61 @@
+//! Deployments: rollouts that are stuck, paused, scaled, rolled back or overtaken.
+
+use super::*;
+
+pub(super) fn write(situation: &mut Situation, dice: &mut Dice) {
+    let mut replicas = 1 + dice.below(4);
+    let mut versions = vec![pod("web", 1, !dice.one_in(6))];
+    let mut deployment = workload(replicas, versions[0].clone());
+    deployment["spec"]["strategy"] = strategy(dice);
+    deployment["spec"]["progressDeadlineSeconds"] = json!(2 * NEVER);
+    deployment["spec"]["revisionHistoryLimit"] = json!(dice.pick(&[0, 1, 10, 10]));
+    situation.create(DEPLOYMENT, "web", deployment);
+    situation.rest();
+    let mut is_paused = false;
+    for round in 0..4 {
+        match if round == 0 { dice.variant(3) } else { dice.below(11) } {
+            action @ (0 | 1 | 3) => {
+                let template = pod("web", versions.len() + 1, action != 0);
+                let mut patch = json!({"spec": {"template": template}});
+                if dice.one_in(2) {
+                    let cause = format!("release {}", versions.len() + 1);
+                    patch["metadata"] =
+                        json!({"annotations": {"kubernetes.io/change-cause": cause}});
+                }
+                situation.merge(DEPLOYMENT, "web", patch);
+                versions.push(template);
+            }
+            4 | 5 if versions.len() > 1 => {
+                let earlier = dice.pick(&versions[..versions.len() - 1]);
+                set_spec(situation, DEPLOYMENT, "web", json!({"template": earlier}));
+            }
+            6 => set_spec(situation, DEPLOYMENT, "web", json!({"strategy": strategy(dice)})),
+            7 => situation.pick(POD, "app=web", dice.below(4)).delete(POD, "$NAME"),
+            action if action == 2 || (is_paused && action >= 9) => {
+                is_paused = !is_paused;
+                set_spec(situation, DEPLOYMENT, "web", json!({"paused": is_paused}));
+            }
+            _ => {
+                replicas = (replicas + 1 + dice.below(5)) % 6;
+                scale(situation, DEPLOYMENT, "web", replicas);
+            }
+        }
+        situation.rest();
+    }
+}
+
+fn strategy(dice: &mut Dice) -> Value {
+    if dice.one_in(5) {
+        return json!({"type": "Recreate", "rollingUpdate": null});
+    }
+    let limits = dice.among(json!([
+        [1, 0],
+        [0, 1],
+        [2, 1],
+        ["25%", "25%"],
+        ["50%", 0],
+        [0, "50%"],
+        ["100%", "10%"]
+    ]));
+    json!({"type": "RollingUpdate", "rollingUpdate": {"maxSurge": limits[0], "maxUnavailable": limits[1]}})
+}

@@ -1,0 +1,52 @@
+//! The differential test: one driver plays generated situations against `prova serve` and against a
+//! real control plane. `book/manual/differential-test.md` describes the method.
+//!
+//! | file | what lives there |
+//! |---|---|
+//! | `situation` `kinds` `generators` | steps; the kinds that they use; what makes them from a seed |
+//! | `driver` | plays situations side by side against a `Server` |
+//! | `client` `real` `prova` | HTTPS from a kubeconfig; the two servers |
+//! | `normalize` `names` | what is recorded of an object; generated names and values in text |
+//! | `record` | records and their text form |
+//! | `compare` `allowed` | differences between two records; those that are allowed |
+//! | `commands` | recording, storing and checking |
+
+mod allowed;
+mod client;
+mod commands;
+mod compare;
+mod driver;
+mod generators;
+mod kinds;
+mod names;
+mod normalize;
+mod prova;
+mod real;
+mod record;
+mod situation;
+#[cfg(test)]
+mod tests;
+
+pub use commands::{Selection, check, keep, list, record};
+
+/// A value, or a message for whoever runs the test.
+pub type Result<T> = std::result::Result<T, String>;
+
+fn read(path: &std::path::Path) -> Result<String> {
+    std::fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()))
+}
+
+/// A file or folder of this package.
+fn own_path(name: &str) -> std::path::PathBuf {
+    std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(name)
+}
+
+/// The elements of a JSON array; none for any other value.
+fn elements(value: &serde_json::Value) -> &[serde_json::Value] {
+    value.as_array().map_or(&[], Vec::as_slice)
+}
+
+/// A JSON string; empty for any other value.
+fn text(value: &serde_json::Value) -> &str {
+    value.as_str().unwrap_or_default()
+}

@@ -1,0 +1,69 @@
+//! Replaces what a server generates in text: hashes, name suffixes, UIDs, times and addresses.
+
+use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
+
+/// What stands for the random end of a generated name.
+pub(crate) const SUFFIX: &str = "xxxxx";
+
+/// Source: k8s.io/apimachinery/pkg/util/rand, `alphanums`
+const SUFFIX_ALPHABET: &str = "bcdfghjklmnpqrstvwxz2456789";
+
+pub(crate) struct Names {
+    namespace: String,
+    /// Template and revision hashes, numbered in the order of their first appearance.
+    hashes: BTreeMap<String, usize>,
+}
+
+impl Names {
+    pub(crate) fn new(namespace: &str) -> Names {
+        Names { namespace: namespace.to_owned(), hashes: BTreeMap::new() }
+    }
+
+    pub(crate) fn learn_hash(&mut self, hash: &str) {
+        let number = self.hashes.len() + 1;
+        self.hashes.entry(hash.to_owned()).or_insert(number);
+    }
+
+    pub(crate) fn replace(&self, text: &str) -> String {
+        if has_shape(text.get(..19).unwrap_or(""), "####-##-##T##:##:##") && text.ends_with('Z') {
+            return "<time>".to_owned();
+        }
+        let text = text.replace(&self.namespace, "$NS");
+        let is_separator = |c: char| !c.is_ascii_alphanumeric() && c != '-' && c != '.';
+        let mut replaced = String::with_capacity(text.len());
+        for piece in text.split_inclusive(is_separator) {
+            let word = piece.trim_end_matches(is_separator).trim_end_matches('.');
+            replaced.push_str(&self.word(word));
+            replaced.push_str(piece.strip_prefix(word).unwrap_or_default());
+        }
+        replaced
+    }
+
+    fn word(&self, word: &str) -> String {
+        if has_shape(word, "########-####-####-####-############") {
+            return "<uid>".to_owned();
+        }
+        // Situations write addresses of 192.0.2.0/24 only; all others are allocated.
+        if word.parse::<Ipv4Addr>().is_ok() && !word.starts_with("192.0.2.") {
+            return "<ip>".to_owned();
+        }
+        let part = |(index, part): (usize, &str)| match self.hashes.get(part) {
+            Some(number) => format!("hash{number}"),
+            None if index > 0 && is_suffix(part) => SUFFIX.to_owned(),
+            None => part.to_owned(),
+        };
+        word.split('-').enumerate().map(part).collect::<Vec<_>>().join("-")
+    }
+}
+
+fn is_suffix(part: &str) -> bool {
+    part.len() == SUFFIX.len() && part.chars().all(|c| SUFFIX_ALPHABET.contains(c))
+}
+
+/// In `shape`, `#` stands for a hexadecimal digit.
+fn has_shape(word: &str, shape: &str) -> bool {
+    let fits =
+        |(own, wanted): (u8, u8)| own == wanted || (wanted == b'#' && own.is_ascii_hexdigit());
+    word.len() == shape.len() && word.bytes().zip(shape.bytes()).all(fits)
+}

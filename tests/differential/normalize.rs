@@ -1,0 +1,353 @@
+//! What is recorded of objects, Events and responses: the part that chance and timing do not decide.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::{Map, Value, json};
+
+use crate::client::Response;
+use crate::names::{Names, SUFFIX};
+use crate::record::State;
+use crate::situation::Detail;
+use crate::{elements, text};
+
+const HASH_LABELS: [&str; 3] =
+    ["pod-template-hash", "controller-revision-hash", "controller.kubernetes.io/hash"];
+
+/// The fields of a pod's spec that controllers and admission decide.
+const POD_FIELDS: [&str; 7] = [
+    "hostname",
+    "subdomain",
+    "nodeName",
+    "priority",
+    "priorityClassName",
+    "schedulingGates",
+    "nodeSelector",
+];
+
+/// Events about a lost race between two writers or with a cache, after which the controller tries again.
+const RACES: [&str; 5] = [
+    "the object has been modified",
+    "StorageError: invalid object",
+    "because it is being terminated",
+    "informer cache is out of date",
+    "status unknown for quota",
+];
+
+pub(crate) struct Normalizer {
+    names: Names,
+    detail: Detail,
+    /// The UIDs that have been observed under each key.
+    uids: BTreeMap<String, BTreeSet<String>>,
+}
+
+impl Normalizer {
+    pub(crate) fn new(namespace: &str, detail: Detail) -> Normalizer {
+        Normalizer { names: Names::new(namespace), detail, uids: BTreeMap::new() }
+    }
+
+    /// `Kind/name`, of an object or of a reference to one.
+    pub(crate) fn key(&self, object: &Value) -> String {
+        let name = text(&object.get("metadata").unwrap_or(object)["name"]);
+        format!("{}/{}", text(&object["kind"]), self.names.replace(name))
+    }
+
+    pub(crate) fn observe(&mut self, objects: &[Value], events: &[Value]) -> State {
+        self.learn_hashes(objects);
+        let mut groups: BTreeMap<String, Vec<Value>> = BTreeMap::new();
+        for object in objects {
+            let key = self.key(object);
+            groups.entry(key.clone()).or_default().push(self.object(object));
+            self.uids.entry(key).or_default().insert(text(&object["metadata"]["uid"]).to_owned());
+        }
+        let mut state = self.events(events);
+        for (key, mut group) in groups {
+            // Objects whose names differ only by chance are a multiset.
+            group.sort_by_cached_key(Value::to_string);
+            for (index, equal) in group.chunk_by(PartialEq::eq).enumerate() {
+                let mut object = equal.first().cloned().unwrap_or_default();
+                if key.ends_with(SUFFIX) {
+                    object["copies"] = equal.len().into();
+                }
+                // This tells a replaced object from one that has stayed.
+                let seen = self.uids.get(&key).map_or(0, BTreeSet::len);
+                if index == 0 && seen > 1 && !key.starts_with("EndpointSlice/") {
+                    object["uidsSeen"] = seen.into();
+                }
+                state.insert(
+                    if index == 0 { key.clone() } else { format!("{key}#{}", index + 1) },
+                    object,
+                );
+            }
+        }
+        state.extend(self.placements(objects));
+        state
+    }
+
+    fn learn_hashes(&mut self, objects: &[Value]) {
+        let mut found = BTreeSet::new();
+        for object in objects.iter().filter(|object| object["kind"] != "Pod") {
+            let metadata = &object["metadata"];
+            let annotated = text(&metadata["annotations"]["deployment.kubernetes.io/revision"]);
+            let revision = object["revision"].as_u64().or(annotated.parse().ok());
+            let owner = text(&metadata["ownerReferences"][0]["name"]);
+            let hashes = HASH_LABELS.iter().filter_map(|label| metadata["labels"][label].as_str());
+            found.extend(hashes.map(|hash| (owner, revision, hash)));
+        }
+        for (_, _, hash) in found {
+            self.names.learn_hash(hash);
+        }
+    }
+
+    /// The nodes of each DaemonSet's pods. Which of them a rollout takes first is chance.
+    fn placements(&self, objects: &[Value]) -> State {
+        let mut nodes: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
+        for pod in objects.iter().filter(|object| object["kind"] == "Pod") {
+            let owner = &pod["metadata"]["ownerReferences"][0];
+            if owner["kind"] == "DaemonSet" {
+                let key = format!("nodes:{}", self.key(owner));
+                nodes.entry(key).or_default().insert(text(&pod["spec"]["nodeName"]));
+            }
+        }
+        nodes.into_iter().map(|(key, nodes)| (key, json!({"names": nodes}))).collect()
+    }
+
+    /// For each object and reason, the set of messages.
+    fn events(&self, events: &[Value]) -> State {
+        let mut sets: BTreeMap<(String, String), BTreeSet<String>> = BTreeMap::new();
+        for event in events {
+            let (about, reason) = (&event["involvedObject"], text(&event["reason"]));
+            let (key, message) = (self.key(about), text(&event["message"]));
+            let is_kubelets = event["source"]["component"] == "kubelet"
+                || event["reportingComponent"] == "kubelet";
+            // How far a pod has got that came and went between two observations is a race.
+            let is_fleeting = about["kind"] == "Pod"
+                && !self.uids.get(&key).is_some_and(|uids| uids.contains(text(&about["uid"])));
+            let is_race = RACES.iter().any(|race| message.contains(race));
+            if is_kubelets || is_fleeting || is_race || about["kind"] == "Endpoints" {
+                continue;
+            }
+            let message = message.trim_start_matches("(combined from similar events): ");
+            let message = match reason {
+                "Scheduled" => message.rsplit_once(" to ").map_or(message, |(start, _)| start),
+                // The sizes of a rollout's steps depend on which pods get ready together.
+                "ScalingReplicaSet" => {
+                    message.split_once(" from ").map_or(message, |(start, _)| start)
+                }
+                _ => message,
+            };
+            let reason = if event["type"] == "Normal" {
+                reason.to_owned()
+            } else {
+                format!("{}:{reason}", text(&event["type"]))
+            };
+            sets.entry((key, reason)).or_default().insert(self.names.replace(message));
+        }
+        let mut state = State::new();
+        for ((key, reason), messages) in sets {
+            let joined = messages.into_iter().collect::<Vec<_>>().join(" | ");
+            state.entry(format!("events:{key}")).or_default()[reason] = joined.into();
+        }
+        state
+    }
+
+    /// The code, the reason and message of a failure, the names in a list, and the warnings.
+    pub(crate) fn response(&self, response: &Response) -> String {
+        let Response { code, warnings, body } = response;
+        let mut line = code.to_string();
+        if *code >= 300 {
+            let message = body.as_str().unwrap_or(text(&body["message"]));
+            line += &format!(" {}: {message}", text(&body["reason"]));
+            let cause =
+                |cause: &Value| format!(" [{} {}]", text(&cause["reason"]), text(&cause["field"]));
+            // Conflicts come in the order of a Go map.
+            line.extend(
+                elements(&body["details"]["causes"]).iter().map(cause).collect::<BTreeSet<_>>(),
+            );
+        }
+        for item in elements(&body["items"]) {
+            line += &format!(" {}", text(&item["metadata"]["name"]));
+        }
+        if !text(&body["metadata"]["continue"]).is_empty() {
+            line += " (continues)";
+        }
+        for warning in warnings {
+            line += &format!(" Warning: {warning}");
+        }
+        self.names.replace(line.trim_end()).replace('\n', "\\n")
+    }
+
+    /// An object in a response. A controller may or may not have written the status of a built-in kind yet.
+    pub(crate) fn returned(&self, object: &Value) -> Value {
+        let mut own = self.object(object);
+        if object["kind"] != "Widget" {
+            remove(&mut own, "", &["status"]);
+        }
+        own
+    }
+
+    pub(crate) fn object(&self, object: &Value) -> Value {
+        let mut own = object.clone();
+        let kind = text(&object["kind"]);
+        remove(&mut own, "", &["kind", "apiVersion", "metadata"]);
+        own["metadata"] = self.metadata(&object["metadata"]);
+        by_type(&mut own, "/status/conditions");
+        match kind {
+            "Pod" => self.pod(&mut own),
+            "EndpointSlice" => slice(&mut own),
+            "ControllerRevision" => remove(&mut own, "", &["data"]),
+            "PersistentVolume" => remove(&mut own, "/spec/claimRef", &["resourceVersion"]),
+            "CustomResourceDefinition" => remove(&mut own, "/spec", &["versions"]),
+            _ => {}
+        }
+        // These count the writes of their controllers.
+        if matches!(kind, "ReplicaSet" | "EndpointSlice") {
+            remove(&mut own, "/metadata", &["generation"]);
+            remove(&mut own, "/status", &["observedGeneration"]);
+        }
+        if self.detail == Detail::Behavior {
+            if let Some(template) = own.pointer_mut("/spec/template") {
+                *template = template["spec"]["containers"][0]["image"].clone();
+            }
+            remove(&mut own, "/spec", &["volumeClaimTemplates"]);
+        }
+        self.clean("", own, false).unwrap_or_else(|| json!({}))
+    }
+
+    fn metadata(&self, metadata: &Value) -> Value {
+        let mut own = metadata.clone();
+        let unique =
+            ["name", "generateName", "namespace", "uid", "resourceVersion", "creationTimestamp"];
+        remove(&mut own, "", &unique);
+        remove(&mut own, "", &["managedFields", "ownerReferences"]);
+        remove(&mut own, "/annotations", &["endpoints.kubernetes.io/last-change-trigger-time"]);
+        let owner = |owner: &Value| {
+            let flags =
+                ["controller", "blockOwnerDeletion"].into_iter().filter(|flag| owner[flag] == true);
+            flags.fold(self.key(owner), |line, flag| format!("{line} {flag}"))
+        };
+        own["owners"] = elements(&metadata["ownerReferences"]).iter().map(owner).collect();
+        for entry in elements(&metadata["managedFields"]) {
+            let manager = text(&entry["manager"]);
+            if self.detail == Detail::Managers && !manager.starts_with("kube") {
+                let name = format!(
+                    "{manager} {} {}",
+                    text(&entry["operation"]),
+                    text(&entry["subresource"])
+                );
+                own["managers"][name.trim_end()] = field_set(&entry["fieldsV1"]).into();
+            }
+        }
+        own
+    }
+
+    /// Leaves out what the kubelet writes, apart from the phase and readiness.
+    fn pod(&self, pod: &mut Value) {
+        let (status, spec) = (pod["status"].take(), pod["spec"].clone());
+        let conditions = &status["conditions"];
+        let is_ready =
+            conditions["Ready"] == "True" || text(&conditions["Ready"]).starts_with("True ");
+        pod["status"] = json!({"phase": status["phase"], "ready": is_ready, "disruption": conditions["DisruptionTarget"]});
+        pod["status"]["nominatedNodeName"] = status["nominatedNodeName"].clone();
+        if !spec["nodeName"].is_string() {
+            pod["status"]["scheduled"] = conditions["PodScheduled"].clone();
+        }
+        if self.detail == Detail::Behavior {
+            let fields = POD_FIELDS.iter().filter(|field| spec[**field] != 0);
+            pod["spec"] = fields.map(|field| (*field, spec[*field].clone())).collect();
+            pod["spec"]["image"] = spec["containers"][0]["image"].clone();
+            pod["spec"]["resources"] = spec["containers"][0]["resources"].clone();
+            let claims = elements(&spec["volumes"]).iter();
+            pod["spec"]["claims"] = claims
+                .filter_map(|volume| volume["persistentVolumeClaim"]["claimName"].as_str())
+                .collect();
+            remove(pod, "/metadata", &["generation"]);
+        } else {
+            pod["status"]["qosClass"] = status["qosClass"].clone();
+        }
+        // The scheduler breaks ties at random. A situation labels the pods that have only one choice.
+        if spec["nodeName"].is_string() && pod["metadata"]["labels"]["pinned"].is_null() {
+            pod["spec"]["nodeName"] = "<node>".into();
+        }
+    }
+
+    /// Replaces generated values, and drops empty ones. In a status, zero and false count as empty.
+    fn clean(&self, key: &str, value: Value, is_status: bool) -> Option<Value> {
+        match value {
+            Value::Null => None,
+            Value::Bool(own) => (own || !is_status).then_some(value),
+            Value::Number(_) if key == "nodePort" || key == "healthCheckNodePort" => {
+                Some("<port>".into())
+            }
+            Value::Number(_) => (value != 0 || !is_status).then_some(value),
+            Value::String(own) => {
+                (!own.is_empty() || !is_status).then(|| self.names.replace(&own).into())
+            }
+            Value::Array(items) => {
+                let clean = |item| self.clean("", item, is_status).unwrap_or_else(|| json!({}));
+                (!items.is_empty()).then(|| items.into_iter().map(clean).collect())
+            }
+            Value::Object(fields) => {
+                let clean = |(key, value): (String, Value)| {
+                    let value = self.clean(&key, value, is_status || key == "status")?;
+                    Some((self.names.replace(&key), value))
+                };
+                let fields: Map<String, Value> = fields.into_iter().filter_map(clean).collect();
+                (!fields.is_empty()).then_some(Value::Object(fields))
+            }
+        }
+    }
+}
+
+fn remove(value: &mut Value, pointer: &str, keys: &[&str]) {
+    if let Some(Value::Object(fields)) = value.pointer_mut(pointer) {
+        fields.retain(|key, _| !keys.contains(&key.as_str()));
+    }
+}
+
+/// Turns a list of conditions into a map from the type to `status reason message`.
+fn by_type(object: &mut Value, pointer: &str) {
+    let Some(conditions) = object.pointer_mut(pointer) else { return };
+    let entry = |condition: &Value| {
+        let words = ["status", "reason", "message"].map(|field| text(&condition[field]));
+        (text(&condition["type"]).to_owned(), words.join(" ").trim_end().to_owned())
+    };
+    *conditions = elements(conditions).iter().map(entry).collect();
+}
+
+/// Sorts the endpoints and ports, which the controllers take from maps, and writes each endpoint as a line.
+fn slice(slice: &mut Value) {
+    let line = |endpoint: &Value| {
+        let mut words: Vec<String> =
+            elements(&endpoint["addresses"]).iter().map(|ip| text(ip).to_owned()).collect();
+        words.extend(endpoint["hostname"].as_str().map(|name| format!("hostname={name}")));
+        words.extend(endpoint["nodeName"].as_str().map(|_| "<node>".to_owned()));
+        let conditions = endpoint["conditions"].as_object().into_iter().flatten();
+        words.extend(
+            conditions
+                .map(|(name, value)| format!("{}{name}", if *value == true { "" } else { "!" })),
+        );
+        format!("{} {}", text(&endpoint["targetRef"]["name"]), words.join(" "))
+            .trim_start()
+            .to_owned()
+    };
+    let mut endpoints = elements(&slice["endpoints"]).to_vec();
+    // A generated name must not decide the order.
+    endpoints.sort_by_cached_key(|endpoint| {
+        let name = text(&endpoint["targetRef"]["name"]);
+        let stem = name.split('-').next().map(str::to_owned);
+        (stem, endpoint["conditions"].to_string(), line(endpoint))
+    });
+    slice["endpoints"] = endpoints.iter().map(line).collect();
+    if let Some(ports) = slice["ports"].as_array_mut() {
+        ports.sort_by_cached_key(|port| text(&port["name"]).to_owned());
+    }
+}
+
+/// A `fieldsV1` tree on one line: `data(a b) metadata(labels(app))`.
+fn field_set(tree: &Value) -> String {
+    let member = |(key, below): (&String, &Value)| {
+        let (key, below) = (key.trim_start_matches("f:").replace('"', ""), field_set(below));
+        if below.is_empty() { key } else { format!("{key}({below})") }
+    };
+    tree.as_object().into_iter().flatten().map(member).collect::<Vec<_>>().join(" ")
+}
