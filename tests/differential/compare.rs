@@ -83,7 +83,7 @@ fn descend(
 fn show(value: Option<&Value>) -> String {
     match value {
         None => ABSENT.to_owned(),
-        Some(Value::String(text)) => text.clone(),
+        Some(Value::String(text)) if !text.is_empty() => text.clone(),
         Some(other) => other.to_string(),
     }
 }

@@ -69,6 +69,7 @@ impl Server for Real {
                     if crate::read(&self.owed)?.trim() == "0"
                         && start.elapsed() >= self.shortest_rest
                     {
+                        // A recording takes minutes, so each rest shows as a dot.
                         eprint!(".");
                         return Ok(start.elapsed());
                     }
