@@ -14,6 +14,7 @@ mod catalog;
 mod control_plane;
 mod conventions;
 mod dashboard_command;
+mod differential;
 mod explained;
 mod flags;
 mod input;
