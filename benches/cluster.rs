@@ -22,7 +22,7 @@ use prova::api::service::ServicePort;
 use prova::api::{Deployment, LabelSelector, Labels, Object, ObjectMeta, PodPhase, Service};
 use prova::cluster::{Cluster, ClusterSpec, Role, build};
 use prova::kernel::{Sim, Span};
-use prova::wire::kubectl::{Command, KubectlIn};
+use prova::wire::kubectl_messages::{Command, KubectlIn};
 
 /// Flags that clusters of thousands of nodes raise.
 const SETTINGS: &[(&str, &str)] = &[

@@ -10,10 +10,10 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use prova::course::Progress;
-use prova::course::assets::Shelf;
+use prova::course::embedded_assets::Shelf;
 use prova::dashboard::app::{App, DisplayOptions, Opened};
-use prova::dashboard::export::cells;
-use prova::dashboard::keys::{Press, line_of_keys};
+use prova::dashboard::key_press::{Press, line_of_keys};
+use prova::dashboard::screen_export::cells;
 use prova::dashboard::views::VIEWS;
 use prova::kernel::Span;
 use prova::scenario::{Overrides, load};

@@ -12,16 +12,16 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use prova::api::pod::ResourceRequirements;
-use prova::api::reasons::{LABEL_HOSTNAME, LABEL_ZONE};
+use prova::api::well_known_constants::{LABEL_HOSTNAME, LABEL_ZONE};
 use prova::api::{
     Container, Kind, LabelSelector, Labels, Node, ObjectMeta, OwnerReference, Pod, PodSpec,
     Quantity, ReplicaSet, Uid,
 };
 use prova::kernel::{Digest, Purpose, Slot, Stream};
-use prova::scheduler::cycle::{Algorithm, Outcome};
+use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::Profile;
 use prova::scheduler::node_info::PodInfo;
-use prova::scheduler::snapshot::Snapshot;
+use prova::scheduler::scheduling_cycle::{Algorithm, Outcome};
 
 const SETS: u64 = 50;
 

@@ -72,7 +72,7 @@ const BANNED_BELOW_5: &[&str] = &[
 ];
 
 /// Files that may lift a ban of `.clippy.toml`, with the ban they lift.
-const LIFTED: &[(&str, &str)] = &[("kernel/fixed_map.rs", "clippy::disallowed_types")];
+const LIFTED: &[(&str, &str)] = &[("kernel/deterministic_hash_map.rs", "clippy::disallowed_types")];
 
 /// Folders of `src/` that are packages of their own; their modules stand one level deeper.
 const PACKAGES: &[&str] = &["engine", "intake", "run"];
@@ -288,8 +288,9 @@ fn below_layer_5_the_real_world_does_not_exist() {
 fn bans_are_lifted_only_where_it_is_allowed() {
     let mut wrong = Vec::new();
     for source in sources() {
-        let is_front_end =
-            layer_of(&source.module).is_some_and(|layer| layer >= 7) || source.module == "main" || does_io(&source.module) == Some(true);
+        let is_front_end = layer_of(&source.module).is_some_and(|layer| layer >= 7)
+            || source.module == "main"
+            || does_io(&source.module) == Some(true);
         for ban in
             ["clippy::disallowed_types", "clippy::disallowed_methods", "clippy::print_stdout"]
         {
@@ -315,7 +316,10 @@ fn catalog() -> BTreeMap<String, String> {
 
 #[test]
 fn the_list_of_built_in_entries_equals_the_folder() {
-    let list = sources().into_iter().find(|source| source.path == "programs/built_in.rs").unwrap();
+    let list = sources()
+        .into_iter()
+        .find(|source| source.path == "programs/built_in_catalog_files.rs")
+        .unwrap();
     let names =
         list.text.lines().filter_map(|line| line.trim().strip_prefix('"')?.strip_suffix('"'));
     let mut listed: Vec<String> = names.map(|name| format!("{name}.ron")).collect();
@@ -327,9 +331,9 @@ fn the_list_of_built_in_entries_equals_the_folder() {
 const ADD_ONS: &[&str] = &[
     "cluster/kubeadm/objects.rs",
     "controllers/prometheus_operator/stateful_set.rs",
-    "runtime/required_watches.rs",
-    "wire/gateway.rs",
-    "wire/ingress.rs",
+    "runtime/watches_required_by_image.rs",
+    "wire/gateway_routing_table.rs",
+    "wire/ingress_routing_table.rs",
 ];
 
 /// Repositories whose names are also those of Kubernetes' own parts, or of a shell.

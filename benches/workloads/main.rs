@@ -15,14 +15,14 @@ use std::time::Instant;
 
 use prova::api::{Labels, Node, Pod, PodSpec, Service, Uid};
 use prova::kernel::{Purpose, Slot, Stream};
-use prova::scheduler::cycle::{Algorithm, Outcome};
+use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::Profile;
 use prova::scheduler::node_info::{NodeId, PodInfo};
 use prova::scheduler::preemption::{
     MIN_CANDIDATE_NODES_ABSOLUTE, MIN_CANDIDATE_NODES_PERCENTAGE, Rules, best, by_importance,
     candidates, candidates_to_find,
 };
-use prova::scheduler::snapshot::Snapshot;
+use prova::scheduler::scheduling_cycle::{Algorithm, Outcome};
 use serde_json::{Value, json};
 
 use table::{Beside, GPU, HOST, WORKLOADS, Workload, ZONE};

@@ -3,16 +3,41 @@
 //! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
 
 pub(crate) mod root {
+    pub use crate::certificate_signing_request as certificates;
     pub use crate::cron_schedule as schedule;
     pub use crate::custom_resources as custom;
     pub use crate::deployment as workload;
-    pub use crate::kind_info as facts;
+    pub use crate::horizontal_pod_autoscaler as autoscaling;
+    pub use crate::json_deserializer as json;
+    pub use crate::kind_metadata as facts;
+    pub use crate::label_selector_parser as selector;
+    pub use crate::name_syntax as names;
     pub use crate::pod_env_and_volumes as pod_sources;
     pub use crate::pod_probes as pod_handlers;
     pub use crate::pod_scheduling as pod_placement;
+    pub use crate::printer_columns as columns;
     pub use crate::prometheus_operator as monitoring;
     pub use crate::quota_usage as quota;
     pub use crate::resource_claims as devices;
     pub use crate::service_traffic as service_reach;
-    pub use crate::small_kinds as misc;
+    pub use crate::small_core_kinds as misc;
+    pub use crate::well_known_constants as reasons;
+}
+
+pub(crate) mod batch {
+    pub use crate::batch::failure_and_success_policy as job_policy;
+}
+
+pub(crate) mod nodes {
+    pub use crate::nodes::node_affinity_matching as node_selector;
+}
+
+pub(crate) mod pods {
+    pub use crate::pods::toleration_matching as toleration;
+    pub use crate::pods::total_requests_and_limits as pod_resources;
+}
+
+pub(crate) mod storage {
+    pub use crate::storage::csi_storage_capacity as storage_capacity;
+    pub use crate::storage::persistent_volume_source as volume_source;
 }

@@ -37,7 +37,7 @@ impl From<bool> for ConditionStatus {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Condition {
-    /// Which condition, as in [`super::reasons`].
+    /// Which condition, as in [`super::well_known_constants`].
     #[serde(rename = "type", default)]
     pub kind: Str,
     /// Whether it holds.

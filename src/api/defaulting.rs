@@ -13,16 +13,16 @@ use std::sync::{Arc, LazyLock};
 
 use serde_json::{Map, Value};
 
-use super::autoscaling::{
+use super::base64;
+use super::deployment::{RollingUpdate, StrategyType};
+use super::horizontal_pod_autoscaler::{
     Behavior, HorizontalPodAutoscalerSpec, MetricSpec, MetricTarget, ResourceMetric, ScalingPolicy,
     ScalingRules,
 };
-use super::base64;
-use super::deployment::{RollingUpdate, StrategyType};
 use super::pod::Probe;
-use super::reasons::CPU;
 use super::service::{ServicePort, ServiceType};
 use super::unsimulated_fields::Rest;
+use super::well_known_constants::CPU;
 use super::{
     Container, Deployment, EndpointSlice, HorizontalPodAutoscaler, IntOrString, Labels, Namespace,
     Pod, PodSpec, ReplicaSet, Secret, Service, Str,

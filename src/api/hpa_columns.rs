@@ -4,9 +4,9 @@
 
 use serde_json::Value;
 
-use super::autoscaling::HorizontalPodAutoscaler;
-use super::columns;
+use super::horizontal_pod_autoscaler::HorizontalPodAutoscaler;
 use super::meta::Time;
+use super::printer_columns;
 
 /// So many metrics are shown.
 const SHOWN: usize = 2;
@@ -23,7 +23,7 @@ pub(super) fn targets(scaler: &HorizontalPodAutoscaler, _: Time) -> String {
         metrics.map(|(place, metric)| target(metric, measured(place))).collect();
     let more = all.len().saturating_sub(SHOWN);
     all.truncate(SHOWN);
-    let shown = columns::or_none(&all.join(", "));
+    let shown = printer_columns::or_none(&all.join(", "));
     if more == 0 { shown } else { format!("{shown} + {more} more...") }
 }
 

@@ -15,12 +15,12 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::columns::{self, Heading};
 use super::gateway;
-use super::interned_kinds;
+use super::interned_custom_kinds;
 use super::kind_behavior::Describe;
-use super::kind_info::{Facts, facts};
+use super::kind_metadata::{Facts, facts};
 use super::meta::Str;
+use super::printer_columns::{self, Heading};
 use super::unstructured_columns;
 
 /// Calls `$macro` with these arguments and the two lists.
@@ -120,7 +120,7 @@ macro_rules! kind {
             #[must_use]
             pub fn columns(self) -> Vec<Heading> {
                 match self {
-                    $(Kind::$typed => columns::headings::<crate::api::$typed>(),)*
+                    $(Kind::$typed => printer_columns::headings::<crate::api::$typed>(),)*
                     $(Kind::$stored)|* | Kind::Custom(_) => unstructured_columns::headings(self),
                 }
             }
@@ -176,13 +176,14 @@ impl CustomKind {
     #[must_use]
     pub fn try_named(api_version: &str, name: &str) -> Option<Self> {
         let names = (api_version, name, &*guessed_plural(name), true);
-        interned_kinds::has_room_for(names).then(|| CustomKind(interned_kinds::intern(names)))
+        interned_custom_kinds::has_room_for(names)
+            .then(|| CustomKind(interned_custom_kinds::intern(names)))
     }
 
     /// The kind that a CustomResourceDefinition brings.
     #[must_use]
     pub fn defined(api_version: &str, name: &str, plural: &str, namespaced: bool) -> Self {
-        CustomKind(interned_kinds::intern((api_version, name, plural, namespaced)))
+        CustomKind(interned_custom_kinds::intern((api_version, name, plural, namespaced)))
     }
 
     fn identity(&self) -> (&'static str, &'static str) {

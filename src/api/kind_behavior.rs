@@ -5,10 +5,10 @@
 
 use std::sync::Arc;
 
-use super::columns::Column;
 use super::conditions::Conditions;
-use super::kind_info::Facts;
+use super::kind_metadata::Facts;
 use super::pod::{PodSpec, PodTemplateSpec};
+use super::printer_columns::Column;
 use super::validation::FieldError;
 
 /// How far a workload is with its pods.

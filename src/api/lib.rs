@@ -7,24 +7,24 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `kind` | [`Kind`]: the list of all kinds |
-//! | `interned_kinds` | the facts of custom kinds, allocated once each |
-//! | `kind_info` `kind_behavior` `columns` | per-kind names, defaults, validation and table columns |
+//! | `interned_custom_kinds` | the facts of custom kinds, allocated once each |
+//! | `kind_metadata` `kind_behavior` `printer_columns` | per-kind names, defaults, validation and table columns |
 //! | `pod_columns` `hpa_columns` `unstructured_columns` | the longer `kubectl get` tables |
 //! | `object` | [`Object`], [`Resource`]: any object, and the common interface |
 //! | `cel` | the language of admission policies |
-//! | `json` `omitted` | reads typed values from JSON · numbers that JSON omits while they are zero |
+//! | `json_deserializer` `omitempty_numbers` | reads typed values from JSON · numbers that JSON omits while they are zero |
 //! | `unsimulated_fields` `unstructured` | what was written and is not simulated: fields, and whole objects |
 //! | `custom_resources` | what a CustomResourceDefinition asks of the objects of its kind |
 //! | `defaulting` `service_defaults` `validation` | what the API server fills in, and what it refuses |
 //! | `meta` | names, uids, versions, owners, time |
 //! | `labels` | label sets and selectors in manifests |
-//! | `selector` | label selector strings |
-//! | `names` | syntax checks of names |
+//! | `label_selector_parser` | label selector strings |
+//! | `name_syntax` | syntax checks of names |
 //! | `quantity` | `100m`, `64Mi` |
 //! | `base64` | the encoding of Secrets and binary data |
 //! | `intstr` | "25%" or 3 |
 //! | `conditions` | status conditions |
-//! | `pod` `pod_status` `node` `deployment` `stateful_set` `daemon_set` `job` `job_status` `job_policy` `cron_job` `replication_controller` `controller_revision` `pod_disruption_budget` `limit_range` `resource_quota` `service` `persistent_volume` `persistent_volume_claim` `storage_class` `volume_attachment` `autoscaling` `small_kinds` | the kinds |
+//! | `pod` `pod_status` `node` `deployment` `stateful_set` `daemon_set` `job` `job_status` `job_policy` `cron_job` `replication_controller` `controller_revision` `pod_disruption_budget` `limit_range` `resource_quota` `service` `persistent_volume` `persistent_volume_claim` `storage_class` `volume_attachment` `horizontal_pod_autoscaler` `small_core_kinds` | the kinds |
 //! | `limit_ranger` `quota_usage` `pod_resources` | LimitRanger · quota usage · pod totals |
 //! | `pod_resize` | in-place pod resize |
 //! | `pod_security` | the Pod Security Standards |
@@ -32,10 +32,10 @@
 //! | `pod_env_and_volumes` `environment` `pod_probes` `pod_scheduling` | volumes, env, probes, affinity |
 //! | `volume_source` `storage_capacity` | volume sources · CSI storage capacity |
 //! | `node_selector` `toleration` `declared_features` `device_taints` | node and device matching |
-//! | `certificates` | CertificateSigningRequests |
+//! | `certificate_signing_request` | CertificateSigningRequests |
 //! | `network_policy` `ingress` `gateway` | NetworkPolicy · Ingress · the Gateway API |
 //! | `cron_schedule` `time_zone` | cron schedules and time zones |
-//! | `reasons` | well-known reasons, conditions, taints and labels |
+//! | `well_known_constants` | well-known reasons, conditions, taints and labels |
 //!
 //! Layer: 1
 //! Imports: kernel
@@ -46,81 +46,87 @@ use prova_kernel as kernel;
 
 mod aliases;
 mod apps;
-pub mod autoscaling;
 #[doc(hidden)]
 pub mod base64;
 mod batch;
+mod borrowed_object_key;
 pub mod cel;
-pub mod certificates;
-pub mod columns;
+pub mod certificate_signing_request;
 pub mod conditions;
 pub mod custom_resources;
 mod defaulting;
+pub mod horizontal_pod_autoscaler;
 mod hpa_columns;
-mod interned_kinds;
+mod interned_custom_kinds;
 pub mod intstr;
-pub mod json;
-mod key_ref;
+pub mod json_deserializer;
 pub mod kind;
 mod kind_behavior;
-pub mod kind_info;
+pub mod kind_metadata;
+pub mod label_selector_parser;
 pub mod labels;
 mod limits;
 pub mod meta;
-pub mod names;
+pub mod name_syntax;
 mod networking;
 mod nodes;
 pub mod object;
 #[doc(hidden)]
-pub mod omitted;
+pub mod omitempty_numbers;
 pub mod pod_security;
 mod pods;
+pub mod printer_columns;
 pub mod prometheus_operator;
 pub mod quantity;
 pub mod rbac;
-pub mod reasons;
-pub mod selector;
 pub mod service_account;
 mod service_defaults;
-pub mod small_kinds;
+pub mod small_core_kinds;
 mod storage;
 mod unsimulated_fields;
 mod unstructured;
 mod unstructured_columns;
 pub mod validation;
+pub mod well_known_constants;
 
 #[doc(hidden)]
 pub use apps::{controller_revision, daemon_set, deployment, replication_controller, stateful_set};
-pub use batch::{cron_job, cron_schedule, job, job_policy, time_zone};
+pub use batch::{
+    cron_job, cron_schedule, failure_and_success_policy as job_policy, job, time_zone,
+};
 pub use limits::{limit_range, pod_disruption_budget, priority_class, quota_usage, resource_quota};
-pub use networking::{gateway, ingress, network_policy, service, service_traffic};
+pub use networking::{
+    gateway, ingress, network_policy, service, service_traffic_settings as service_traffic,
+};
 pub use nodes::{
-    declared_features, device_taint_rule, device_taints, node, node_selector, resource_claims,
+    declared_features, device_taint_rule, device_taints, dra_resource_claims as resource_claims,
+    node, node_affinity_matching as node_selector,
 };
 pub use pods::{
-    pod, pod_affinity, pod_env_and_volumes, pod_probes, pod_resize, pod_resources, pod_scheduling,
-    pod_status, toleration,
+    pod, pod_affinity, pod_env_and_volumes, pod_probes, pod_resize, pod_status,
+    scheduling_constraints as pod_scheduling, toleration_matching as toleration,
+    total_requests_and_limits as pod_resources,
 };
 pub use storage::{
-    persistent_volume, persistent_volume_claim, storage_capacity, storage_class, volume_attachment,
-    volume_source,
+    csi_storage_capacity as storage_capacity, persistent_volume, persistent_volume_claim,
+    persistent_volume_source as volume_source, storage_class, volume_attachment,
 };
 
 pub use crate::aliases::root::*;
 
-pub use autoscaling::HorizontalPodAutoscaler;
+pub use borrowed_object_key::KeyRef;
 pub use conditions::{Condition, ConditionStatus, Conditions};
 pub use controller_revision::ControllerRevision;
 pub use cron_job::CronJob;
 pub use daemon_set::DaemonSet;
 pub use deployment::{Deployment, ReplicaSet};
 pub use device_taint_rule::DeviceTaintRule;
+pub use horizontal_pod_autoscaler::HorizontalPodAutoscaler;
 pub use intstr::IntOrString;
 pub use job::Job;
-pub use key_ref::KeyRef;
 pub use kind::{CustomKind, Kind};
 pub use kind_behavior::{Describe, Progress};
-pub use kind_info::{Effect, Facts};
+pub use kind_metadata::{Effect, Facts};
 pub use labels::{LabelSelector, Labels, Operator, Requirement};
 pub use limit_range::LimitRange;
 pub use meta::{ObjectKey, ObjectMeta, OwnerReference, Str, Time, Uid};
@@ -136,7 +142,9 @@ pub use replication_controller::ReplicationController;
 pub use resource_quota::ResourceQuota;
 pub use service::{EndpointSlice, Service};
 pub use service_account::ServiceAccount;
-pub use small_kinds::{ConfigMap, Event, EventType, Lease, Namespace, ObjectReference, Secret};
+pub use small_core_kinds::{
+    ConfigMap, Event, EventType, Lease, Namespace, ObjectReference, Secret,
+};
 pub use stateful_set::StatefulSet;
 pub use storage_class::StorageClass;
 pub use unsimulated_fields::Rest;

@@ -8,12 +8,12 @@ use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Map, Value};
 
-use super::columns;
 use super::conditions::Conditions;
 use super::kind::{Kind, each_kind};
 use super::kind_behavior::{Describe, Progress};
 use super::meta::{ObjectKey, ObjectMeta, Time};
 use super::pod::{PodSpec, PodTemplateSpec};
+use super::printer_columns;
 use super::unsimulated_fields::{self, Rest};
 use super::unstructured::Stored;
 use super::unstructured_columns;
@@ -213,7 +213,7 @@ fn take(fields: &mut Map<String, Value>, place: &[&str]) -> Option<Map<String, V
 
 fn write<R: Resource>(object: &R) -> Value {
     let mut json = serde_json::to_value(object).unwrap_or_default();
-    super::omitted::omit_zeros(R::KIND.name(), &mut json);
+    super::omitempty_numbers::omit_zeros(R::KIND.name(), &mut json);
     if let Some((place, spec)) = object.pod_spec()
         && !spec.rest.is_empty()
         && let Some(into) = json.pointer_mut(&format!("/{}", place.join("/")))
@@ -278,7 +278,7 @@ impl Object {
     pub fn cells(&self, now: Time) -> Vec<String> {
         each!(
             self,
-            it => columns::cells(it.as_ref(), now),
+            it => printer_columns::cells(it.as_ref(), now),
             it => unstructured_columns::cells(it, now)
         )
     }
@@ -387,7 +387,7 @@ impl Object {
 
     /// Finds everything that is wrong with its content.
     pub(super) fn check(&self, errors: &mut Vec<FieldError>) {
-        each!(self, it => it.check(errors), it => super::validation::unstructured::check(it, errors));
+        each!(self, it => it.check(errors), it => super::validation::unstructured_and_rbac::check(it, errors));
     }
 
     /// Finds everything that is wrong with its content as a change of `stored`.
@@ -395,7 +395,7 @@ impl Object {
         both!(
             (self, stored),
             (it, stored) => it.check_update(stored, errors),
-            (it, stored) => super::validation::unstructured::check_update(it, stored, errors),
+            (it, stored) => super::validation::unstructured_and_rbac::check_update(it, stored, errors),
             {}
         );
     }

@@ -4,7 +4,7 @@
 
 use super::Kind;
 use super::kind::CustomKind;
-use super::kind_info::facts;
+use super::kind_metadata::facts;
 
 /// Servers that collect metrics.
 pub const PROMETHEUS: Kind = Kind::Custom(CustomKind::known(&facts!(

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::kind_behavior::Describe;
-use super::kind_info::{Facts, facts};
+use super::kind_metadata::{Facts, facts};
 use super::meta::{ObjectMeta, Str};
 
 /// The account of pods that name none.

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
-use super::json::{Step, read_noting};
+use super::json_deserializer::{Step, read_noting};
 
 /// The fields of an object that have no place in its type, as JSON; usually shared.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

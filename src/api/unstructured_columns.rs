@@ -5,11 +5,11 @@
 
 use serde_json::Value;
 
-use super::columns::{self, Column, Heading, UNSET};
-use super::json;
+use super::json_deserializer;
 use super::kind::Kind;
 use super::labels::{LabelSelector, Labels};
 use super::meta::Time;
+use super::printer_columns::{self, Column, Heading, UNSET};
 use super::unstructured::Stored;
 use crate::kernel::Span;
 
@@ -21,7 +21,7 @@ const IS_DEFAULT_ATTRIBUTES: &str = "volumeattributesclass.alpha.kubernetes.io/i
 
 const NAME: Column<Stored> = Column::new("Name", |it, _| it.metadata.name.to_string());
 const AGE: Column<Stored> =
-    Column::new("Age", |it, now| columns::since(it.metadata.creation_timestamp, now));
+    Column::new("Age", |it, now| printer_columns::since(it.metadata.creation_timestamp, now));
 
 const PLAIN: Columns = &[NAME, AGE];
 const DATED: Columns = &[
@@ -39,15 +39,15 @@ const POD_TEMPLATE: Columns = &[
         let pairs = pairs.into_iter().flatten();
         let labels: Labels =
             pairs.map(|(key, value)| (key.as_str(), value.as_str().unwrap_or_default())).collect();
-        columns::labels(&labels)
+        printer_columns::labels(&labels)
     }),
 ];
 const ENDPOINTS: Columns = &[NAME, Column::new("Endpoints", endpoints), AGE];
 const INGRESS: Columns = &[
     NAME,
-    Column::new("Class", |it, _| columns::or_none(text(it, "/spec/ingressClassName"))),
+    Column::new("Class", |it, _| printer_columns::or_none(text(it, "/spec/ingressClassName"))),
     Column::new("Hosts", hosts),
-    Column::new("Address", |it, _| columns::balancers(&it.metadata.rest).join(",")),
+    Column::new("Address", |it, _| printer_columns::balancers(&it.metadata.rest).join(",")),
     Column::new("Ports", |it, _| {
         (if items(it, "/spec/tls").is_empty() { "80" } else { "80, 443" }).to_owned()
     }),
@@ -58,7 +58,7 @@ const INGRESS_CLASS: Columns = &[
     Column::new("Controller", |it, _| text(it, "/spec/controller").to_owned()),
     Column::new("Parameters", |it, _| {
         let Some(own) = it.at("/spec/parameters").filter(|own| own.is_object()) else {
-            return columns::or_none("");
+            return printer_columns::or_none("");
         };
         format!("{}/{}", with_group(word(own, "kind"), word(own, "apiGroup")), word(own, "name"))
     }),
@@ -79,16 +79,21 @@ const ROLE_BINDING: Columns = &[
 const CERTIFICATE_SIGNING_REQUEST: Columns = &[
     NAME,
     AGE,
-    Column::new("SignerName", |it, _| columns::or_none(text(it, "/spec/signerName"))),
+    Column::new("SignerName", |it, _| printer_columns::or_none(text(it, "/spec/signerName"))),
     Column::new("Requestor", |it, _| text(it, "/spec/username").to_owned()),
     Column::new("RequestedDuration", |it, _| {
         let seconds = it.at("/spec/expirationSeconds").and_then(Value::as_u64);
-        seconds.map_or_else(|| columns::or_none(""), |own| columns::human(Span::secs(own)))
+        seconds.map_or_else(
+            || printer_columns::or_none(""),
+            |own| printer_columns::human(Span::secs(own)),
+        )
     }),
     Column::new("Condition", request_state),
 ];
-const CLUSTER_TRUST_BUNDLE: Columns =
-    &[NAME, Column::new("SignerName", |it, _| columns::or_none(text(it, "/spec/signerName")))];
+const CLUSTER_TRUST_BUNDLE: Columns = &[
+    NAME,
+    Column::new("SignerName", |it, _| printer_columns::or_none(text(it, "/spec/signerName"))),
+];
 const RUNTIME_CLASS: Columns =
     &[NAME, Column::new("Handler", |it, _| text(it, "/handler").to_owned()), AGE];
 const VOLUME_ATTRIBUTES_CLASS: Columns = &[
@@ -112,14 +117,14 @@ const CSI_DRIVER: Columns = &[
     Column::new("RequiresRepublish", |it, _| flag(it, "/spec/requiresRepublish", false)),
     Column::new("Modes", |it, _| {
         let modes = items(it, "/spec/volumeLifecycleModes").iter().filter_map(Value::as_str);
-        columns::or_none(&modes.collect::<Vec<_>>().join(","))
+        printer_columns::or_none(&modes.collect::<Vec<_>>().join(","))
     }),
     AGE,
 ];
 const CSI_STORAGE_CAPACITY: Columns = &[
     NAME,
     Column::new("StorageClassName", |it, _| text(it, "/storageClassName").to_owned()),
-    Column::new("Capacity", |it, _| columns::or_unset(text(it, "/capacity"))),
+    Column::new("Capacity", |it, _| printer_columns::or_unset(text(it, "/capacity"))),
 ];
 const SERVICE_CIDR: Columns = &[
     NAME,
@@ -158,7 +163,7 @@ const FLOW_SCHEMA: Columns = &[
         own.unwrap_or_default().to_string()
     }),
     Column::new("DistinguisherMethod", |it, _| {
-        columns::or_none(text(it, "/spec/distinguisherMethod/type"))
+        printer_columns::or_none(text(it, "/spec/distinguisherMethod/type"))
     }),
     AGE,
     Column::new("MissingPL", |it, _| {
@@ -252,7 +257,7 @@ fn flag(it: &Stored, pointer: &str, otherwise: bool) -> String {
 
 fn number(it: &Stored, pointer: &str) -> String {
     let own = it.at(pointer).and_then(Value::as_i64);
-    own.map_or_else(|| columns::or_none(""), |own| own.to_string())
+    own.map_or_else(|| printer_columns::or_none(""), |own| own.to_string())
 }
 
 fn condition<'a>(it: &'a Stored, kind: &str) -> Option<&'a Value> {
@@ -260,8 +265,8 @@ fn condition<'a>(it: &'a Stored, kind: &str) -> Option<&'a Value> {
 }
 
 fn selector(json: Option<&Value>) -> String {
-    let read = json.and_then(|own| json::read::<LabelSelector>(own).ok());
-    columns::selector(&read.unwrap_or_default())
+    let read = json.and_then(|own| json_deserializer::read::<LabelSelector>(own).ok());
+    printer_columns::selector(&read.unwrap_or_default())
 }
 
 /// `jobs.batch`; the core group has no name.
@@ -290,9 +295,9 @@ fn endpoints(it: &Stored, _: Time) -> String {
         }
     }
     match (subsets.is_empty(), all.is_empty()) {
-        (true, _) => columns::or_none(""),
+        (true, _) => printer_columns::or_none(""),
         (false, true) => String::new(),
-        (false, false) => columns::some(all.into_iter()),
+        (false, false) => printer_columns::some(all.into_iter()),
     }
 }
 
@@ -348,7 +353,7 @@ fn request_state(it: &Stored, _: Time) -> String {
 /// Whose address it is: `services/default/web`.
 fn parent(it: &Stored, _: Time) -> String {
     let Some(own) = it.at("/spec/parentRef").filter(|own| own.is_object()) else {
-        return columns::or_none("");
+        return printer_columns::or_none("");
     };
     let resource = with_group(word(own, "resource"), word(own, "group")).to_ascii_lowercase();
     let parts = [resource.as_str(), word(own, "namespace"), word(own, "name")];

@@ -10,11 +10,11 @@ use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
 
 use crate::cluster::Version;
 
+use super::directive_expansion::{carried_out, escape, page, with_places};
+use super::html_postprocess;
 use super::minify::lean;
-use super::page::{carried_out, escape, page, with_places};
-use super::postprocess;
 use super::search;
-use super::sources::Shelf;
+use super::source_loader::Shelf;
 
 /// The settings of mdBook; its own search knows no Turkish, so it is off.
 const CONFIG: &str = r#"
@@ -146,7 +146,7 @@ fn order(root: &Path, shelf: &Shelf) -> Vec<Stop> {
     let stop = |line: &str| {
         let (name, rest) = line.split_once('[')?.1.split_once("](")?;
         let file = rest.split_once(')')?.0;
-        let of = |chapter: &&super::sources::Chapter| chapter.file.ends_with(file);
+        let of = |chapter: &&super::source_loader::Chapter| chapter.file.ends_with(file);
         let draft = shelf.chapters.iter().find(of).is_some_and(|chapter| chapter.front.draft);
         Some(Stop { file: file.into(), name: name.to_owned(), draft })
     };
@@ -201,8 +201,8 @@ fn finish_pages(out: &Path) -> std::io::Result<BTreeMap<String, Vec<[String; 3]>
             let text = TURNED.into_iter().fold(text, turned);
             let text = text.replace(VERSION, &Version::NEWEST.to_string());
             let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
-            sections.insert(name, postprocess::sections(&text));
-            let text = postprocess::with_headings(&postprocess::with_voices(&text));
+            sections.insert(name, html_postprocess::sections(&text));
+            let text = html_postprocess::with_headings(&html_postprocess::with_voices(&text));
             std::fs::write(&file, lean(&text))?;
         }
     }

@@ -8,19 +8,19 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `directive` | parsing of directives and their locations |
-//! | `coverage` `chapter_structure` | coverage of the course's topics; the required structure of a chapter |
-//! | `claim` | verifies a claim against a run of its scenario |
-//! | `chapter_spec` | a chapter's numbers, animations and sliders (`book/stages/NN.ron`) |
-//! | `measurements` `animation` `lane_state` `run_cache` | computes them with as few runs as possible |
-//! | `run_inputs` `hardcoded_numbers` | a run's input values; hard-coded quantities |
-//! | `turkish_numbers` `widgets` | number formatting; animations, predictions and sliders as HTML |
-//! | `drawing` `sequence_diagram` `view_tables` | static pictures; sequence diagrams; dashboard tables |
+//! | `directive_parser` | parsing of directives and their locations |
+//! | `topic_coverage` `chapter_structure_check` | coverage of the course's topics; the required structure of a chapter |
+//! | `claim_verification` | verifies a claim against a run of its scenario |
+//! | `chapter_ron_schema` | a chapter's numbers, animations and sliders (`book/stages/NN.ron`) |
+//! | `scenario_measurements` `animation_model` `animation_lane_state` `run_cache` | computes them with as few runs as possible |
+//! | `scenario_input_values` `hardcoded_number_check` | a run's input values; hard-coded quantities |
+//! | `turkish_numbers` `interactive_widgets` | number formatting; animations, predictions and sliders as HTML |
+//! | `static_cluster_picture` `sequence_diagram` `dashboard_view_tables` | static pictures; sequence diagrams; dashboard tables |
 //! | `worksheet` | printable worksheets |
 //! | `quiz_html` | interactive quiz questions |
-//! | `postprocess` `minify` | headings and language markup for screen readers; minification |
-//! | `page` | expands directives to HTML with a text fallback |
-//! | `sources` `embedded` | the book's source directory, read once; the built-in book, for use outside a checkout |
+//! | `html_postprocess` `minify` | headings and language markup for screen readers; minification |
+//! | `directive_expansion` | expands directives to HTML with a text fallback |
+//! | `source_loader` `embedded_sources` | the book's source directory, read once; the built-in book, for use outside a checkout |
 //! | `search` | the index for Turkish search |
 //! | `build` `serve` | the mdBook build; a localhost server (feature `book`) |
 //!
@@ -29,33 +29,33 @@
 //! Layer: 7
 //! Imports: api, cluster, course, dashboard, kernel, lab, observe, raft, scenario, tell, texts, wire
 
-pub mod animation;
+mod animation_lane_state;
+pub mod animation_model;
 #[cfg(feature = "book")]
 pub mod build;
-pub mod chapter_spec;
-pub mod chapter_structure;
-pub mod claim;
-pub mod coverage;
-pub mod directive;
-pub mod drawing;
-pub(crate) mod embedded;
-pub mod hardcoded_numbers;
-mod lane_state;
-pub mod measurements;
+pub mod chapter_ron_schema;
+pub mod chapter_structure_check;
+pub mod claim_verification;
+pub mod dashboard_view_tables;
+pub mod directive_expansion;
+pub mod directive_parser;
+pub(crate) mod embedded_sources;
+pub mod hardcoded_number_check;
+pub mod html_postprocess;
+pub mod interactive_widgets;
 pub mod minify;
-pub mod page;
-pub mod postprocess;
 pub mod quiz_html;
 pub mod run_cache;
-pub mod run_inputs;
+pub mod scenario_input_values;
+pub mod scenario_measurements;
 pub mod search;
 pub mod sequence_diagram;
 #[cfg(feature = "book")]
 pub mod serve;
-pub mod sources;
+pub mod source_loader;
+pub mod static_cluster_picture;
+pub mod topic_coverage;
 pub mod turkish_numbers;
-pub mod view_tables;
-pub mod widgets;
 pub mod worksheet;
 
 #[doc(hidden)]

@@ -4,10 +4,10 @@ use std::fmt::Write as _;
 
 use crate::course::quiz::{Opt, Quiz, QuizKind};
 
-use super::measurements::WHOLE;
-use super::page::escape;
+use super::directive_expansion::escape;
+use super::interactive_widgets::inline;
+use super::scenario_measurements::WHOLE;
 use super::turkish_numbers::write;
-use super::widgets::inline;
 
 /// The question with its answers; it needs no script.
 #[must_use]

@@ -6,14 +6,14 @@ use std::collections::BTreeMap;
 use crate::lab::each;
 
 use super::Fault;
-use super::animation::act;
-use super::chapter_spec::{Dial, Number, Stage, Stages};
-use super::drawing::{Drawing, draw};
-use super::measurements::{measure, plan};
-use super::run_inputs;
-use super::sources::{Disk, Shelf, scenario_file};
+use super::animation_model::act;
+use super::chapter_ron_schema::{Dial, Number, Stage, Stages};
+use super::interactive_widgets;
+use super::scenario_input_values;
+use super::scenario_measurements::{measure, plan};
+use super::source_loader::{Disk, Shelf, scenario_file};
+use super::static_cluster_picture::{Drawing, draw};
 use super::turkish_numbers::renewed;
-use super::widgets;
 
 /// What came of it, by the names that the chapters use.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -138,7 +138,7 @@ impl Shelf {
                 if played.numbers.contains_key(&one.name) || played.inputs.contains_key(&one.name) {
                     faults.push(fault(file, format!("`{}` sayısı iki kez var", one.name)));
                 }
-                match run_inputs::value(one, file, &Disk(&self.root)) {
+                match scenario_input_values::value(one, file, &Disk(&self.root)) {
                     Ok(value) => drop(played.inputs.insert(one.name.clone(), value)),
                     Err(why) => faults.push(fault(file, why)),
                 }
@@ -170,7 +170,7 @@ impl Shelf {
             match self.counted(&turns).into_iter().collect::<Result<Vec<_>, _>>() {
                 Ok(all) => {
                     let rows: Vec<_> = all.chunks(seeds.len()).map(worst).collect();
-                    played.dials.insert(dial.id.clone(), widgets::dial(dial, &rows));
+                    played.dials.insert(dial.id.clone(), interactive_widgets::dial(dial, &rows));
                 }
                 Err(why) => faults.push(fault(file, why)),
             }
@@ -211,7 +211,7 @@ impl Shelf {
                         let place = || (stage.id.clone(), *look);
                         played.moments.entry(moment).or_insert_with(place);
                     }
-                    let shown = widgets::stage(stage, &scene, &played.numbers);
+                    let shown = interactive_widgets::stage(stage, &scene, &played.numbers);
                     played.stages.insert(stage.id.clone(), shown);
                 }
                 Err(why) => faults.push(fault(file, why)),

@@ -11,11 +11,11 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use crate::dashboard::key_bindings::BINDINGS;
+use crate::dashboard::default_key_bindings::BINDINGS;
 use crate::texts::fold;
 
-use super::directive::{Directive, Part, parts};
-use super::sources::{Appendix, Shelf};
+use super::directive_parser::{Directive, Part, parts};
+use super::source_loader::{Appendix, Shelf};
 
 /// Shortest stem that two forms of a word must share.
 pub const STEM: usize = 4;

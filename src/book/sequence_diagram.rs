@@ -7,10 +7,10 @@ use serde::Deserialize;
 use crate::kernel::{SimTime, Span};
 use crate::lab::Run;
 use crate::observe::Delivery;
-use crate::scenario::values::Duration;
+use crate::scenario::scalar_types::Duration;
 
-use super::measurements::moment;
-use super::page::escape;
+use super::directive_expansion::escape;
+use super::scenario_measurements::moment;
 use super::turkish_numbers::write;
 
 /// The tape forgets its oldest messages, so it is read so often.

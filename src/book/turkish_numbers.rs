@@ -1,6 +1,6 @@
 //! Formats numbers for Turkish prose: `48,7`, `4.480`, `on beş saniye`.
 
-use super::measurements::WHOLE;
+use super::scenario_measurements::WHOLE;
 
 /// A half \[thousandths\].
 const HALF: u64 = WHOLE / 2;

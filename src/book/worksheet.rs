@@ -2,13 +2,13 @@
 
 use std::fmt::Write as _;
 
-use crate::course::predictions::offered;
+use crate::course::prediction_checks::offered;
 use crate::course::quiz::{Quiz, QuizKind};
 
-use super::directive::directives;
-use super::page::{carried_out, escape};
-use super::sources::{Chapter, Shelf};
-use super::widgets::{asked, inline};
+use super::directive_expansion::{carried_out, escape};
+use super::directive_parser::directives;
+use super::interactive_widgets::{asked, inline};
+use super::source_loader::{Chapter, Shelf};
 
 /// A line to write on.
 const LINE: &str = "<p class=\"cizgi\"></p>";

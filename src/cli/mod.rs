@@ -7,48 +7,48 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `commands` | one file for each command: its definition, its arguments and its `run` |
-//! | `command` `options` | the clap tree and its builders; the options that commands share |
-//! | `args` | finds the language, the command and the global options |
+//! | `clap_command_tree` `shared_options` | the clap tree and its builders; the options that commands share |
+//! | `argument_parsing` | finds the language, the command and the global options |
 //! | `exercises` | `prova learn` |
 //! | `tui` | `prova dashboard` |
 //! | `serving` | a timeline behind the HTTP server: `prova serve` and `prova clock` |
 //! | `output` | stdout, stderr and files |
-//! | `sources` `text_file` | files, stdin, folders and the built-in scenarios; encodings |
-//! | `prepare` `playback` | loading a plan and beginning its run; playing it for readers |
-//! | `engine_version` `later_formats` | recordings and stored files of other versions |
-//! | `catalog` | the option `--catalog` |
-//! | `exit` `panics` | the exit codes; the panic hook |
-//! | `windows` | wildcards, consoles and commands on Windows |
+//! | `input_sources` `read_text_file` | files, stdin, folders and the built-in scenarios; encodings |
+//! | `load_and_start_run` `run_playback_loop` | loading a plan and beginning its run; playing it for readers |
+//! | `engine_fingerprint` `newer_format_files` | recordings and stored files of other versions |
+//! | `catalog_option` | the option `--catalog` |
+//! | `exit_codes` `panic_hook` | the exit codes; the panic hook |
+//! | `windows_support` | wildcards, consoles and commands on Windows |
 //!
 //! Layer: 7
 //! Imports: kernel, book, api, wire, scenario, observe, lab, tell, course, texts, dashboard
 
-mod args;
-mod catalog;
-mod command;
+mod argument_parsing;
+mod catalog_option;
+mod clap_command_tree;
 mod commands;
-mod engine_version;
+mod engine_fingerprint;
 mod exercises;
-mod exit;
-mod later_formats;
-mod options;
+mod exit_codes;
+mod input_sources;
+mod load_and_start_run;
+mod newer_format_files;
 mod output;
-mod panics;
-mod playback;
-mod prepare;
+mod panic_hook;
+mod read_text_file;
+mod run_playback_loop;
 mod serving;
-mod sources;
-mod text_file;
+mod shared_options;
 mod tui;
-mod windows;
+mod windows_support;
 
 use std::process::ExitCode;
 
 use crate::tell::{expectations, number_format, object_state, observed_values};
 use crate::texts::Lang;
 
-use args::Words;
-use exit::Exit;
+use argument_parsing::Words;
+use exit_codes::Exit;
 use output::console::Screen;
 
 /// Where bugs are reported.
@@ -57,15 +57,15 @@ const BUGS: &str = concat!(env!("CARGO_PKG_NAME"), " ", env!("CARGO_PKG_VERSION"
 /// Reads the command line, does what it says, gives the exit code.
 #[must_use]
 pub fn main() -> ExitCode {
-    let words: Vec<String> = args::words();
-    let lang = args::language(&words);
-    panics::install_hook(lang);
-    tui::signals::survive_file_size_limit();
-    windows::with_usual_stack(|| begin(&words, lang)).into()
+    let words: Vec<String> = argument_parsing::words();
+    let lang = argument_parsing::language(&words);
+    panic_hook::install_hook(lang);
+    tui::exit_signals::survive_file_size_limit();
+    windows_support::with_usual_stack(|| begin(&words, lang)).into()
 }
 
 fn begin(words: &[String], lang: Lang) -> Exit {
-    let Words { verb, matches, look, course, catalog } = match args::read(words, lang) {
+    let Words { verb, matches, look, course, catalog } = match argument_parsing::read(words, lang) {
         Ok(read) => read,
         Err(exit) => return exit,
     };

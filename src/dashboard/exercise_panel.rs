@@ -3,21 +3,21 @@
 //! A line of the verdict stands for a moment: Enter goes there. What stands behind a line is known
 //! to [`app`](super::app) by the names that [`Place`] reads.
 
-mod excerpt;
+mod error_excerpt;
 
-use crate::course::answer::Answer;
-use crate::course::attempt::MORE_SEEDS;
-use crate::course::exercise::{Question, spoken};
+use crate::course::exercise_attempt::MORE_SEEDS;
+use crate::course::exercise_schema::{Question, spoken};
 use crate::course::grading::{Line, Work};
-use crate::course::{Attempt, Exercise, Record, State, assets};
+use crate::course::learner_answers::Answer;
+use crate::course::{Attempt, Exercise, Record, State, embedded_assets};
 use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::task::Task as Say;
+use crate::texts::dashboard::exercise_panel::Task as Say;
 use crate::texts::decimal;
 
-use super::keymap::Words;
-use super::lesson::paragraphs;
+use super::effective_keymap::Words;
+use super::lesson_panel::paragraphs;
 use super::page_model::{Block, Link, Page, Role, Target, Text};
 
 /// What is known of the learner's file.
@@ -164,7 +164,7 @@ impl Task<'_> {
             Standing::Judging => blocks.push(self.one(Role::Starting, Say::Judging.text(lang))),
             Standing::Wrong(why) => {
                 blocks.push(self.one(Role::Bad, Say::Wrong.text(lang)));
-                blocks.push(Block::Prose(excerpt::lines(why)));
+                blocks.push(Block::Prose(error_excerpt::lines(why)));
             }
             Standing::Judged(attempt) => self.verdict(attempt, &mut blocks),
         }
@@ -377,7 +377,7 @@ pub fn hints(exercise: &Exercise, shown: usize, lang: Lang) -> Vec<Text> {
 /// The exercise after this one that is neither done nor skipped, the first ones last.
 #[must_use]
 pub fn next_after(id: &str, state: impl Fn(&str) -> State) -> Option<&'static str> {
-    let ids = assets::exercise_ids();
+    let ids = embedded_assets::exercise_ids();
     let here = ids.iter().position(|one| *one == id).map_or(0, |place| place + 1);
     let (before, after) = ids.split_at(here);
     let mut all = after.iter().chain(before).copied();
@@ -389,7 +389,7 @@ mod tests {
     use super::*;
     use crate::course::grading::shelved;
     use crate::course::{Progress, attempt, exercise};
-    use crate::dashboard::keymap::Keymap;
+    use crate::dashboard::effective_keymap::Keymap;
     use crate::dashboard::screen_reader::speak;
 
     fn said(id: &str, file: &str) -> String {

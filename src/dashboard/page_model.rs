@@ -7,7 +7,7 @@ use crate::api::{Kind, ObjectKey};
 use crate::kernel::{EventId, SimTime, Slot};
 use crate::observe::FactId;
 
-use super::diagram::Diagram;
+use super::flow_diagram_model::Diagram;
 use super::picture::Picture;
 
 /// What a piece of text means; a theme gives each role its looks.

@@ -10,7 +10,7 @@ use crate::texts::dashboard::screen_reader::Speech;
 use super::page_model::{
     Arrow, Block, Group, Lanes, Link, Machine, Page, Passage, Series, Table, Target, Text,
 };
-use super::picture::description::sentences as picture_said;
+use super::picture::text_description::sentences as picture_said;
 use super::selectable_lines::Stop;
 
 /// A sentence, and the line of the page that it speaks of.

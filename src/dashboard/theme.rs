@@ -14,7 +14,7 @@ use ratatui::style::{Color, Modifier, Style};
 
 use crate::texts::Pair;
 
-use super::colors::{BLACK, DARK, Inks, LIGHT, SIXTEEN};
+use super::color_palette::{BLACK, DARK, Inks, LIGHT, SIXTEEN};
 use super::page_model::Role;
 
 /// What roles look like.

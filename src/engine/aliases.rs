@@ -8,12 +8,16 @@ pub(crate) mod apiserver {
 
 pub(crate) mod controllers {
     pub use crate::controllers::QueueStatus as Desk;
-    pub use crate::controllers::controller_ref as claim;
+    pub use crate::controllers::controller_ref_manager as claim;
     pub use crate::controllers::controller_revisions as revisions;
+    pub use crate::controllers::controller_trait as reconcile;
+    pub use crate::controllers::csr_approver_and_signer as certificates;
     pub use crate::controllers::enqueue_causes as causes;
     pub use crate::controllers::informers as caches;
+    pub use crate::controllers::longhorn_pod_labels as longhorn_manager;
     pub use crate::controllers::pod_control as adoption;
     pub use crate::controllers::pods_by_pvc as claim_users;
+    pub use crate::controllers::work_queue_runner as runner;
 }
 
 pub(crate) mod controllers_cronjob {
@@ -23,6 +27,10 @@ pub(crate) mod controllers_cronjob {
 
 pub(crate) mod controllers_deployment {
     pub use crate::controllers::deployment::SyncState as Look;
+    pub use crate::controllers::deployment::proportional_scaling as scale;
+    pub use crate::controllers::deployment::replica_math_and_annotations as util;
+    pub use crate::controllers::deployment::revision_history as history;
+    pub use crate::controllers::deployment::rolling_update as rolling;
     pub use crate::controllers::deployment::template_hash as template;
 }
 
@@ -31,21 +39,29 @@ pub(crate) mod controllers_disruption {
 }
 
 pub(crate) mod controllers_endpoint_slice {
-    pub use crate::controllers::endpoint_slice::change_cache as known;
+    pub use crate::controllers::endpoint_slice::changes_since_sync as known;
+    pub use crate::controllers::endpoint_slice::pods_to_endpoints as endpoints;
     pub use crate::controllers::endpoint_slice::reconciler as packing;
+    pub use crate::controllers::endpoint_slice::slice_version_tracker as tracker;
+    pub use crate::controllers::endpoint_slice::topology_hints as topology;
 }
 
 pub(crate) mod controllers_hpa {
     pub use crate::controllers::hpa::Phase as Doing;
     pub use crate::controllers::hpa::desired_replicas as decide;
     pub use crate::controllers::hpa::replica_calculator as replica_calc;
+    pub use crate::controllers::hpa::scaling_behavior as behavior;
     pub use crate::controllers::hpa::stabilization as stabilize;
 }
 
 pub(crate) mod controllers_job {
     pub use crate::controllers::job::SyncState as Look;
     pub use crate::controllers::job::backoff_per_index as per_index;
-    pub use crate::controllers::job::plan as course;
+    pub use crate::controllers::job::completion_indexes as indexes;
+    pub use crate::controllers::job::failure_and_success_policy as policy;
+    pub use crate::controllers::job::pod_failure_backoff as backoff;
+    pub use crate::controllers::job::sync_plan as plan;
+    pub use crate::controllers::job::sync_plan as course;
     pub use crate::controllers::job::ttl_after_finished as ttl;
 }
 
@@ -56,38 +72,71 @@ pub(crate) mod controllers_replicaset {
 
 pub(crate) mod controllers_statefulset {
     pub use crate::controllers::statefulset::SyncState as Look;
+    pub use crate::controllers::statefulset::plan_pod_changes as control;
+    pub use crate::controllers::statefulset::pod_identity as identity;
     pub use crate::controllers::statefulset::pvc_retention as retention;
 }
 
 pub(crate) mod etcd {
     pub use crate::etcd::request_routing as route;
-    pub use crate::etcd::validation as check;
+    pub use crate::etcd::request_validation as validation;
+    pub use crate::etcd::request_validation as check;
 }
 
 pub(crate) mod scheduler {
     pub use crate::scheduler::cluster_events as events;
-    pub use crate::scheduler::default_selectors as selectors;
+    pub use crate::scheduler::cluster_snapshot as snapshot;
+    pub use crate::scheduler::default_spread_selectors as selectors;
     pub use crate::scheduler::fit_error as verdict;
     pub use crate::scheduler::image_index as images;
-    pub use crate::scheduler::lazy_cache as followed;
+    pub use crate::scheduler::lazy_watch_cache as followed;
     pub use crate::scheduler::nominator as nominated;
+    pub use crate::scheduler::resource_amounts as resource;
+    pub use crate::scheduler::scheduling_cycle as cycle;
+    pub use crate::scheduler::spread_count_index as spread_index;
+    pub use crate::scheduler::topology_interning as topology;
     pub use crate::scheduler::volume_binder as claims;
+    pub use crate::scheduler::zone_round_robin as node_order;
 }
 
 pub(crate) mod wire {
     pub use crate::programs::aliases::{image_facts, image_options, image_user};
     pub use crate::programs::reference as image_name;
+    pub use crate::wire::admission_webhook_messages as webhook;
+    pub use crate::wire::apiserver_balancer_messages as balancer;
+    pub use crate::wire::apiserver_messages as apiserver;
+    pub use crate::wire::audit_event as audit;
+    pub use crate::wire::authorization_webhook_messages as authorizer;
+    pub use crate::wire::autoscaler_messages as autoscaler;
+    pub use crate::wire::cloud_provider_messages as cloud;
+    pub use crate::wire::controller_manager_messages as controllers;
     pub use crate::wire::credentials as login;
-    pub use crate::wire::etcd_restore as restored;
+    pub use crate::wire::dns_records_and_queries as dns;
+    pub use crate::wire::etcd_restore_losses as restored;
+    pub use crate::wire::etcdctl_commands as etcdctl;
+    pub use crate::wire::gateway_routing_table as gateway;
+    pub use crate::wire::ingress_routing_table as ingress;
+    pub use crate::wire::kube_proxy_messages as proxy;
+    pub use crate::wire::kubectl_messages as kubectl;
+    pub use crate::wire::kubelet_messages as kubelet;
+    pub use crate::wire::manual_deployment_messages as hosts;
+    pub use crate::wire::metrics_server_messages as metrics;
+    pub use crate::wire::named_setting as setting;
+    pub use crate::wire::network_policy_table as network_policies;
+    pub use crate::wire::node_machine_messages as runtime;
     pub use crate::wire::observer_notes as note;
     pub use crate::wire::pod_api_calls as pod_calls;
-    pub use crate::wire::pod_routes as routes;
+    pub use crate::wire::pod_network_routes as routes;
     pub use crate::wire::request_hop as hop;
+    pub use crate::wire::scheduler_messages as scheduler;
     pub use crate::wire::stats_summary as node_use;
+    pub use crate::wire::traffic_client_messages as traffic;
 }
 
 pub(crate) mod controllers_daemonset {
     pub use crate::controllers::daemonset::SyncState as Look;
+    pub use crate::controllers::daemonset::node_eligibility as eligibility;
+    pub use crate::controllers::daemonset::plan_pod_changes as plan;
 }
 
 pub(crate) mod controllers_namespace {
@@ -112,6 +161,9 @@ pub(crate) mod controllers_garbage_collector {
 
 pub(crate) mod controllers_node_lifecycle {
     pub use crate::controllers::node_lifecycle::Phase as Doing;
+    pub use crate::controllers::node_lifecycle::condition_taints as taints;
+    pub use crate::controllers::node_lifecycle::heartbeat_monitor as health;
+    pub use crate::controllers::node_lifecycle::zone_eviction_rates as zone;
 }
 
 pub(crate) mod runtime {
@@ -120,17 +172,29 @@ pub(crate) mod runtime {
 }
 
 pub(crate) mod controllers_runner {
-    pub use crate::controllers::runner::QueueStatus as Desk;
+    pub use crate::controllers::work_queue_runner::QueueStatus as Desk;
 }
 
 pub(crate) mod controllers_reconcile {
-    pub use crate::controllers::reconcile::PendingEvent as Said;
+    pub use crate::controllers::controller_trait::PendingEvent as Said;
 }
 
 pub(crate) mod controllers_job_plan {
-    pub use crate::controllers::job::plan::SyncPlan as Course;
+    pub use crate::controllers::job::sync_plan::SyncPlan as Course;
 }
 
 pub(crate) mod wire_runtime {
-    pub use crate::wire::runtime::EntryPoint as Door;
+    pub use crate::wire::node_machine_messages::EntryPoint as Door;
+}
+
+pub(crate) mod kubectl {
+    pub use crate::kubectl::three_way_merge as merge;
+}
+
+pub(crate) mod kubelet {
+    pub use crate::kubelet::eviction_thresholds_and_ranking as pressure;
+}
+
+pub(crate) mod scheduler_plugins {
+    pub use crate::scheduler::plugins::resource_scoring_inputs as resource_score;
 }

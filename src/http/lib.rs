@@ -6,32 +6,32 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `server` | the interface to the owner: events, responses and streams |
-//! | `connection` | accepting connections, TLS handshakes, stalled sockets |
-//! | `service` | one request: headers, body, waiting for the answer |
-//! | `body` | response bodies and the backlog of a stream |
-//! | `exec` | the WebSocket protocol of `pods/exec` |
-//! | `tls` `tokens` | the certificate authority; bearer tokens and signatures |
-//! | `kubeconfig` `client` | the file that clients read; a blocking client |
-//! | `limits` | every bound |
+//! | `accept_connections` | accepting connections, TLS handshakes, stalled sockets |
+//! | `request_handler` | one request: headers, body, waiting for the answer |
+//! | `response_body` | response bodies and the backlog of a stream |
+//! | `exec_websocket` | the WebSocket protocol of `pods/exec` |
+//! | `tls_certificates` `bearer_tokens` | the certificate authority; bearer tokens and signatures |
+//! | `kubeconfig` `loopback_client` | the file that clients read; a blocking client |
+//! | `server_limits` | every bound |
 //!
 //! Invariant: no secret leaves this package in a request, so none reaches a saved session.
 //!
 //! Layer: 7
 //! Imports: nothing
 
-mod body;
-mod client;
-mod connection;
-mod exec;
+mod accept_connections;
+mod bearer_tokens;
+mod exec_websocket;
 mod kubeconfig;
-pub mod limits;
+mod loopback_client;
+mod request_handler;
+mod response_body;
 mod server;
-mod service;
+pub mod server_limits;
 #[cfg(test)]
 mod tests;
-mod tls;
-mod tokens;
+mod tls_certificates;
 
-pub use client::Client;
 pub use kubeconfig::Kubeconfig;
+pub use loopback_client::Client;
 pub use server::{CONTROL_PREFIX, Event, Server};

@@ -13,12 +13,12 @@ use prova_protocol::message::{Request, Response};
 use tokio::sync::{Notify, oneshot};
 use tokio_rustls::TlsAcceptor;
 
-use crate::body::Feed;
-use crate::connection::{self, Hangup};
+use crate::accept_connections::{self, Hangup};
+use crate::bearer_tokens::Tokens;
 use crate::kubeconfig::Kubeconfig;
-use crate::limits;
-use crate::service::{Answer, Message, Reply, Shared, too_many_requests};
-use crate::tokens::Tokens;
+use crate::request_handler::{Answer, Message, Reply, Shared, too_many_requests};
+use crate::response_body::Feed;
+use crate::server_limits;
 
 /// The administrator's requests under this path do not count toward the bound on requests, so that
 /// the clock can be driven while the simulated control plane hangs.
@@ -54,7 +54,7 @@ impl Server {
     ///
     /// Errors: the port cannot be bound, or the system gives no random numbers or no thread.
     pub fn secure(port: u16, users: &[String]) -> io::Result<(Server, Kubeconfig)> {
-        let (config, authority) = crate::tls::generate()?;
+        let (config, authority) = crate::tls_certificates::generate()?;
         let (tokens, issued) = Tokens::generate(users)?;
         let server = Server::start(port, Some(Arc::new(config).into()), tokens)?;
         let kubeconfig = Kubeconfig::new(server.address, &authority, issued);
@@ -82,7 +82,7 @@ impl Server {
         let stop = Arc::new(Notify::new());
         let stopped = stop.clone();
         let thread = std::thread::Builder::new().name("http".to_owned()).spawn(move || {
-            runtime.spawn(connection::accept(listener, tls, shared));
+            runtime.spawn(accept_connections::accept(listener, tls, shared));
             runtime.block_on(async {
                 stopped.notified().await;
                 // The last answers get a turn to be written.
@@ -138,7 +138,7 @@ impl Server {
     /// [`Event::Closed`].
     pub fn begin_stream(&mut self, id: u64, head: Response) {
         let Some(reply) = self.unanswered.remove(&id) else { return };
-        if self.streams.len() >= limits::STREAMS {
+        if self.streams.len() >= server_limits::STREAMS {
             self.dropped.push_back(id);
             return send(reply.answer, Answer::Whole(too_many_requests()));
         }

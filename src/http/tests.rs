@@ -8,8 +8,8 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use prova_protocol::message::{Credential, EXEC_RESULT, JSON, Request, Response};
 use serde_json::{Value, json};
 
-use crate::client::read_head;
-use crate::{Client, Event, Kubeconfig, Server, limits};
+use crate::loopback_client::read_head;
+use crate::{Client, Event, Kubeconfig, Server, server_limits};
 
 const PATIENCE: Duration = Duration::from_secs(60);
 
@@ -118,12 +118,15 @@ fn service_account_tokens_are_signed_going_out_and_verified_coming_in() {
 #[test]
 fn bodies_and_heads_are_bounded() {
     let (mut server, _, client) = start();
-    let mut request = Request { body: vec![b'x'; limits::BODY_BYTES], ..Request::new("PUT", "/") };
+    let mut request =
+        Request { body: vec![b'x'; server_limits::BODY_BYTES], ..Request::new("PUT", "/") };
     assert_eq!(exchange(&mut server, &client, &request, &json!(1)).0.body, request.body);
     request.body.push(b'x');
     assert_eq!(client.send(&request).unwrap().status, 413);
-    let long =
-        Request { user_agent: "x".repeat(2 * limits::HEAD_BYTES), ..Request::new("GET", "/") };
+    let long = Request {
+        user_agent: "x".repeat(2 * server_limits::HEAD_BYTES),
+        ..Request::new("GET", "/")
+    };
     assert!(client.send(&long).map_or(true, |response| response.status == 431));
     assert_eq!(server.receive(Duration::ZERO), None);
 }
@@ -131,8 +134,9 @@ fn bodies_and_heads_are_bounded() {
 #[test]
 fn a_full_queue_answers_429_but_lets_the_administrator_reach_the_clock() {
     let (mut server, _, client) = start();
-    let mut waiting: Vec<_> =
-        (0..limits::REQUESTS).map(|_| (raw(&client, "/", ""), next(&mut server).0)).collect();
+    let mut waiting: Vec<_> = (0..server_limits::REQUESTS)
+        .map(|_| (raw(&client, "/", ""), next(&mut server).0))
+        .collect();
     let rejected = client.send(&Request::new("GET", "/")).unwrap();
     assert_eq!((rejected.status, rejected.retry_after), (429, Some(1)));
     let clock = Request::new("GET", "/prova/v1/clock");
@@ -151,7 +155,7 @@ fn streams_are_bounded_in_number() {
         server.begin_stream(id, ok());
         (read_head(&mut stream).unwrap().status, id, stream)
     };
-    let streams: Vec<_> = (0..limits::STREAMS).map(|_| open()).collect();
+    let streams: Vec<_> = (0..server_limits::STREAMS).map(|_| open()).collect();
     assert!(streams.iter().all(|(status, ..)| *status == 200));
     let (status, id, _stream) = open();
     assert_eq!((status, server.receive(PATIENCE)), (429, Some(Event::Closed(id))));

@@ -9,61 +9,61 @@
 //! |---|---|
 //! | `time` | [`SimTime`] and [`Span`] in whole nanoseconds; parsing and formatting |
 //! | `queue` | the pending events, a stable monotone priority queue |
-//! | `actor` | addresses, life numbers, events, timers |
-//! | `cx` | the context of a handler: now, send, after, chance, note |
+//! | `actor_ids_events_timers` | addresses, life numbers, events, timers |
+//! | `handler_context` | the context of a handler: now, send, after, chance, note |
 //! | `sim` | the loop, crash, pause, resume, restart |
-//! | `random` | random numbers, one stream per (seed, actor, purpose) |
-//! | `distributions` | integer, table-driven distributions |
-//! | `links` | sites, latency, loss, partitions |
+//! | `random_streams` | random numbers, one stream per (seed, actor, purpose) |
+//! | `duration_distributions` | integer, table-driven distributions |
+//! | `network_links` | sites, latency, loss, partitions |
 //! | `digest` | the digest of a run |
 //! | `fnv` | the FNV-1a hash |
 //! | `livelock` | livelock detection |
-//! | `fixed_map` | a look-up table that offers no iteration |
+//! | `deterministic_hash_map` | a look-up table that offers no iteration |
 //! | `ordered_map` | an ordered map and set that compile to little code |
-//! | `copy_on_write` `shared_list` | a copy-on-write value; a shared short list |
-//! | `shared_map` `sorted_map` `chunked_list` | a look-up table, a sorted map and a list, cheap to clone |
+//! | `copy_on_write` `shared_short_list` | a copy-on-write value; a shared short list |
+//! | `cow_hash_map` `cow_sorted_map` `chunked_list` | a look-up table, a sorted map and a list, cheap to clone |
 //!
 //! Layer: 0
 //! Imports: nothing
 
-mod actor;
+mod actor_ids_events_timers;
 mod chunked_list;
 mod copy_on_write;
-mod cx;
+mod cow_hash_map;
+mod cow_sorted_map;
+mod deterministic_hash_map;
 mod digest;
 mod distribution_tables;
-mod distributions;
-mod fixed_map;
+mod duration_distributions;
 #[doc(hidden)]
 pub mod fnv;
-mod links;
+mod handler_context;
 mod livelock;
+mod network_links;
 mod ordered_map;
 mod queue;
-mod random;
-mod shared_list;
-mod shared_map;
+mod random_streams;
+mod shared_short_list;
 mod sim;
-mod sorted_map;
 mod time;
 
-pub use actor::{
+pub use actor_ids_events_timers::{
     ActorId, Event, EventId, KernelNote, LostWhy, Message, Noted, Slot, Ticket, Timer,
 };
 pub use chunked_list::Chunks;
 pub use copy_on_write::Shared;
-pub use cx::{Core, Cx, Detail};
+pub use cow_hash_map::SharedMap;
+pub use cow_sorted_map::SortedMap;
+pub use deterministic_hash_map::FixedMap;
 pub use digest::Digest;
-pub use distributions::Dist;
-pub use fixed_map::FixedMap;
+pub use duration_distributions::Dist;
+pub use handler_context::{Core, Cx, Detail};
 pub use hashbrown::Equivalent;
-pub use links::{CutId, LinkSpec, Links, SiteId};
 pub use livelock::Standstill;
+pub use network_links::{CutId, LinkSpec, Links, SiteId};
 pub use ordered_map::{Iter, Members, OrderedMap, OrderedSet};
 pub use queue::Queue;
-pub use random::{Chance, Purpose, Stream};
-pub use shared_list::Few;
-pub use shared_map::SharedMap;
+pub use random_streams::{Chance, Purpose, Stream};
+pub use shared_short_list::Few;
 pub use sim::{ActorState, Observer, Quiet, Sim, Start, World};
-pub use sorted_map::SortedMap;
 pub use time::{ParseSpanError, SimTime, Span};

@@ -5,8 +5,8 @@
 
 use super::OrderedMap;
 
-use super::actor::{Event, Message, Slot};
-use super::cx::Core;
+use super::actor_ids_events_timers::{Event, Message, Slot};
+use super::handler_context::Core;
 use super::time::SimTime;
 
 /// So many deliveries at one nanosecond mean that there is no end of them.
@@ -63,7 +63,7 @@ impl<M: Message, N> Core<M, N> {
 #[cfg(test)]
 mod tests {
     use super::super::digest::Digest;
-    use super::super::links::Links;
+    use super::super::network_links::Links;
     use super::super::sim::{Quiet, Sim, Start, World};
     use super::super::{Cx, Event, KernelNote, Span};
     use super::*;

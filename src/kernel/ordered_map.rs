@@ -10,9 +10,9 @@
 
 mod iter;
 mod set;
+mod std_trait_impls;
 #[cfg(test)]
 mod tests;
-mod traits;
 
 use std::borrow::Borrow;
 use std::ops::{Bound, RangeBounds};

@@ -3,13 +3,15 @@
 
 use super::OrderedMap;
 
-use super::actor::{ActorId, Event, EventId, KernelNote, LostWhy, Message, Noted, Slot};
-use super::cx::{Core, Cx, Detail, Living};
+use super::actor_ids_events_timers::{
+    ActorId, Event, EventId, KernelNote, LostWhy, Message, Noted, Slot,
+};
 use super::digest::Digest;
-use super::links::{CutId, Links};
+use super::handler_context::{Core, Cx, Detail, Living};
 use super::livelock::{DELIVERIES_MAX, Standstill};
+use super::network_links::{CutId, Links};
 use super::queue::Queue;
-use super::random::Chance;
+use super::random_streams::Chance;
 use super::time::{SimTime, Span};
 
 /// What plays on the stage: all actors and the routing between them.

@@ -9,7 +9,7 @@ use serde_json::{Map, Value, json};
 use crate::api::Time;
 use crate::kernel::SimTime;
 use crate::wire::api::{ApiCall, Patch};
-use crate::wire::audit::AuditEvent;
+use crate::wire::audit_event::AuditEvent;
 
 /// One line of the file.
 #[must_use]

@@ -2,10 +2,10 @@
 //!
 //! The trace writes these as JSON and the faces turn them into sentences, so both tell the same.
 
-mod machines;
+mod cloud_machines;
+mod component_notes;
+mod etcd_restore_losses;
 mod network_rules;
-mod notes;
-mod restored;
 
 use crate::api::ConditionStatus;
 use crate::api::Deployment;
@@ -21,15 +21,15 @@ use crate::api::Resource;
 use crate::api::ResourceQuota;
 use crate::api::Str;
 use crate::api::Time;
-use crate::api::reasons;
 use crate::api::service::SERVICE_NAME_LABEL;
+use crate::api::well_known_constants;
 use crate::cluster::Directory;
 
+use super::committed_state::Change;
 use super::facts::{Fact, What};
-use super::model::Change;
-use super::notable::restarts;
-use notes::noted;
-pub use notes::{lost_name, role_name};
+use super::notable_changes::restarts;
+use component_notes::noted;
+pub use component_notes::{lost_name, role_name};
 
 /// One thing that a fact says.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -202,9 +202,9 @@ fn pod(change: &Change, old: &Pod, new: &Pod) -> Vec<FactFields> {
                 .with("node", &new.spec.node_name),
         );
     }
-    let scheduled = new.status.conditions.get(&reasons::POD_SCHEDULED);
+    let scheduled = new.status.conditions.get(&well_known_constants::POD_SCHEDULED);
     if let Some(condition) = scheduled.filter(|found| found.status == ConditionStatus::False)
-        && old.status.conditions.get(&reasons::POD_SCHEDULED) != Some(condition)
+        && old.status.conditions.get(&well_known_constants::POD_SCHEDULED) != Some(condition)
     {
         told.push(
             FactFields::about("pod.unschedulable", change)
@@ -239,16 +239,20 @@ fn last_end(old: &Pod, new: &Pod) -> String {
 
 fn node(change: &Change, old: &Node, new: &Node) -> Vec<FactFields> {
     let mut told = Vec::new();
-    let ready = |node: &Node| node.status.conditions.status(&reasons::READY);
+    let ready = |node: &Node| node.status.conditions.status(&well_known_constants::READY);
     if ready(old) != ready(new) {
-        let condition = new.status.conditions.get(&reasons::READY);
+        let condition = new.status.conditions.get(&well_known_constants::READY);
         told.push(
             FactFields::about("node.ready", change)
                 .with("status", ready(new).map_or("-".into(), |status| format!("{status:?}")))
                 .with("reason", condition.map(|found| found.reason.as_str()).unwrap_or_default()),
         );
     }
-    for kind in [reasons::MEMORY_PRESSURE, reasons::DISK_PRESSURE, reasons::PID_PRESSURE] {
+    for kind in [
+        well_known_constants::MEMORY_PRESSURE,
+        well_known_constants::DISK_PRESSURE,
+        well_known_constants::PID_PRESSURE,
+    ] {
         let holds = |node: &Node| node.status.conditions.is_true(&kind);
         if holds(old) != holds(new) {
             told.push(

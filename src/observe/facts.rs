@@ -5,7 +5,7 @@
 //! elections, faults, commands. What lies between two facts (messages, timers) is passed over by
 //! inheritance: every delivery knows the nearest fact behind it.
 
-mod causes;
+mod cause_inference;
 
 use crate::api::Kind;
 use crate::api::Object;
@@ -25,12 +25,12 @@ use crate::wire::Note;
 use crate::wire::api::{ApiReply, CallId, WatchChange};
 use crate::wire::etcd::Revision;
 
-use super::calls::{begun, ended};
+use super::api_call_boundaries::{begun, ended};
 use super::causal_graph::CausalGraph;
-use super::fault_impact::Harms;
-use super::model::Change;
-use super::notable::{is_backstage, is_notable, matters, restarted};
-use causes::Story;
+use super::committed_state::Change;
+use super::notable_changes::{is_backstage, is_notable, matters, restarted};
+use super::unresponsive_by_fault::Harms;
+use cause_inference::Story;
 
 /// The number of a fact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

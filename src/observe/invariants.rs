@@ -13,15 +13,15 @@ use crate::api::Object;
 use crate::api::Pod;
 use crate::api::Resource;
 use crate::api::Str;
-use crate::api::reasons;
+use crate::api::well_known_constants;
 use crate::kernel::Noted;
 use crate::kernel::SimTime;
 use crate::kernel::{EventId, OrderedMap, SharedMap};
 use crate::wire::Note;
 use crate::wire::observer_notes::{RaftNote, RaftRole};
 
-use super::model::{Change, Model};
-use super::raft_terms::Terms;
+use super::committed_state::{Change, Model};
+use super::raft_log_terms::Terms;
 
 /// A law that was broken.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -247,9 +247,11 @@ impl Invariants {
         let Some(Object::Node(object)) = model.get(Kind::Node, &key) else { return };
         let allocatable = &object.status.allocatable;
         let have = [
-            allocatable.get(&reasons::CPU).map_or(0, crate::api::Quantity::milli_value),
-            allocatable.get(&reasons::MEMORY).map_or(0, crate::api::Quantity::value),
-            allocatable.get(&reasons::PODS).map_or(0, crate::api::Quantity::value),
+            allocatable
+                .get(&well_known_constants::CPU)
+                .map_or(0, crate::api::Quantity::milli_value),
+            allocatable.get(&well_known_constants::MEMORY).map_or(0, crate::api::Quantity::value),
+            allocatable.get(&well_known_constants::PODS).map_or(0, crate::api::Quantity::value),
         ];
         if asked.iter().zip(have).any(|(asked, have)| *asked > have) {
             self.broken_at("no overcommitment", at, || {
@@ -273,8 +275,8 @@ fn requests(pod: &Pod) -> [i64; 3] {
     let of = |container: &crate::api::Container| {
         let requests = &container.resources.requests;
         [
-            requests.get(&reasons::CPU).map_or(0, crate::api::Quantity::milli_value),
-            requests.get(&reasons::MEMORY).map_or(0, crate::api::Quantity::value),
+            requests.get(&well_known_constants::CPU).map_or(0, crate::api::Quantity::milli_value),
+            requests.get(&well_known_constants::MEMORY).map_or(0, crate::api::Quantity::value),
         ]
     };
     let mut sum = [0i64; 2];

@@ -5,27 +5,27 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `model` | the committed truth: all objects at the last revision, as etcd decided them |
+//! | `committed_state` | the committed truth: all objects at the last revision, as etcd decided them |
 //! | `pod_counts` | its pods by node and state, kept up with every change |
-//! | `pods_by_owner` `endpoint_slices` | its pods by controller, its EndpointSlices by Service, kept up with every change |
-//! | `backlog` | its pods that wait or fail and its rollouts, kept up with every change |
-//! | `key_prefixes` | etcd's keys by folder, where they are too many to be counted at every look |
-//! | `facts` `notable` `causal_graph` | notable facts, and which caused which |
-//! | `volume_data` | what programs have written, by where it lies |
-//! | `calls` | which messages begin and end a call |
+//! | `pods_by_owner` `endpoint_slice_index` | its pods by controller, its EndpointSlices by Service, kept up with every change |
+//! | `unsettled_workloads` | its pods that wait or fail and its rollouts, kept up with every change |
+//! | `etcd_prefix_counts` | etcd's keys by folder, where they are too many to be counted at every look |
+//! | `facts` `notable_changes` `causal_graph` | notable facts, and which caused which |
+//! | `written_volume_data` | what programs have written, by where it lies |
+//! | `api_call_boundaries` | which messages begin and end a call |
 //! | `request_rates` | requests second by second, and of late by machine |
-//! | `request_paths` | the whole way of each client's last requests, and which pods answered |
-//! | `fault_impact` | which fault silences whom |
+//! | `request_network_paths` | the whole way of each client's last requests, and which pods answered |
+//! | `unresponsive_by_fault` | which fault silences whom |
 //! | `fact_fields` | what a fact says, in words for programs and named values |
 //! | `message_log` `timer_names` | the last messages and API calls, one by one; what timers are for |
-//! | `alarm` | when etcd is full |
-//! | `trace` | facts as JSON lines |
+//! | `etcd_nospace_alarm` | when etcd is full |
+//! | `json_trace` | facts as JSON lines |
 //! | `audit_log` | the audit trail as JSON |
-//! | `metrics` `latency` | counts and durations: requests, leaderless time, recovery |
-//! | `journal` | the latest changes, for readers that evaluate incrementally |
-//! | `etcd_history` | what clients asked etcd and were told |
+//! | `availability_stats` `latency_histogram` | counts and durations: requests, leaderless time, recovery |
+//! | `change_journal` | the latest changes, for readers that evaluate incrementally |
+//! | `etcd_operation_history` | what clients asked etcd and were told |
 //! | `operating_cost` | commands that people typed, and how long the shop was closed |
-//! | `invariants` `raft_terms` | laws of Raft and of the cluster, checked at every step |
+//! | `invariants` `raft_log_terms` | laws of Raft and of the cluster, checked at every step |
 //! | `causal_chain` | chains of causes in answer to "why is this so?" |
 //!
 //! Causes: every event names the event that sent it. Most events are not notable, so each one
@@ -42,57 +42,57 @@
 extern crate self as observe;
 use prova_engine::{api, cluster, kernel, raft, wire};
 
-mod alarm;
 mod aliases;
+mod api_call_boundaries;
 mod audit_log;
-mod backlog;
-mod calls;
+mod availability_stats;
 mod causal_chain;
 mod causal_graph;
-mod endpoint_slices;
-mod etcd_history;
+#[doc(hidden)]
+pub mod change_journal;
+mod committed_state;
+mod endpoint_slice_index;
+mod etcd_nospace_alarm;
+mod etcd_operation_history;
+mod etcd_prefix_counts;
 mod fact_fields;
 mod facts;
-mod fault_impact;
 mod invariants;
-#[doc(hidden)]
-pub mod journal;
-mod key_prefixes;
-mod latency;
+mod json_trace;
+mod latency_histogram;
 mod message_log;
-mod metrics;
-mod model;
-mod notable;
+mod notable_changes;
 mod operating_cost;
 mod pod_counts;
 mod pods_by_owner;
-mod raft_terms;
-mod request_paths;
+mod raft_log_terms;
+mod request_network_paths;
 mod request_rates;
 mod timer_names;
-mod trace;
-mod volume_data;
+mod unresponsive_by_fault;
+mod unsettled_workloads;
+mod written_volume_data;
 
-#[doc(hidden)]
-pub use alarm::ETCD_FULL;
 pub use audit_log::audit_json;
-pub use backlog::Backlog;
+pub use availability_stats::{Metrics, RequestCounts};
 pub use causal_chain::{Reason, chain, explain, explain_held};
-pub use etcd_history::{History, Operation};
+pub use committed_state::{Change, Model, is_of_system};
+#[doc(hidden)]
+pub use etcd_nospace_alarm::ETCD_FULL;
+pub use etcd_operation_history::{History, Operation};
+pub use etcd_prefix_counts::{Folder, Folders};
 pub use fact_fields::{FactFields, columns, lost_name, role_name, tell, used};
 pub use facts::{Fact, FactId, Facts, What};
 pub use invariants::{Invariants, Violation};
-pub use key_prefixes::{Folder, Folders};
-pub use latency::Latency;
+pub use json_trace::{TRACE_SCHEMA, trace_lines};
+pub use latency_histogram::Latency;
 pub use message_log::{Call, Delivery, MessageLog};
-pub use metrics::{Metrics, RequestCounts};
-pub use model::{Change, Model, is_of_system};
 pub use operating_cost::Upkeep;
 pub use pod_counts::{Alike, Asked, Health, PodState, Tally};
-pub use request_paths::{ClientWays, Way, Ways};
+pub use request_network_paths::{ClientWays, Way, Ways};
 pub use request_rates::{Answers, Flow};
-pub use trace::{TRACE_SCHEMA, trace_lines};
-pub use volume_data::Disks;
+pub use unsettled_workloads::Backlog;
+pub use written_volume_data::Disks;
 
 use std::sync::Arc;
 
@@ -111,9 +111,9 @@ use crate::kernel::SimTime;
 use crate::kernel::Slot;
 use crate::wire::Msg;
 use crate::wire::Note;
-use crate::wire::audit::AuditEvent;
+use crate::wire::audit_event::AuditEvent;
 use crate::wire::observer_notes::{AppliedRevision, RaftNote};
-use journal::{Entry, Journal};
+use change_journal::{Entry, Journal};
 
 #[doc(hidden)]
 pub use crate::aliases::root::*;
@@ -152,7 +152,7 @@ pub struct Observation {
     /// Notes that may have changed the answer to a question.
     changes: u64,
     journal: Journal,
-    alarm: alarm::Alarm,
+    alarm: etcd_nospace_alarm::Alarm,
 }
 
 impl Observation {
@@ -178,7 +178,7 @@ impl Observation {
             trail: Chunks::default(),
             changes: 0,
             journal: Journal::default(),
-            alarm: alarm::Alarm::default(),
+            alarm: etcd_nospace_alarm::Alarm::default(),
         }
     }
 

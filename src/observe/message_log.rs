@@ -21,12 +21,12 @@ use crate::raft::VoteKind;
 use crate::wire::Msg;
 use crate::wire::Note;
 use crate::wire::api::{ApiOk, ApiReply, WatchChange};
-use crate::wire::apiserver::ApiServerIn;
+use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::cri::CriCall;
 use crate::wire::etcd::{EtcdIn, PeerMessage};
+use crate::wire::node_machine_messages::RuntimeIn;
 use crate::wire::observer_notes::CallNote;
-use crate::wire::runtime::RuntimeIn;
-use crate::wire::traffic::TrafficIn;
+use crate::wire::traffic_client_messages::TrafficIn;
 
 use super::timer_names::chore;
 

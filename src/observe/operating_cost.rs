@@ -6,7 +6,7 @@ use crate::kernel::Noted;
 use crate::kernel::SimTime;
 use crate::kernel::Span;
 use crate::wire::Note;
-use crate::wire::hosts::SET_UP_AT;
+use crate::wire::manual_deployment_messages::SET_UP_AT;
 use crate::wire::observer_notes::RequestNote;
 
 /// So many requests in a row must be lost before the shop counts as down: one that fails beside others

@@ -275,7 +275,7 @@ mod tests {
     use crate::api::Container;
     use crate::api::Time;
     use crate::api::pod_status::ContainerStateWaiting;
-    use crate::api::reasons;
+    use crate::api::well_known_constants;
     use crate::kernel::SimTime;
 
     const PHASES: [PodPhase; 5] = [
@@ -301,7 +301,7 @@ mod tests {
             3 => pod.status.container_statuses = vec![waits("")].into(),
             _ => {
                 let ready = Condition {
-                    kind: reasons::READY,
+                    kind: well_known_constants::READY,
                     status: ConditionStatus::True,
                     last_transition_time: None,
                     last_heartbeat_time: None,
@@ -313,7 +313,7 @@ mod tests {
         }
         let mut container = Container::default();
         let cpu = Quantity::from_milli(i64::from(name % 3));
-        container.resources.requests.insert(reasons::CPU, cpu);
+        container.resources.requests.insert(well_known_constants::CPU, cpu);
         pod.spec.containers = vec![container].into();
         pod
     }

@@ -14,7 +14,7 @@ use crate::kernel::SimTime;
 use crate::kernel::{Chunks, OrderedMap};
 use crate::wire::observer_notes::RequestNote;
 
-use super::model::Model;
+use super::committed_state::Model;
 
 /// So many seconds make up "of late".
 const RECENT: usize = 3;

@@ -2,19 +2,19 @@
 
 use crate::wire::Msg;
 use crate::wire::api::ClientTimer;
-use crate::wire::apiserver::{ApiServerIn, ApiServerTimer};
-use crate::wire::autoscaler::AutoscalerIn;
-use crate::wire::balancer::BalancerIn;
-use crate::wire::cloud::{CloudIn, CloudTimer};
-use crate::wire::controllers::{ControllersIn, ControllersTimer};
+use crate::wire::apiserver_balancer_messages::BalancerIn;
+use crate::wire::apiserver_messages::{ApiServerIn, ApiServerTimer};
+use crate::wire::autoscaler_messages::AutoscalerIn;
+use crate::wire::cloud_provider_messages::{CloudIn, CloudTimer};
+use crate::wire::controller_manager_messages::{ControllersIn, ControllersTimer};
 use crate::wire::etcd::{EtcdIn, EtcdTimer};
-use crate::wire::kubectl::KubectlIn;
-use crate::wire::kubelet::{KubeletIn, KubeletTimer};
-use crate::wire::metrics::MetricsIn;
-use crate::wire::proxy::ProxyIn;
-use crate::wire::runtime::{RuntimeIn, RuntimeTimer};
-use crate::wire::scheduler::SchedulerIn;
-use crate::wire::traffic::{TrafficIn, TrafficTimer};
+use crate::wire::kube_proxy_messages::ProxyIn;
+use crate::wire::kubectl_messages::KubectlIn;
+use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
+use crate::wire::metrics_server_messages::MetricsIn;
+use crate::wire::node_machine_messages::{RuntimeIn, RuntimeTimer};
+use crate::wire::scheduler_messages::SchedulerIn;
+use crate::wire::traffic_client_messages::{TrafficIn, TrafficTimer};
 
 /// The word for a timer; empty for a message of somebody else.
 pub(super) fn chore(msg: &Msg) -> &'static str {

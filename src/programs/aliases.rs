@@ -5,7 +5,7 @@ pub mod shell {
     use crate::Catalog;
     use crate::api::pod_probes::Probe;
     use crate::api::{Container, ObjectMeta, PodSpec, Str};
-    use crate::container::{ContainerIndex, ProbeOutcome};
+    use crate::container_index_probe_outcome::{ContainerIndex, ProbeOutcome};
     use crate::kernel::Span;
 
     pub use crate::shell::{
@@ -65,7 +65,7 @@ pub mod image_facts {
     use crate::Program;
     use crate::kernel::OrderedMap;
     use crate::reference::repository;
-    use crate::rules::memory::bytes;
+    use crate::rules::memory_and_startup_time::bytes;
 
     /// The collectors of OpenTelemetry.
     /// Source: open-telemetry/opentelemetry-collector-releases:distributions.
@@ -97,8 +97,8 @@ pub mod image_facts {
 
     /// Built on the first call of [`facts_of`]; its slices live as long as the catalogue does.
     static FACTS: LazyLock<OrderedMap<String, Facts>> = LazyLock::new(|| {
-        let files = crate::built_in::FILES.iter();
-        let entries = files.filter_map(|(_, text)| crate::parse::program(text).ok());
+        let files = crate::built_in_catalog_files::FILES.iter();
+        let entries = files.filter_map(|(_, text)| crate::parse_catalog_entry::program(text).ok());
         let names = entries.flat_map(|entry| entry.repositories);
         names
             .filter_map(|name| facts(Catalog::built_in().named(&name)).map(|own| (name, own)))
@@ -164,21 +164,21 @@ pub mod image_facts {
 /// `prova::wire::image_options`.
 pub mod image_options {
     use crate::Catalog;
-    use crate::rules::options;
+    use crate::rules::unknown_options;
 
     #[must_use]
     pub fn begins(image: &str, name: Option<&str>, first: Option<&str>) -> Option<usize> {
-        options::begins(Catalog::built_in(), image, name, first)
+        unknown_options::begins(Catalog::built_in(), image, name, first)
     }
 
     #[must_use]
     pub fn refused(image: &str, words: &[&str]) -> Option<i32> {
-        options::refused(Catalog::built_in(), image, words)
+        unknown_options::refused(Catalog::built_in(), image, words)
     }
 
     #[must_use]
     pub fn is_misnamed(image: &str, variable: &str) -> bool {
-        options::is_misnamed(Catalog::built_in(), image, variable)
+        unknown_options::is_misnamed(Catalog::built_in(), image, variable)
     }
 }
 

@@ -5,36 +5,36 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `catalog/*.ron` `built_in` | one entry per program; the list that embeds them |
-//! | `entry` `entry_rules` `values` | the fields of an entry · its rules · version ranges and word lists |
-//! | `index` `parse` | [`Catalog`] and its matcher · reading and checking an entry |
+//! | `catalog/*.ron` `built_in_catalog_files` | one entry per program; the list that embeds them |
+//! | `catalog_entry` `catalog_rule_types` `version_ranges_word_lists` | the fields of an entry · its rules · version ranges and word lists |
+//! | `catalog_lookup` `parse_catalog_entry` | [`Catalog`] and its matcher · reading and checking an entry |
 //! | `reference` | image references, and which of them a registry can have |
 //! | `rules` | memory, ports, users, options and rejected settings, by the entry |
 //! | `models` | what cannot be data, such as nginx's configuration; entries name it by [`Model`] |
 //! | `shell` | how a container's command ends |
-//! | `container` | a container's place in its pod; probe outcomes |
+//! | `container_index_probe_outcome` | a container's place in its pod; probe outcomes |
 //!
 //! Layer: 1
 //! Imports: kernel, api
 
 #[doc(hidden)]
 pub mod aliases;
-mod built_in;
-pub mod container;
-mod entry;
-mod entry_rules;
-mod index;
+mod built_in_catalog_files;
+mod catalog_entry;
+mod catalog_lookup;
+mod catalog_rule_types;
+pub mod container_index_probe_outcome;
 pub mod models;
-mod parse;
+mod parse_catalog_entry;
 pub mod reference;
 pub mod rules;
 pub mod shell;
-mod values;
+mod version_ranges_word_lists;
 
 use prova_api as api;
 use prova_kernel as kernel;
 
-pub use entry::{Model, Program};
-pub use entry_rules::{Configuration, User};
-pub use index::Catalog;
-pub use parse::{Entry, EntryError, Problem};
+pub use catalog_entry::{Model, Program};
+pub use catalog_lookup::Catalog;
+pub use catalog_rule_types::{Configuration, User};
+pub use parse_catalog_entry::{Entry, EntryError, Problem};

@@ -15,12 +15,12 @@
 //! | `jsonpath` | JSONPath in client-go's dialect |
 //! | `yaml` | YAML as kubectl prints it |
 //! | `time` | RFC 3339 and ages |
-//! | `go` | values as Go prints them |
+//! | `go_formatting` | values as Go prints them |
 //!
 //! Layer: 0
 //! Imports: none
 
-mod go;
+mod go_formatting;
 pub mod jsonpath;
 pub mod managed_fields;
 pub mod merge_patch;

@@ -5,7 +5,7 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::schema::table::{Field, Struct, Type};
+use crate::schema::builtin_type_table::{Field, Struct, Type};
 use crate::schema::{self, Shape};
 
 const GVK: &str = "x-kubernetes-group-version-kind";

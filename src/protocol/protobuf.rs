@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
 
-use crate::schema::table::{Struct, Type};
+use crate::schema::builtin_type_table::{Struct, Type};
 use crate::schema::{self, Schema};
 use crate::time;
 

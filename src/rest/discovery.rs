@@ -10,8 +10,11 @@ use prova_protocol::message::{JSON, Response};
 use prova_protocol::openapi;
 use serde_json::{Value, json};
 
-use crate::resources::{self, Resource};
-use crate::{Env, negotiation, resource_metrics, reviews, server_info, status};
+use crate::served_resources::{self, Resource};
+use crate::{
+    Env, access_and_token_reviews, content_negotiation, resource_metrics, status_responses,
+    version_and_health,
+};
 
 const AGGREGATED_GROUP: &str = "apidiscovery.k8s.io";
 const AGGREGATED_KIND: &str = "APIGroupDiscoveryList";
@@ -123,7 +126,7 @@ impl Entry {
             let mut json = json!({
                 "name": format!("{}/{subresource}", self.plural), "singularName": "",
                 "namespaced": self.namespaced, "kind": kind,
-                "verbs": resources::subresource_verbs(subresource),
+                "verbs": served_resources::subresource_verbs(subresource),
             });
             if let Some(group) = group {
                 (json["group"], json["version"]) = (group.into(), "v1".into());
@@ -148,7 +151,7 @@ impl Entry {
             let (kind, group) = self.subresource_kind(subresource);
             json!({
                 "subresource": subresource, "responseKind": response_kind(&kind, group),
-                "verbs": resources::subresource_verbs(subresource),
+                "verbs": served_resources::subresource_verbs(subresource),
             })
         });
         if !self.subresources.is_empty() {
@@ -160,10 +163,11 @@ impl Entry {
 
 /// Every resource, sorted by group, by version from the preferred one, and by name.
 fn entries(env: Env<'_>) -> Vec<Entry> {
-    let mut all: Vec<Entry> = resources::all(env).into_iter().map(Entry::stored).collect();
+    let mut all: Vec<Entry> = served_resources::all(env).into_iter().map(Entry::stored).collect();
     all.push(Entry::created("", "Binding", true));
-    let review = |(group, kind)| Entry::created(group, kind, kind == reviews::LOCAL);
-    all.extend(reviews::KINDS.map(review));
+    let review =
+        |(group, kind)| Entry::created(group, kind, kind == access_and_token_reviews::LOCAL);
+    all.extend(access_and_token_reviews::KINDS.map(review));
     if env.sim.world().metrics_server().is_some() {
         all.extend([Entry::metrics("nodes", "NodeMetrics"), Entry::metrics("pods", "PodMetrics")]);
     }
@@ -215,7 +219,7 @@ pub(crate) fn core(env: Env<'_>, path: &[&str], accept: &str) -> Result<Response
             Response::json(200, &versions)
         })),
         ["v1"] => Ok(resource_list("v1", &entries)),
-        _ => Err(status::no_such_resource()),
+        _ => Err(status_responses::no_such_resource()),
     }
 }
 
@@ -234,21 +238,23 @@ pub(crate) fn groups(env: Env<'_>, path: &[&str], accept: &str) -> Result<Respon
                 &json!({"kind": "APIGroupList", "apiVersion": "v1", "groups": groups}),
             )
         })),
-        [name, ..] if entries.is_empty() => Err(status::no_such_path(name)),
+        [name, ..] if entries.is_empty() => Err(status_responses::no_such_path(name)),
         [_] => {
             let mut json = group(&entries);
             (json["kind"], json["apiVersion"]) = ("APIGroup".into(), "v1".into());
             Ok(Response::json(200, &json))
         }
-        [group, version] => Ok(resource_list(&resources::api_version(group, version), &entries)),
-        _ => Err(status::no_such_resource()),
+        [group, version] => {
+            Ok(resource_list(&served_resources::api_version(group, version), &entries))
+        }
+        _ => Err(status_responses::no_such_resource()),
     }
 }
 
 /// The `APIGroup` of the entries of one group.
 fn group(entries: &[Entry]) -> Value {
     let version = |entry: &Entry| {
-        let group_version = resources::api_version(&entry.group, &entry.version);
+        let group_version = served_resources::api_version(&entry.group, &entry.version);
         json!({"groupVersion": group_version, "version": entry.version})
     };
     let versions: Value = by_version(entries).filter_map(<[Entry]>::first).map(version).collect();
@@ -267,7 +273,7 @@ fn resource_list(group_version: &str, entries: &[Entry]) -> Response {
 
 /// The aggregated document, if the client prefers it.
 fn aggregated(entries: &[Entry], accept: &str) -> Result<Option<Response>, Response> {
-    let range = negotiation::choose(accept, |range| {
+    let range = content_negotiation::choose(accept, |range| {
         (range.kind, range.group, range.version) == (AGGREGATED_KIND, AGGREGATED_GROUP, "v2")
     })?;
     if range.kind.is_empty() {
@@ -319,14 +325,16 @@ pub(crate) fn open_api_v3(env: Env<'_>, path: &[&str]) -> Result<Response, Respo
         plural: resource.plural,
         namespaced: resource.namespaced,
     };
-    let resources: Vec<_> = resources::all(env).into_iter().map(describe).collect();
+    let resources: Vec<_> = served_resources::all(env).into_iter().map(describe).collect();
     let document = match path {
         [] => Some(openapi::index(&resources)),
         ["api", version] => openapi::document("", version, &resources),
         ["apis", group, version] => openapi::document(group, version, &resources),
         _ => None,
     };
-    document.map(|document| Response::json(200, &document)).ok_or_else(status::no_such_page)
+    document
+        .map(|document| Response::json(200, &document))
+        .ok_or_else(status_responses::no_such_page)
 }
 
 /// `/openapi/v2`: a document without definitions.
@@ -338,6 +346,6 @@ pub(crate) fn open_api_v2(env: Env<'_>, accept: &str) -> Response {
         let content_type = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf".to_owned();
         return Response { status: 200, content_type, ..Response::default() };
     }
-    let info = json!({"title": "Kubernetes", "version": server_info::git_version(env)});
+    let info = json!({"title": "Kubernetes", "version": version_and_health::git_version(env)});
     Response::json(200, &json!({"swagger": "2.0", "info": info, "paths": {}, "definitions": {}}))
 }

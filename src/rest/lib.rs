@@ -6,44 +6,44 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `dispatch` | the way of a request: availability, authentication, authorization, handler |
-//! | `availability` | whether clients reach an API server, and whether etcd has a quorum |
-//! | `identity` | authentication and authorization of a caller |
-//! | `target` `route` | parsing of a request's path and query; the resource that it names |
-//! | `resources` | the served resources: built-in ones and those of CustomResourceDefinitions |
-//! | `discovery` `server_info` | discovery and OpenAPI documents; version and health endpoints |
-//! | `negotiation` | the header `Accept` |
-//! | `storage` | etcd's revisions as objects |
-//! | `selectors` `list_options` | label and field selectors; the other options of lists and watches |
-//! | `list` `watch` | the verbs get, list and watch |
-//! | `render` `table` | objects as JSON, as metadata and as Tables |
+//! | `request_pipeline` | the way of a request: availability, authentication, authorization, handler |
+//! | `api_server_reachability` | whether clients reach an API server, and whether etcd has a quorum |
+//! | `authn_and_authz` | authentication and authorization of a caller |
+//! | `request_info` `resource_routing` | parsing of a request's path and query; the resource that it names |
+//! | `served_resources` | the served resources: built-in ones and those of CustomResourceDefinitions |
+//! | `discovery` `version_and_health` | discovery and OpenAPI documents; version and health endpoints |
+//! | `content_negotiation` | the header `Accept` |
+//! | `etcd_reads` | etcd's revisions as objects |
+//! | `label_and_field_selectors` `list_options` | label and field selectors; the other options of lists and watches |
+//! | `get_and_list` `watch` | the verbs get, list and watch |
+//! | `render_response` `table_columns` | objects as JSON, as metadata and as Tables |
 //! | `convert` | conversion between stored objects and their served versions |
-//! | `status` | `Status` responses |
-//! | `reviews` | access and token reviews |
+//! | `status_responses` | `Status` responses |
+//! | `access_and_token_reviews` | access and token reviews |
 //! | `resource_metrics` | `metrics.k8s.io` |
 //! | `write` | the verbs create, update, patch and delete |
 //! | `pods` | the subresources `log` and `exec` |
 
-mod availability;
+mod access_and_token_reviews;
+mod api_server_reachability;
+mod authn_and_authz;
+mod content_negotiation;
 mod convert;
 mod discovery;
-mod dispatch;
-mod identity;
-mod list;
+mod etcd_reads;
+mod get_and_list;
+mod label_and_field_selectors;
 mod list_options;
-mod negotiation;
 mod pods;
-mod render;
+mod render_response;
+mod request_info;
+mod request_pipeline;
 mod resource_metrics;
-mod resources;
-mod reviews;
-mod route;
-mod selectors;
-mod server_info;
-mod status;
-mod storage;
-mod table;
-mod target;
+mod resource_routing;
+mod served_resources;
+mod status_responses;
+mod table_columns;
+mod version_and_health;
 mod watch;
 mod write;
 
@@ -52,8 +52,8 @@ use prova_engine::kernel::Sim;
 use prova_intake::scenario::Plan;
 use prova_protocol::message::{Request, Response};
 
-pub use dispatch::handle;
-pub use identity::contexts;
+pub use authn_and_authz::contexts;
+pub use request_pipeline::handle;
 pub use write::{Answered, InFlight, Prepared, documents, prepare};
 
 /// The cluster that requests are answered from.

@@ -6,8 +6,8 @@ use prova_engine::wire::etcd::Revision;
 use prova_protocol::message::Response;
 use serde_json::Value;
 
-use crate::route::Query;
-use crate::status;
+use crate::resource_routing::Query;
+use crate::status_responses;
 
 const MATCH: &str = "resourceVersionMatch";
 
@@ -57,18 +57,18 @@ impl ListOptions {
         integer(query, "timeoutSeconds")?;
         let causes = if is_watch { check_watch(query) } else { check_list(query) };
         if !causes.is_empty() {
-            return Err(status::invalid("ListOptions.meta.k8s.io", &causes));
+            return Err(status_responses::invalid("ListOptions.meta.k8s.io", &causes));
         }
         let resource_version = resource_version(query)?;
         let is_versioned = resource_version.is_some_and(|version| version > 0);
         let invalid_token =
-            || status::bad_request("invalid continue token: continue key is not valid");
+            || status_responses::bad_request("invalid continue token: continue key is not valid");
         let token =
             stated(query, "continue").map(|own| Continue::decode(own).ok_or_else(invalid_token));
         let next_page = token.transpose()?;
         if next_page.is_some() && is_versioned {
             let message = "specifying resource version is not allowed when using continue";
-            return Err(status::bad_request(message));
+            return Err(status_responses::bad_request(message));
         }
         // The watch cache, which serves version 0, does not page.
         let limit = limit.filter(|_| resource_version != Some(0) || next_page.is_some());
@@ -88,7 +88,7 @@ impl ListOptions {
 pub(crate) fn resource_version(query: &Query) -> Result<Option<Revision>, Response> {
     let Some(text) = stated(query, "resourceVersion") else { return Ok(None) };
     let version: u64 = text.parse().map_err(|_| {
-        status::bad_request(&format!(
+        status_responses::bad_request(&format!(
             "invalid resource version: resourceVersion: Invalid value: {text:?}: \
              strconv.ParseUint: parsing {text:?}: invalid syntax"
         ))
@@ -103,16 +103,16 @@ fn stated<'a>(query: &'a Query, name: &str) -> Option<&'a str> {
 fn integer(query: &Query, name: &str) -> Result<i64, Response> {
     let Some(text) = stated(query, name) else { return Ok(0) };
     let message = || format!("strconv.ParseInt: parsing {text:?}: invalid syntax");
-    text.parse().map_err(|_| status::bad_request(&message()))
+    text.parse().map_err(|_| status_responses::bad_request(&message()))
 }
 
 fn forbidden(field: &str, why: &str) -> Value {
-    status::cause("FieldValueForbidden", field, &format!("Forbidden: {why}"))
+    status_responses::cause("FieldValueForbidden", field, &format!("Forbidden: {why}"))
 }
 
 fn unsupported(value: &str, supported: &str) -> Value {
     let message = format!("Unsupported value: {value:?}: supported values: {supported}");
-    status::cause("FieldValueNotSupported", MATCH, &message)
+    status_responses::cause("FieldValueNotSupported", MATCH, &message)
 }
 
 fn check_list(query: &Query) -> Vec<Value> {

@@ -9,15 +9,15 @@ use prova_engine::api::meta::EPOCH_UNIX_SECS;
 use prova_engine::api::{Kind, Object, ObjectKey, Pod};
 use prova_engine::kernel::{SimTime, Span};
 use prova_engine::metrics::MetricsServer;
-use prova_engine::wire::metrics::{Measured, PodPlace};
+use prova_engine::wire::metrics_server_messages::{Measured, PodPlace};
 use prova_protocol::message::{Request, Response};
 use prova_protocol::time;
 use serde_json::{Value, json};
 
-use crate::render::Format;
-use crate::selectors::Selectors;
-use crate::target::Target;
-use crate::{Env, availability, status, table};
+use crate::label_and_field_selectors::Selectors;
+use crate::render_response::Format;
+use crate::request_info::Target;
+use crate::{Env, api_server_reachability, status_responses, table_columns};
 
 pub(crate) const GROUP: &str = "metrics.k8s.io";
 pub(crate) const VERSION: &str = "v1beta1";
@@ -71,9 +71,9 @@ fn answer(
     request: &Request,
 ) -> Result<Response, Response> {
     if !matches!(target.verb.as_str(), "get" | "list") {
-        return Err(status::method_not_allowed());
+        return Err(status_responses::method_not_allowed());
     }
-    if !availability::reaches_metrics_server(env) {
+    if !api_server_reachability::reaches_metrics_server(env) {
         let message = "the server is currently unable to handle the request";
         return Err(Response::failure(503, "ServiceUnavailable", message));
     }
@@ -90,7 +90,7 @@ fn answer(
     if !is_list && items.is_empty() {
         let key = ObjectKey::new(target.namespace.as_str(), target.name.as_str());
         let resource = format!("{}.{GROUP}", kind.to_ascii_lowercase());
-        return Err(status::not_found(&resource, &key.to_string()));
+        return Err(status_responses::not_found(&resource, &key.to_string()));
     }
     let api_version = format!("{GROUP}/{VERSION}");
     let items = items.into_iter().map(|(mut item, usage)| {
@@ -101,8 +101,8 @@ fn answer(
     });
     let mut items: Vec<Value> = items.collect();
     let body = if format.is_table() {
-        let columns =
-            ["Name", "cpu", "memory", "Window"].map(|name| table::column(name, "string", 0));
+        let columns = ["Name", "cpu", "memory", "Window"]
+            .map(|name| table_columns::column(name, "string", 0));
         format.table(&json!({}), &json!(columns), &items)
     } else if is_list {
         json!({"kind": format!("{kind}List"), "apiVersion": api_version, "metadata": {}, "items": items})

@@ -9,15 +9,15 @@ use prova_engine::wire::etcd::{Key, KeyValue, Revision};
 use prova_protocol::message::{JSON, Request, Response};
 use serde_json::{Value, json};
 
-use crate::availability::{self, Connection};
-use crate::list::is_selected;
+use crate::api_server_reachability::{self, Connection};
+use crate::etcd_reads::{self, Storage};
+use crate::get_and_list::is_selected;
+use crate::label_and_field_selectors::Selectors;
 use crate::list_options::ListOptions;
-use crate::render::Format;
-use crate::resources::Resource;
-use crate::route::Route;
-use crate::selectors::Selectors;
-use crate::storage::{self, Storage};
-use crate::{Chunk, Env, Handled, Source, Stream, status};
+use crate::render_response::Format;
+use crate::resource_routing::Route;
+use crate::served_resources::Resource;
+use crate::{Chunk, Env, Handled, Source, Stream, status_responses};
 
 /// A chunk ends with the first revision that takes it beyond this size. Unit: bytes.
 const CHUNK_SIZE: usize = 256 * 1024;
@@ -54,7 +54,7 @@ pub(crate) fn open(env: Env<'_>, route: Route, request: &Request) -> Result<Hand
     if !route.name.is_empty() {
         selectors.require_name(&route.name);
     }
-    if options.resource_version.is_none() && !availability::has_quorum(env) {
+    if options.resource_version.is_none() && !api_server_reachability::has_quorum(env) {
         return Ok(Handled::Hangs);
     }
     let newest = Storage::of(env).revision;
@@ -64,7 +64,7 @@ pub(crate) fn open(env: Env<'_>, route: Route, request: &Request) -> Result<Hand
     let name = ObjectKey::new("", route.resource.qualified_name());
     let definition = route.resource.definition.as_ref();
     let watch = Watch {
-        prefix: storage::prefix(&route),
+        prefix: etcd_reads::prefix(&route),
         definition: definition.map(|_| etcd_keys::key(Kind::CustomResourceDefinition, &name)),
         resource: route.resource,
         selectors,
@@ -82,7 +82,7 @@ pub(crate) fn open(env: Env<'_>, route: Route, request: &Request) -> Result<Hand
 impl Watch {
     pub(crate) fn poll(&mut self, env: Env<'_>) -> Chunk {
         let mut bytes = Vec::new();
-        match availability::connection(env) {
+        match api_server_reachability::connection(env) {
             Connection::Open if !self.is_over => self.advance(env, &mut bytes),
             Connection::Refused => self.is_over = true,
             Connection::Open | Connection::Hangs => {}
@@ -126,14 +126,14 @@ impl Watch {
     }
 
     fn send_existing(&mut self, env: Env<'_>, start: &str, bytes: &mut Vec<u8>) {
-        let range = storage::range_from(&self.prefix, start);
+        let range = etcd_reads::range_from(&self.prefix, start);
         for pair in Storage::of(env).range(&range, self.revision) {
             if bytes.len() >= CHUNK_SIZE {
                 self.initial_from = pair.key.strip_prefix(&self.prefix).map(str::to_owned);
                 return;
             }
             if is_selected(pair, &self.selectors) {
-                self.send(env, "ADDED", storage::object_of(pair), bytes);
+                self.send(env, "ADDED", etcd_reads::object_of(pair), bytes);
             }
         }
         if self.marks_initial_end {
@@ -192,7 +192,7 @@ fn redefines(storage: Storage<'_>, change: &KeyValue) -> bool {
 
 fn expired(message: &str) -> Vec<u8> {
     let mut bytes = Vec::new();
-    write_event("ERROR", &status::body(410, "Expired", message, Value::Null), &mut bytes);
+    write_event("ERROR", &status_responses::body(410, "Expired", message, Value::Null), &mut bytes);
     bytes
 }
 

@@ -6,14 +6,17 @@
 //! Layer: 0
 //! Imports: nothing
 
-pub mod book;
-pub mod cli;
-pub mod commands;
+pub mod book_command;
+pub mod cli_help_and_errors;
 pub mod dashboard;
-pub mod learn;
-pub mod output;
-pub mod panics;
-pub mod serve;
-pub mod settings;
+pub mod learn_line_mode;
+pub mod minor_commands;
+pub mod output_files;
+pub mod serve_clock_kubectl;
+pub mod settings_command;
+pub mod sweep_panics;
+
+#[doc(hidden)]
+pub use crate::aliases::texts::*;
 
 pub use prova_run::texts::*;

@@ -7,15 +7,15 @@ use std::sync::Arc;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use prova::api::pod::ResourceRequirements;
-use prova::api::reasons::{LABEL_HOSTNAME, LABEL_ZONE};
+use prova::api::well_known_constants::{LABEL_HOSTNAME, LABEL_ZONE};
 use prova::api::{Container, LabelSelector, Labels, Node, ObjectMeta, Pod, PodSpec, Quantity, Uid};
 use prova::kernel::{Purpose, SimTime, Slot, Span, Stream};
 use prova::scheduler::cluster_events::ClusterEvent;
-use prova::scheduler::cycle::{Algorithm, Outcome};
+use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::{PluginSet, Profile};
 use prova::scheduler::node_info::PodInfo;
 use prova::scheduler::queue::{Queue, QueueConfig};
-use prova::scheduler::snapshot::Snapshot;
+use prova::scheduler::scheduling_cycle::{Algorithm, Outcome};
 
 /// One step of a random history.
 #[derive(Clone, Debug)]

@@ -8,8 +8,8 @@ use prova::api::{
 };
 use prova::cluster::{Cluster, ClusterSpec, Role, build};
 use prova::kernel::{Sim, Span};
-use prova::wire::kubectl::{Command, KubectlIn};
-use prova::wire::runtime::{RuntimeFault, RuntimeIn};
+use prova::wire::kubectl_messages::{Command, KubectlIn};
+use prova::wire::node_machine_messages::{RuntimeFault, RuntimeIn};
 use serde_json::{Value, json};
 
 fn object(kind: Kind, json: Value) -> Object {

@@ -4,10 +4,10 @@
 use std::path::Path;
 use std::sync::LazyLock;
 
-use prova::book::directive::{directives, words};
-use prova::book::drawing::draw;
-use prova::book::measurements::plan;
-use prova::book::sources::{Disk, Shelf, scenario_file};
+use prova::book::directive_parser::{directives, words};
+use prova::book::scenario_measurements::plan;
+use prova::book::source_loader::{Disk, Shelf, scenario_file};
+use prova::book::static_cluster_picture::draw;
 use prova::course::quiz::QuizKind;
 
 fn root() -> &'static Path {

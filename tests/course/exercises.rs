@@ -3,7 +3,7 @@
 
 use crate::side_by_side;
 
-use prova::course::{assets, chapter, deserialize, quiz, verify};
+use prova::course::{chapter, embedded_assets, exercise_author_checks, quiz, ron_loader};
 use prova::texts::Lang;
 
 /// Seeds of every solution.
@@ -11,23 +11,25 @@ const SEEDS: u64 = 3;
 
 #[test]
 fn every_exercise_does_what_an_exercise_must() {
-    let ids = assets::exercise_ids();
+    let ids = embedded_assets::exercise_ids();
     assert!(!ids.is_empty());
     // That no two ask the same is for `prova learn --verify` to see.
-    let wrong = side_by_side::each(&ids, |id| verify::verify(&[id], SEEDS, Lang::Tr)).concat();
+    let wrong =
+        side_by_side::each(&ids, |id| exercise_author_checks::verify(&[id], SEEDS, Lang::Tr))
+            .concat();
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 
 #[test]
 fn every_chapter_and_quiz_can_be_read() {
     let mut wrong = String::new();
-    for path in assets::chapters() {
-        let text = assets::text(&path).unwrap_or_default();
-        wrong.push_str(&deserialize::errors(&chapter::parse(&path, text), Lang::Tr));
+    for path in embedded_assets::chapters() {
+        let text = embedded_assets::text(&path).unwrap_or_default();
+        wrong.push_str(&ron_loader::errors(&chapter::parse(&path, text), Lang::Tr));
     }
-    for path in assets::quizzes() {
-        let text = assets::text(&path).unwrap_or_default();
-        wrong.push_str(&deserialize::errors(&quiz::parse(&path, text), Lang::Tr));
+    for path in embedded_assets::quizzes() {
+        let text = embedded_assets::text(&path).unwrap_or_default();
+        wrong.push_str(&ron_loader::errors(&quiz::parse(&path, text), Lang::Tr));
     }
     assert!(wrong.trim().is_empty(), "\n{wrong}");
 }

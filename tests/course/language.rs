@@ -8,7 +8,7 @@ use std::fs;
 use std::path::Path;
 
 use prova::cluster::{Configs, Version};
-use prova::course::progress::{State, parse};
+use prova::course::learner_progress::{State, parse};
 use prova::lab::stage;
 use prova::scenario::diagnostic::Severity;
 use prova::scenario::expect::EXPECTATIONS;

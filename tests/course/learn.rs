@@ -6,8 +6,8 @@ use std::io::{Read as _, Write as _};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
-use prova::course::assets;
-use prova::course::progress::{Progress, Record, State, parse};
+use prova::course::embedded_assets;
+use prova::course::learner_progress::{Progress, Record, State, parse};
 
 const PROGRESS: &str = ".prova/ilerleme.ron";
 const FIRST: &str = "14-a-dugum-zaman-cizgisi";
@@ -60,11 +60,11 @@ fn of(records: &[(&str, State, u64)]) -> String {
 
 /// A file of an exercise on the shelf.
 fn shelved(id: &str, file: &str) -> &'static str {
-    assets::text(&assets::path_of(id, file)).unwrap()
+    embedded_assets::text(&embedded_assets::path_of(id, file)).unwrap()
 }
 
 fn desk(id: &str, file: &str) -> String {
-    format!("{}/{id}/{file}", assets::DESK)
+    format!("{}/{id}/{file}", embedded_assets::DESK)
 }
 
 #[test]
@@ -293,7 +293,9 @@ fn a_pass_offers_the_next_exercise_and_asking_is_no_attempt() {
     assert_eq!((record.state, record.attempts), (State::Done, 0), "nothing was saved meanwhile");
     // The next one is laid out and judged; the exit code is that of the last verdict.
     let open = of(&[("05-b-olay-kayboldu", State::Tried, 1)]);
-    let rest = assets::exercise_ids().into_iter().filter(|id| !matches!(*id, "05-b-olay-kayboldu"));
+    let rest = embedded_assets::exercise_ids()
+        .into_iter()
+        .filter(|id| !matches!(*id, "05-b-olay-kayboldu"));
     let mut all = parse(PROGRESS, &open).value.unwrap();
     rest.for_each(|id| all.of(id).state = State::Done);
     put(&here, PROGRESS, &all.to_text());

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::Command;
 
 use prova::book::search::{find, index};
-use prova::book::sources::Shelf;
+use prova::book::source_loader::Shelf;
 
 /// The page must be among the first so many.
 const FIRST: usize = 3;

@@ -5,7 +5,7 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use prova::course::assets;
+use prova::course::embedded_assets;
 use serde_json::{Value, json};
 
 const COURSE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/book/own-course");
@@ -51,7 +51,7 @@ fn a_grade_tells_missing_invalid_failed_and_passed_apart_and_keeps_no_progress()
         // What a program is said to have played is no program.
         ("05-d-kendi-denetleyicin", "solution.ron", "scenario.ron"),
     ] {
-        let text = assets::text(&assets::path_of(id, ours)).unwrap();
+        let text = embedded_assets::text(&embedded_assets::path_of(id, ours)).unwrap();
         put(&place, &format!("alistirmalar/{id}/{theirs}"), text);
     }
     let (code, said) = prova("learn 05 --once --json", &[], &place);

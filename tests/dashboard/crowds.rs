@@ -2,7 +2,7 @@
 
 use prova::api::{
     Condition, ConditionStatus, Kind, Object, ObjectMeta, OwnerReference, Pod, ReplicaSet, Str,
-    Time, Uid, reasons,
+    Time, Uid, well_known_constants,
 };
 use prova::dashboard::app::DisplayOptions;
 use prova::kernel::SimTime;
@@ -35,7 +35,7 @@ fn the_oldest_waiting_pod_and_one_that_was_turned_away_are_found_among_thousands
     assert_eq!(first(&model), "pod-1999");
     let mut refused = pod("pod-1000", 4_000);
     let condition = Condition {
-        kind: reasons::POD_SCHEDULED,
+        kind: well_known_constants::POD_SCHEDULED,
         status: ConditionStatus::False,
         last_transition_time: None,
         last_heartbeat_time: None,

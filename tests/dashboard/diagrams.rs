@@ -2,9 +2,9 @@
 //! its way to the disk, a table of addresses. Each marks where it ends, and answers "why?".
 
 use prova::dashboard::app::{App, DisplayOptions};
-use prova::dashboard::diagram::{Diagram, Passing};
+use prova::dashboard::flow_diagram_model::{Diagram, Passing};
 use prova::dashboard::page_model::Block;
-use prova::dashboard::plain::sentences;
+use prova::dashboard::plain_text_renderer::sentences;
 use prova::dashboard::theme::Theme;
 
 use crate::stage::{keys, open, screen_text};

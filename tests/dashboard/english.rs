@@ -1,7 +1,7 @@
 //! Names that a reader types have an English form, and both are understood: bookmarks, questions.
 
-use prova::course::assets;
-use prova::course::exercise::spoken;
+use prova::course::embedded_assets;
+use prova::course::exercise_schema::spoken;
 use prova::course::grading::{Work, work};
 use prova::course::scenario_translations::{Texts, bookmark_names};
 use prova::dashboard::app::DisplayOptions;
@@ -15,14 +15,16 @@ use crate::stage::{English, keys, open, screen_text};
 fn every_bookmark_that_travels_with_the_program_has_an_english_name() {
     let names = bookmark_names();
     let scenarios =
-        assets::scenarios().into_iter().map(|(name, _)| format!("scenarios/{name}.ron"));
-    let files = |id: &str| ["stage.ron", "start.ron"].map(|file| assets::path_of(id, file));
-    let paths = scenarios.chain(assets::exercise_ids().into_iter().flat_map(files));
+        embedded_assets::scenarios().into_iter().map(|(name, _)| format!("scenarios/{name}.ron"));
+    let files =
+        |id: &str| ["stage.ron", "start.ron"].map(|file| embedded_assets::path_of(id, file));
+    let paths = scenarios.chain(embedded_assets::exercise_ids().into_iter().flat_map(files));
     let has_some =
-        |path: &String| assets::text(path).is_some_and(|text| text.contains("bookmarks:"));
+        |path: &String| embedded_assets::text(path).is_some_and(|text| text.contains("bookmarks:"));
     let (english, mut missing, mut seen) = (Texts::of(Lang::En), Vec::new(), 0);
     for path in paths.filter(has_some) {
-        let mut plan = load(&[&path], &Overrides::default(), &assets::Shelf).value.expect(&path);
+        let mut plan =
+            load(&[&path], &Overrides::default(), &embedded_assets::Shelf).value.expect(&path);
         let turkish = plan.bookmarks.clone();
         english.put_into(&mut plan);
         for (before, after) in turkish.iter().zip(&plan.bookmarks) {
@@ -57,7 +59,7 @@ fn a_bookmark_is_shown_in_the_language_and_found_in_both() {
 
 #[test]
 fn every_question_has_an_english_name_and_a_file_may_use_either() {
-    for id in assets::exercise_ids() {
+    for id in embedded_assets::exercise_ids() {
         let both =
             [Lang::Tr, Lang::En].map(|lang| spoken(id, lang).and_then(|it| it.value).expect(id));
         let english = &both[1];
@@ -72,7 +74,8 @@ fn every_question_has_an_english_name_and_a_file_may_use_either() {
             let old = format!("`{}`", question.name);
             assert!(*name == question.name || !english.text().contains(&old), "{id}: {old}");
         }
-        let solution = assets::text(&assets::path_of(id, "solution.ron")).expect(id);
+        let solution =
+            embedded_assets::text(&embedded_assets::path_of(id, "solution.ron")).expect(id);
         let answers = |place: usize, text: &str| {
             let read = work(&both[place], "a.ron", &Files::new().with("a.ron", text)).value;
             let Some(Work::Answers(answers)) = read else { panic!("{id}: {text}") };

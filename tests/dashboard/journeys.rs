@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use prova::course::Progress;
 use prova::dashboard::app::{App, DisplayOptions, Opened};
-use prova::dashboard::keys::{Key, Press, line_of_keys};
+use prova::dashboard::key_press::{Key, Press, line_of_keys};
 use prova::kernel::{Digest, SimTime, Span};
 use prova::lab::{Options, Run, Timeline};
 use prova::scenario::source::Texts;

@@ -1,10 +1,10 @@
 //! The kubectl prompt, and the kubectl lines of the action menu.
 
 use prova::dashboard::app::{App, DisplayOptions, Effect};
-use prova::dashboard::key_bindings::Command;
-use prova::dashboard::keyfile;
-use prova::dashboard::keys::Press;
-use prova::dashboard::plain::sentences;
+use prova::dashboard::default_key_bindings::Command;
+use prova::dashboard::key_bindings_parser;
+use prova::dashboard::key_press::Press;
+use prova::dashboard::plain_text_renderer::sentences;
 use prova::kernel::Span;
 
 use crate::stage::{English, digest_of, keys, open, screen_text};
@@ -146,7 +146,8 @@ fn the_menu_shows_kubectl_lines_except_for_faults() {
 
 #[test]
 fn a_key_file_that_already_uses_the_key_of_the_prompt_keeps_it() {
-    let keys = keyfile::parse("tuslar.ron", r#"(version: 1, keys: {"why": ["K"]})"#).value;
+    let keys =
+        key_bindings_parser::parse("tuslar.ron", r#"(version: 1, keys: {"why": ["K"]})"#).value;
     let keys = keys.expect("the file is valid");
     assert_eq!(keys.command_of(Press::letter('K')), Some(Command::Why));
     assert_eq!(keys.keys(Command::Kubectl), []);

@@ -2,10 +2,10 @@
 //! is told nowhere, and an election opens by itself.
 
 use prova::dashboard::app::{App, DisplayOptions, Focus};
-use prova::dashboard::key_bindings::Command;
+use prova::dashboard::default_key_bindings::Command;
 use prova::dashboard::page_model::Page;
 use prova::dashboard::picture::Picture;
-use prova::dashboard::plain::sentences;
+use prova::dashboard::plain_text_renderer::sentences;
 use prova::kernel::{SimTime, Span};
 
 use crate::stage::{keys, open, open_text, screen_text, settle};

@@ -23,11 +23,11 @@ mod view_pages;
 mod views;
 
 use prova::dashboard::app::{App, DisplayOptions, Effect};
-use prova::dashboard::export::{ansi, cells, svg, text};
-use prova::dashboard::key_bindings::{BINDINGS, Binding, Command};
-use prova::dashboard::keymap::Keymap;
-use prova::dashboard::keys::{Key, Press};
-use prova::dashboard::plain::sentences;
+use prova::dashboard::default_key_bindings::{BINDINGS, Binding, Command};
+use prova::dashboard::effective_keymap::Keymap;
+use prova::dashboard::key_press::{Key, Press};
+use prova::dashboard::plain_text_renderer::sentences;
+use prova::dashboard::screen_export::{ansi, cells, svg, text};
 use prova::dashboard::theme::{THEMES, Theme};
 use prova::dashboard::views::VIEWS;
 use prova::kernel::Span;

@@ -2,9 +2,9 @@
 
 use prova::course::Progress;
 use prova::dashboard::app::{App, DisplayOptions, Effect};
-use prova::dashboard::keyfile::parse;
-use prova::dashboard::keys::{Key, Press};
-use prova::dashboard::plain;
+use prova::dashboard::key_bindings_parser::parse;
+use prova::dashboard::key_press::{Key, Press};
+use prova::dashboard::plain_text_renderer;
 use prova::dashboard::views::VIEWS;
 use prova::texts::Lang;
 
@@ -58,16 +58,16 @@ fn bar_help_palette_and_sentences_show_own_keys() {
         assert!(bar.contains(&wanted), "{wanted:?} in {bar:?}");
     }
     assert_eq!(seen.more.key, "y");
-    let said = plain::keys(&seen);
+    let said = plain_text_renderer::keys(&seen);
     assert!(said.contains("p oynat, , . adım, < ö olay") && said.contains("F neden?"), "{said}");
     keys(&mut app, "y");
-    let help = plain::sentences(&app.screen()).join("\n");
+    let help = plain_text_renderer::sentences(&app.screen()).join("\n");
     for wanted in ["p Space", "^N", "^S"] {
         assert!(help.contains(wanted), "{wanted} in {help}");
     }
     assert!(help.contains("ç yaml"), "what has no key is reached by its name: {help}");
     keys(&mut app, "esc ç kaydet");
-    let found = plain::sentences(&app.screen()).join("\n");
+    let found = plain_text_renderer::sentences(&app.screen()).join("\n");
     assert!(found.contains("^S"), "{found}");
 }
 
@@ -75,7 +75,7 @@ fn bar_help_palette_and_sentences_show_own_keys() {
 fn lists_are_read_with_own_keys_and_questions_with_their_fixed_ones() {
     let mut app = App::new(DisplayOptions::default(), Progress::default());
     own(&mut app);
-    let said = plain::sentences(&app.screen()).join("\n");
+    let said = plain_text_renderer::sentences(&app.screen()).join("\n");
     assert!(said.contains("p oynatır, ö sonraki olaya gider, F nedenini"), "{said}");
     let chosen = |app: &mut App| app.screen().panels[0].chosen.clone();
     let first = chosen(&mut app);
@@ -112,7 +112,7 @@ fn no_screen_shows_the_hole_of_a_key() {
             let asks = seen.overlay.is_some();
             assert_eq!(asks, line.ends_with(['h', 'c', 'v', '/', '?', 'f', 'm']), "{line}");
             let notice = seen.notice.as_ref().map(|notice| notice.letters()).unwrap_or_default();
-            let text = format!("{notice}\n{}", plain::sentences(&seen).join("\n"));
+            let text = format!("{notice}\n{}", plain_text_renderer::sentences(&seen).join("\n"));
             assert!(!text.contains("{key_"), "{line}: {text}");
         }
     }

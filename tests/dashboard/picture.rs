@@ -4,10 +4,10 @@
 //! column says where and its layer says what. A node never moves.
 
 use prova::dashboard::app::{App, DisplayOptions, Focus};
-use prova::dashboard::colors::Tint;
-use prova::dashboard::export::cells;
-use prova::dashboard::key_bindings::Command;
-use prova::dashboard::keys::Press;
+use prova::dashboard::color_palette::Tint;
+use prova::dashboard::default_key_bindings::Command;
+use prova::dashboard::key_press::Press;
+use prova::dashboard::screen_export::cells;
 use prova::dashboard::theme::THEMES;
 use prova::kernel::Span;
 use ratatui::buffer::{Buffer, Cell};

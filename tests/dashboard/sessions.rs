@@ -7,8 +7,8 @@ use prova::course::Progress;
 use prova::dashboard::app::{App, DisplayOptions, Effect, Opened};
 use prova::kernel::Digest;
 use prova::lab::{Options, Run};
-use prova::scenario::generate::{Written, written};
 use prova::scenario::source::{Sources as _, Texts};
+use prova::scenario::source_from_arguments::{Written, written};
 use prova::scenario::{Overrides, Plan, load};
 
 use crate::common;

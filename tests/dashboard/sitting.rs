@@ -2,16 +2,16 @@
 //!
 //! The host is played here, without threads: what it would tell is told at once.
 
-use prova::course::assets;
-use prova::course::assets::Desk;
-use prova::course::attempt::{MORE_SEEDS, attempt, on_seed};
-use prova::course::exercise::spoken;
+use prova::course::embedded_assets;
+use prova::course::embedded_assets::Desk;
+use prova::course::exercise_attempt::{MORE_SEEDS, attempt, on_seed};
+use prova::course::exercise_schema::spoken;
 use prova::course::grading::shelved;
 use prova::course::{Progress, State, exercise, work};
 use prova::dashboard::app::{App, DisplayOptions, Effect, News};
-use prova::dashboard::plain::sentences;
+use prova::dashboard::plain_text_renderer::sentences;
 use prova::kernel::SimTime;
-use prova::scenario::insert_entry::with_field;
+use prova::scenario::insert_source_entry::with_field;
 use prova::scenario::source::Texts;
 use prova::texts::Lang;
 
@@ -23,7 +23,8 @@ fn sit(id: &str, file: &str, look: DisplayOptions) -> App {
     let mut app = App::new(look, Progress::default());
     app.sit(id).expect("an exercise");
     assert_eq!(app.effects(), [Effect::Sit(id.to_owned())]);
-    let text = assets::text(&assets::path_of(id, file)).expect("a file of the exercise");
+    let text =
+        embedded_assets::text(&embedded_assets::path_of(id, file)).expect("a file of the exercise");
     let exercise = spoken(id, look.lang).and_then(|loaded| loaded.value).expect("an exercise");
     save(&mut app, id, &exercise.worded(text), 0);
     app
@@ -36,7 +37,7 @@ fn save(app: &mut App, id: &str, text: &str, seeds: usize) {
     app.news(News::Judging);
     let disk = Texts::new().with(exercise.desk_file(), text);
     let loaded = work(&exercise, &exercise.desk_file(), &Desk { disk: &disk });
-    let wrong = prova::course::deserialize::errors(&loaded, lang);
+    let wrong = prova::course::ron_loader::errors(&loaded, lang);
     let Some(own) = loaded.value else {
         app.news(News::Wrong(wrong));
         return;
@@ -124,7 +125,7 @@ fn a_prediction_opens_the_run_and_is_written_into_the_learners_own_file() {
     assert_eq!(app.digest(), None, "nothing is played before the bets are placed");
     keys(&mut app, "g");
     assert_eq!(app.digest(), None);
-    let start = assets::text(&assets::path_of(id, "start.ron")).expect("a start");
+    let start = embedded_assets::text(&embedded_assets::path_of(id, "start.ron")).expect("a start");
     let mut held = start.to_owned();
     for answer in ["48,5", "350", "12"] {
         keys(&mut app, "enter");
@@ -244,7 +245,7 @@ fn an_action_on_the_run_of_a_case_leaves_the_judged_run_alone() {
 #[test]
 fn a_save_closes_a_list_of_the_old_run_and_keeps_a_line_that_is_typed() {
     let id = "14-a-dugum-zaman-cizgisi";
-    let start = assets::text(&assets::path_of(id, "start.ron")).expect("a start");
+    let start = embedded_assets::text(&embedded_assets::path_of(id, "start.ron")).expect("a start");
     let mut app = sit(id, "start.ron", DisplayOptions::default());
     keys(&mut app, "enter");
     app.paste("48");
@@ -256,7 +257,8 @@ fn a_save_closes_a_list_of_the_old_run_and_keeps_a_line_that_is_typed() {
     assert!(written, "the answer goes into the file as it is then");
     let mut app = sit("14-b-alarmi-kisalt", "start.ron", DisplayOptions::default());
     keys(&mut app, "tab v");
-    let text = assets::text(&assets::path_of("14-b-alarmi-kisalt", "start.ron")).expect("a start");
+    let text = embedded_assets::text(&embedded_assets::path_of("14-b-alarmi-kisalt", "start.ron"))
+        .expect("a start");
     save(&mut app, "14-b-alarmi-kisalt", text, 0);
     assert!(app.screen().overlay.is_none());
 }
@@ -268,7 +270,7 @@ fn a_save_keeps_the_readers_own_bookmarks() {
     keys(&mut app, "tab g 1 0 0 s enter b");
     app.paste("buraya dön");
     keys(&mut app, "enter");
-    let text = assets::text(&assets::path_of(id, "start.ron")).expect("a start");
+    let text = embedded_assets::text(&embedded_assets::path_of(id, "start.ron")).expect("a start");
     save(&mut app, id, &text.replace("50s", "49s"), 0);
     keys(&mut app, "tab B");
     let screen = said(&mut app);
@@ -281,7 +283,8 @@ fn a_solution_is_done_after_all_seeds_and_then_shown() {
     let mut app = sit(id, "start.ron", DisplayOptions::default());
     keys(&mut app, "s");
     assert!(said(&mut app).contains("bitince gösterilir"));
-    let solution = assets::text(&assets::path_of(id, "solution.ron")).expect("a solution");
+    let solution =
+        embedded_assets::text(&embedded_assets::path_of(id, "solution.ron")).expect("a solution");
     save(&mut app, id, solution, 20);
     assert_eq!(app.progress().state(id), State::Done);
     assert_eq!(app.progress().exercises[id].seeds, 20);
@@ -319,7 +322,7 @@ fn a_broken_file_is_told_with_its_place_and_the_next_save_is_judged() {
     assert!(text.contains("dosya okunamadı") && text.contains("untl"), "{text}");
     assert!(text.contains("Kaydedilen dosya okunamadı: satır 3: "), "{text}");
     keys(&mut app, "g w f h esc");
-    let start = assets::text(&assets::path_of(id, "start.ron")).expect("a start");
+    let start = embedded_assets::text(&embedded_assets::path_of(id, "start.ron")).expect("a start");
     save(&mut app, id, start, 0);
     assert!(said(&mut app).contains("tuttu"));
 }
@@ -343,7 +346,9 @@ fn a_lucky_solution_is_compared_with_a_seed_that_passes() {
     lines[1].held = false;
     lines[1].at = Some(SimTime::from_secs(215));
     lines[1].seen = "hazır olan 0".to_owned();
-    let text = assets::text(&assets::path_of(id, "solution.ron")).expect("a text").to_owned();
+    let text = embedded_assets::text(&embedded_assets::path_of(id, "solution.ron"))
+        .expect("a text")
+        .to_owned();
     let mut app = App::new(DisplayOptions::default(), Progress::default());
     app.sit(id).expect("an exercise");
     app.news(News::Judged { text, attempt: Box::new(tried), saved: true });
@@ -363,7 +368,7 @@ fn a_lucky_solution_is_compared_with_a_seed_that_passes() {
 
 #[test]
 fn every_exercise_opens_at_every_size_with_every_file() {
-    for id in assets::exercise_ids() {
+    for id in embedded_assets::exercise_ids() {
         let loaded = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");
         if loaded.program.is_some() {
             // A program is written, compiled and played on the command line.

@@ -6,9 +6,9 @@ use prova::api::Kind;
 use prova::course::Progress;
 use prova::course::scenario_translations::Texts;
 use prova::dashboard::app::{App, DisplayOptions, Opened};
-use prova::dashboard::export::{cells, text};
-use prova::dashboard::keys::line_of_keys;
+use prova::dashboard::key_press::line_of_keys;
 use prova::dashboard::page_model::{Block, Page, Target};
+use prova::dashboard::screen_export::{cells, text};
 use prova::dashboard::selectable_lines::Stop;
 use prova::kernel::{Digest, Span};
 use prova::lab::{Options, Run};
@@ -75,7 +75,7 @@ pub(crate) fn screen_text(app: &mut App) -> String {
 
 /// The pod that was created last, as a stop; the page need not show it.
 pub(crate) fn newest_pod(app: &mut App) -> Stop {
-    use prova::dashboard::keys::{Key, Press};
+    use prova::dashboard::key_press::{Key, Press};
     // The list of pods is opened, as a reader would.
     let kinds = app.screen();
     let row = Target::Named("kind/Pod".to_owned());

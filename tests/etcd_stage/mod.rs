@@ -9,7 +9,7 @@ use prova::kernel::{
     World,
 };
 use prova::raft::Role;
-use prova::wire::apiserver::ApiServerIn;
+use prova::wire::apiserver_messages::ApiServerIn;
 use prova::wire::etcd::{EtcdIn, EtcdReply, EtcdRequest, EtcdResult, WatchRequest, WatchResponse};
 use prova::wire::{Msg, Note};
 

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::api::columns::{self, Column};
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::meta::ObjectMeta;
 use crate::api::pod::PodTemplateSpec;
+use crate::api::printer_columns::{self, Column};
 use crate::api::unsimulated_fields::{self, Rest};
 use crate::api::validation::FieldError;
 
@@ -69,7 +69,7 @@ impl Describe for ControllerRevision {
         Column::NAME,
         Column::new("Controller", |it, _| {
             let owner = it.metadata.owner_references.iter().find(|owner| owner.controller);
-            columns::or_none(&owner.map(columns::owner).unwrap_or_default())
+            printer_columns::or_none(&owner.map(printer_columns::owner).unwrap_or_default())
         }),
         Column::new("Revision", |it, _| it.revision.to_string()),
         Column::AGE,

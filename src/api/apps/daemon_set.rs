@@ -4,17 +4,17 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::api::columns::{self, Column};
 use crate::api::conditions::Conditions;
 use crate::api::defaulting;
 use crate::api::intstr::IntOrString;
 use crate::api::kind_behavior::{Describe, Progress, status_with_conditions};
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::labels::LabelSelector;
 use crate::api::meta::{ObjectMeta, Str};
 use crate::api::pod::{PodSpec, PodTemplateSpec};
+use crate::api::printer_columns::{self, Column};
 use crate::api::stateful_set::UpdateStrategyType;
-use crate::api::validation::{FieldError, not_negative, workload};
+use crate::api::validation::{FieldError, deployment_and_replica_set, not_negative};
 
 /// Annotation: how often the template changed, which pods carry as a label.
 /// Source: kubernetes/api:apps/v1/types.go `DeprecatedTemplateGeneration`.
@@ -153,11 +153,13 @@ impl Describe for DaemonSet {
         Column::new("Ready", |it, _| it.status.number_ready.to_string()),
         Column::new("Up-to-date", |it, _| it.status.updated_number_scheduled.to_string()),
         Column::new("Available", |it, _| it.status.number_available.to_string()),
-        Column::new("Node Selector", |it, _| columns::labels(&it.spec.template.spec.node_selector)),
+        Column::new("Node Selector", |it, _| {
+            printer_columns::labels(&it.spec.template.spec.node_selector)
+        }),
         Column::AGE,
         Column::CONTAINERS,
         Column::IMAGES,
-        Column::wide("Selector", |it, _| columns::selector(&it.spec.selector)),
+        Column::wide("Selector", |it, _| printer_columns::selector(&it.spec.selector)),
     ];
     const TYPICAL_SIZE: usize = 1_800;
     status_with_conditions!();
@@ -217,10 +219,10 @@ impl Describe for DaemonSet {
     /// `ValidateDaemonSetSpec`.
     fn check(&self, errors: &mut Vec<FieldError>) {
         let spec = &self.spec;
-        workload::check_selector(&spec.selector, "daemonset", errors);
-        workload::check_template_meta(&spec.selector, &spec.template, errors);
-        workload::check_spec(&spec.template.spec, "spec.template.spec", errors);
-        workload::check_runs_on(&spec.template, "DaemonSet", errors);
+        deployment_and_replica_set::check_selector(&spec.selector, "daemonset", errors);
+        deployment_and_replica_set::check_template_meta(&spec.selector, &spec.template, errors);
+        deployment_and_replica_set::check_spec(&spec.template.spec, "spec.template.spec", errors);
+        deployment_and_replica_set::check_runs_on(&spec.template, "DaemonSet", errors);
         not_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
         not_negative(spec.revision_history_limit, "spec.revisionHistoryLimit", errors);
         let strategy = &spec.update_strategy;
@@ -233,7 +235,11 @@ impl Describe for DaemonSet {
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
         self.check(errors);
-        workload::selector_is_kept(&self.spec.selector, &stored.spec.selector, errors);
+        deployment_and_replica_set::selector_is_kept(
+            &self.spec.selector,
+            &stored.spec.selector,
+            errors,
+        );
     }
 }
 
@@ -241,11 +247,18 @@ impl Describe for DaemonSet {
 fn check_bounds(bounds: &RollingUpdateDaemonSet, errors: &mut Vec<FieldError>) {
     let path = "spec.updateStrategy.rollingUpdate";
     let (unavailable, surge) = (&bounds.max_unavailable, &bounds.max_surge);
-    workload::check_part(unavailable, &format!("{path}.maxUnavailable"), errors);
-    workload::check_part(surge, &format!("{path}.maxSurge"), errors);
-    workload::check_percent(unavailable, &format!("{path}.maxUnavailable"), errors);
-    workload::check_percent(surge, &format!("{path}.maxSurge"), errors);
-    match (workload::is_zero(unavailable), workload::is_zero(surge)) {
+    deployment_and_replica_set::check_part(unavailable, &format!("{path}.maxUnavailable"), errors);
+    deployment_and_replica_set::check_part(surge, &format!("{path}.maxSurge"), errors);
+    deployment_and_replica_set::check_percent(
+        unavailable,
+        &format!("{path}.maxUnavailable"),
+        errors,
+    );
+    deployment_and_replica_set::check_percent(surge, &format!("{path}.maxSurge"), errors);
+    match (
+        deployment_and_replica_set::is_zero(unavailable),
+        deployment_and_replica_set::is_zero(surge),
+    ) {
         (false, false) => {
             let why = "may not be set when maxUnavailable is non-zero";
             errors.push(FieldError::invalid_json(format!("{path}.maxSurge"), surge, why));

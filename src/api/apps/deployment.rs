@@ -4,15 +4,15 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::api::columns::{self, Column};
 use crate::api::conditions::Conditions;
 use crate::api::defaulting;
 use crate::api::intstr::IntOrString;
 use crate::api::kind_behavior::{Describe, replicas_of_a_template, status_with_conditions};
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::labels::LabelSelector;
 use crate::api::meta::{ObjectMeta, Str};
 use crate::api::pod::PodTemplateSpec;
+use crate::api::printer_columns::{self, Column};
 use crate::api::validation::{self, FieldError};
 
 /// Keeps a number of equal pods.
@@ -213,7 +213,7 @@ impl Describe for ReplicaSet {
         Column::AGE,
         Column::CONTAINERS,
         Column::IMAGES,
-        Column::wide("Selector", |it, _| columns::selector(&it.spec.selector)),
+        Column::wide("Selector", |it, _| printer_columns::selector(&it.spec.selector)),
     ];
     const TYPICAL_SIZE: usize = 1_600;
     status_with_conditions!();
@@ -224,12 +224,16 @@ impl Describe for ReplicaSet {
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
-        validation::workload::check_replica_set(self, errors);
+        validation::deployment_and_replica_set::check_replica_set(self, errors);
     }
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
         self.check(errors);
-        validation::workload::selector_is_kept(&self.spec.selector, &stored.spec.selector, errors);
+        validation::deployment_and_replica_set::selector_is_kept(
+            &self.spec.selector,
+            &stored.spec.selector,
+            errors,
+        );
     }
 }
 
@@ -252,7 +256,7 @@ impl Describe for Deployment {
         Column::AGE,
         Column::CONTAINERS,
         Column::IMAGES,
-        Column::wide("Selector", |it, _| columns::selector(&it.spec.selector)),
+        Column::wide("Selector", |it, _| printer_columns::selector(&it.spec.selector)),
     ];
     const TYPICAL_SIZE: usize = 1_600;
     status_with_conditions!();
@@ -263,11 +267,15 @@ impl Describe for Deployment {
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
-        validation::workload::check_deployment(self, errors);
+        validation::deployment_and_replica_set::check_deployment(self, errors);
     }
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
         self.check(errors);
-        validation::workload::selector_is_kept(&self.spec.selector, &stored.spec.selector, errors);
+        validation::deployment_and_replica_set::selector_is_kept(
+            &self.spec.selector,
+            &stored.spec.selector,
+            errors,
+        );
     }
 }

@@ -4,17 +4,17 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::api::columns::{self, Column};
 use crate::api::defaulting;
 use crate::api::deployment::ReplicaSetStatus;
 use crate::api::kind_behavior::{
     Describe, Progress, replicas_of_a_template, status_with_conditions,
 };
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::labels::{LabelSelector, Labels};
 use crate::api::meta::ObjectMeta;
 use crate::api::pod::PodTemplateSpec;
-use crate::api::validation::{FieldError, not_negative, workload};
+use crate::api::printer_columns::{self, Column};
+use crate::api::validation::{FieldError, deployment_and_replica_set, not_negative};
 
 /// Keeps a number of equal pods.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -72,7 +72,7 @@ impl Describe for ReplicationController {
         Column::AGE,
         Column::CONTAINERS,
         Column::IMAGES,
-        Column::wide("Selector", |it, _| columns::labels(&it.spec.selector)),
+        Column::wide("Selector", |it, _| printer_columns::labels(&it.spec.selector)),
     ];
     const TYPICAL_SIZE: usize = 1_600;
     status_with_conditions!();
@@ -115,8 +115,8 @@ impl Describe for ReplicationController {
         }
         not_negative(spec.replicas, "spec.replicas", errors);
         let selector = LabelSelector::of(spec.selector.clone());
-        workload::check_template_meta(&selector, &spec.template, errors);
-        workload::check_spec(&spec.template.spec, "spec.template.spec", errors);
-        workload::check_runs_on(&spec.template, "ReplicationController", errors);
+        deployment_and_replica_set::check_template_meta(&selector, &spec.template, errors);
+        deployment_and_replica_set::check_spec(&spec.template.spec, "spec.template.spec", errors);
+        deployment_and_replica_set::check_runs_on(&spec.template, "ReplicationController", errors);
     }
 }

@@ -5,15 +5,15 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::api::ObjectReference;
-use crate::api::columns::{self, Column};
 use crate::api::conditions::Conditions;
 use crate::api::cron_schedule::Schedule;
 use crate::api::job::JobSpec;
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::labels::Labels;
 use crate::api::meta::{ObjectMeta, Str, Time};
 use crate::api::pod::{PodSpec, PodTemplateSpec};
+use crate::api::printer_columns::{self, Column};
 use crate::api::time_zone::Zone;
 use crate::api::validation::{FieldError, job, not_negative};
 
@@ -139,20 +139,20 @@ impl Describe for CronJob {
         Column::NAME,
         Column::new("Schedule", |it, _| it.spec.schedule.to_string()),
         Column::new("Timezone", |it, _| {
-            columns::or_none(it.spec.time_zone.as_deref().unwrap_or_default())
+            printer_columns::or_none(it.spec.time_zone.as_deref().unwrap_or_default())
         }),
         Column::new("Suspend", |it, _| (if it.spec.suspend { "True" } else { "False" }).to_owned()),
         Column::new("Active", |it, _| it.status.active.len().to_string()),
         Column::new("Last Schedule", |it, now| match it.status.last_schedule_time {
-            Some(last) => columns::since(Some(last), now),
-            None => columns::or_none(""),
+            Some(last) => printer_columns::since(Some(last), now),
+            None => printer_columns::or_none(""),
         }),
         Column::AGE,
         Column::CONTAINERS,
         Column::IMAGES,
         Column::wide("Selector", |it, _| {
             let own = it.spec.job_template.spec.selector.as_ref();
-            own.map_or_else(|| columns::or_none(""), columns::selector)
+            own.map_or_else(|| printer_columns::or_none(""), printer_columns::selector)
         }),
     ];
     const TYPICAL_SIZE: usize = 1_600;

@@ -4,15 +4,15 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::api::columns::Column;
 use crate::api::defaulting;
 use crate::api::job_policy::{PodFailurePolicy, SuccessPolicy};
 use crate::api::kind_behavior::{Describe, status_with_conditions};
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::labels::{LabelSelector, Labels};
 use crate::api::meta::{ObjectMeta, Str};
 use crate::api::pod::{PodSpec, PodTemplateSpec};
-use crate::api::validation::{FieldError, job, job_update, workload};
+use crate::api::printer_columns::Column;
+use crate::api::validation::{FieldError, deployment_and_replica_set, job, job_update};
 
 pub use crate::api::batch::job_status::{JobStatus, UncountedTerminatedPods};
 
@@ -254,7 +254,7 @@ impl Job {
         if selector.is_empty() {
             errors.push(FieldError::required("spec.selector", ""));
         }
-        workload::check_template_meta(selector, &self.spec.template, errors);
+        deployment_and_replica_set::check_template_meta(selector, &self.spec.template, errors);
     }
 
     /// The labels of its pods.

@@ -2,10 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::api::columns::{self, Column};
 use crate::api::conditions::Conditions;
 use crate::api::job::{COMPLETE, FAILED, FAILURE_TARGET, Job, SUCCESS_CRITERIA_MET, SUSPENDED};
 use crate::api::meta::{Str, Time, Uid};
+use crate::api::printer_columns::{self, Column};
 
 /// What a Job counted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -72,7 +72,10 @@ pub(crate) const COLUMNS: &[Column<Job>] = &[
     Column::CONTAINERS,
     Column::IMAGES,
     Column::wide("Selector", |it, _| {
-        it.spec.selector.as_ref().map_or_else(|| columns::or_none(""), columns::selector)
+        it.spec
+            .selector
+            .as_ref()
+            .map_or_else(|| printer_columns::or_none(""), printer_columns::selector)
     }),
 ];
 
@@ -101,6 +104,6 @@ fn completions(job: &Job, _: Time) -> String {
 
 fn duration(job: &Job, now: Time) -> String {
     let end = job.status.completion_time.unwrap_or(now);
-    let took = job.status.start_time.map(|start| columns::since(Some(start), end));
+    let took = job.status.start_time.map(|start| printer_columns::since(Some(start), end));
     took.unwrap_or_default()
 }

@@ -9,7 +9,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::evaluate::Outcome;
-use super::netip::{cidr, ip};
+use super::ip_cidr_parser::{cidr, ip};
 use super::opaque_values::Special;
 use super::value::{Key, Value};
 

@@ -6,13 +6,13 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `evaluate` `comprehensions` `functions` | evaluation, comprehensions and function calls |
-//! | `value` `opaque_values` `convert` | values, opaque values and type conversions |
-//! | `numbers` `strings` `regexp` `string_format` `list_items` `lists` `timestamps` | functions by type |
-//! | `ip_cidr_url` `netip` `semantic_versions` `named_formats` `authz` | Kubernetes' CEL libraries |
+//! | `evaluate` `comprehensions` `functions_and_operators` | evaluation, comprehensions and function calls |
+//! | `value` `opaque_values` `type_conversions` | values, opaque values and type conversions |
+//! | `numbers` `string_functions` `regexp` `string_format` `list_equality` `list_functions` `timestamps` | functions by type |
+//! | `ip_cidr_url` `ip_cidr_parser` `semantic_versions` `named_formats` `authorizer_library` | Kubernetes' CEL libraries |
 //! | `runtime_cost` `cost_estimate` | runtime cost; a static lower bound of it |
 //! | `undeclared_names` `type_inference` `type_errors` | static checks before evaluation |
-//! | `types` `signatures` `type_checker` | type checking when all variables are declared |
+//! | `types` `function_signatures` `type_checker` | type checking when all variables are declared |
 //!
 //! Simplified: in the expressions of policies, types are checked only where `kinds` can tell them, and the
 //! cost is not estimated beforehand. Patterns with classes of Unicode (`\p{L}`) are recognised but not
@@ -20,27 +20,27 @@
 //!
 //! Source: google/cel-spec:doc/langdef.md; kubernetes/apiserver:pkg/cel/library.
 
-mod authz;
+mod authorizer_library;
 mod comprehensions;
-mod convert;
 mod cost_estimate;
 mod evaluate;
-mod functions;
+mod function_signatures;
+mod functions_and_operators;
+mod ip_cidr_parser;
 mod ip_cidr_url;
-mod list_items;
-mod lists;
+mod list_equality;
+mod list_functions;
 mod named_formats;
-mod netip;
 mod numbers;
 mod opaque_values;
 mod regexp;
 mod runtime_cost;
 mod semantic_versions;
-mod signatures;
 mod string_format;
-mod strings;
+mod string_functions;
 mod timestamps;
 mod type_checker;
+mod type_conversions;
 mod type_errors;
 mod type_inference;
 mod types;
@@ -54,10 +54,10 @@ use ::cel::parser::Parser;
 
 use super::meta::Str;
 
-pub use authz::{Check, Decision};
+pub use authorizer_library::{Check, Decision};
 pub use cost_estimate::Sizes;
 pub use ip_cidr_url::Url;
-pub use list_items::{Items, Order};
+pub use list_equality::{Items, Order};
 pub(crate) use named_formats::dns1035_label_faults;
 pub use named_formats::{has_format, with_format};
 pub use opaque_values::Special;
@@ -166,7 +166,7 @@ impl Expression {
             runtime_cost::weight(own, runtime_cost::WEIGHT_MAX) >= runtime_cost::WEIGHT_MAX
         };
         let found = match found {
-            Ok(own) if is_deep(&own) => functions::too_dear(),
+            Ok(own) if is_deep(&own) => functions_and_operators::too_dear(),
             found => run.check().and(found),
         };
         (found, run.spent())

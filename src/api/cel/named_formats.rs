@@ -5,11 +5,11 @@
 use std::sync::Arc;
 
 use crate::api::base64;
-use crate::api::names::{
+use crate::api::name_syntax::{
     LABEL_LENGTH_MAX, dns1123_label_faults, dns1123_subdomain_faults, has_letters_of_labels,
     label_key_faults, without_last_dash,
 };
-use crate::api::validation::meta::{DNS1035, LABEL_VALUE};
+use crate::api::validation::object_meta::{DNS1035, LABEL_VALUE};
 
 use super::evaluate::{Outcome, no_overload};
 use super::ip_cidr_url::Url;

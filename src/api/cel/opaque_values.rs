@@ -6,7 +6,7 @@ use std::fmt;
 
 use semver::Version;
 
-use super::authz::{Check, Decision};
+use super::authorizer_library::{Check, Decision};
 use super::ip_cidr_url::Url;
 use super::timestamps;
 

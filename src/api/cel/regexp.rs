@@ -2,7 +2,7 @@
 //!
 //! Source: golang/go:src/regexp/syntax/parse.go; kubernetes/apiserver:pkg/cel/library/regex.go.
 
-mod translate;
+mod re2_to_regex_lite;
 
 use std::cell::Cell;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use crate::kernel::OrderedMap;
 ///
 /// Errors: what is wrong with it, or what of it is not simulated, see [`is_beyond`].
 pub fn pattern(text: &str) -> Result<Regex, String> {
-    let Some(own) = translate::translated(text)? else {
+    let Some(own) = re2_to_regex_lite::translated(text)? else {
         return Err("classes of Unicode are not simulated".to_owned());
     };
     // Go can read it; so it is only too large here.
@@ -52,7 +52,7 @@ impl Patterns {
 /// Whether a pattern fails only here: Go can read classes of Unicode.
 #[must_use]
 pub fn is_beyond(why: &str) -> bool {
-    !why.starts_with(translate::FAILED)
+    !why.starts_with(re2_to_regex_lite::FAILED)
 }
 
 /// Calls a function that searches a text; none when there is none for these values.

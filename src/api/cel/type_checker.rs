@@ -9,8 +9,8 @@ use ::cel::common::ast::{
 };
 
 use super::comprehensions;
-use super::functions::{TYPES, named_type, spelled_out};
-use super::signatures::{Way, ways};
+use super::function_signatures::{Way, ways};
+use super::functions_and_operators::{TYPES, named_type, spelled_out};
 use super::type_errors::meaningless;
 use super::type_inference::named;
 use super::types::{CelType, Fields, Found, wider};

@@ -5,7 +5,7 @@
 
 use ::cel::common::ast::{CallExpr, EntryExpr, Expr, IdedExpr, LiteralValue, operators};
 
-use super::functions::spelled_out;
+use super::functions_and_operators::spelled_out;
 use super::regexp::{is_beyond, pattern};
 use super::type_inference::{
     ARITHMETIC, COMPARISONS, Own, Scope, Type, are_alike, field, is_plain, item, named, within,

@@ -9,7 +9,7 @@ use serde_json::Value as Json;
 use crate::api::Quantity;
 use crate::kernel::OrderedMap;
 
-use super::list_items::{Items, Order};
+use super::list_equality::{Items, Order};
 use super::opaque_values::Special;
 
 /// A value.

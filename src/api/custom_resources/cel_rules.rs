@@ -14,8 +14,8 @@ use crate::api::cel::{BUDGET, EXCEEDED, Expression, Value, Variables};
 use crate::api::validation::{ErrorType, FieldError};
 use crate::kernel::OrderedMap;
 
-use super::pruning::{field, others};
-use super::schema_validation::Past;
+use super::object_validation::Past;
+use super::pruning_and_defaulting::{field, others};
 use super::{COMMON, cel_values, child, quoted, shown};
 
 /// Longer messages are not sent \[bytes\].

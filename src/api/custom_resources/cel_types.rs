@@ -13,8 +13,8 @@ use crate::api::cel::{CelType, Expression, Fields, RESERVED};
 
 use super::COMMON;
 use super::cel_values::escaped;
-use super::pruning::{field, others, says};
-use super::structural::kind;
+use super::pruning_and_defaulting::{field, others, says};
+use super::structural_schema_check::kind;
 
 /// The type of a value that rules see.
 pub(super) type Typed<'a> = CelType<Part<'a>>;

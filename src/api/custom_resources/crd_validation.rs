@@ -9,10 +9,10 @@ use serde_json::Value as Json;
 
 use crate::api::Stored;
 use crate::api::cel::dns1035_label_faults;
-use crate::api::names::dns1123_subdomain_faults;
+use crate::api::name_syntax::dns1123_subdomain_faults;
 use crate::api::validation::FieldError;
 
-use super::{columns, conversion, crd_schemas};
+use super::{conversion_validation, crd_schema_validation, printer_column_validation};
 
 /// The annotation that definitions in groups of Kubernetes itself must have.
 const APPROVED: &str = "api-approved.kubernetes.io";
@@ -59,10 +59,10 @@ pub(crate) fn check(definition: &Stored, errors: &mut Vec<FieldError>) {
     }
     check_versions(versions, errors);
     check_names(spec.get("names").unwrap_or(&nothing), errors);
-    crd_schemas::check_schemas(versions, errors);
-    columns::check(versions, errors);
+    crd_schema_validation::check_schemas(versions, errors);
+    printer_column_validation::check(versions, errors);
     if let Some(own) = spec.get("conversion").filter(|own| !own.is_null()) {
-        conversion::check(own, errors);
+        conversion_validation::check(own, errors);
     }
     if spec.get("preserveUnknownFields") == Some(&Json::Bool(true)) {
         let why = "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead";
@@ -175,7 +175,7 @@ fn check_names(names: &Json, errors: &mut Vec<FieldError>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::custom_resources::crd_update;
+    use crate::api::custom_resources::crd_update_validation;
     use crate::api::{Kind, Object};
     use serde_json::json;
 
@@ -302,7 +302,7 @@ mod tests {
         let changed = |path: &str, value: Json| {
             let (old, new) = (definition(("/spec/a", json!(1))), definition((path, value)));
             let mut errors = Vec::new();
-            crd_update::check(&new, &old, &mut errors);
+            crd_update_validation::check(&new, &old, &mut errors);
             errors.iter().map(ToString::to_string).collect::<Vec<_>>()
         };
         let other = json!([{"name": "v2", "served": true, "storage": true}]);

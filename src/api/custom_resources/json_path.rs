@@ -4,8 +4,8 @@
 
 use serde_json::Value as Json;
 
-use super::pruning::{field, others, says};
-use super::structural::fields;
+use super::pruning_and_defaulting::{field, others, says};
+use super::structural_schema_check::fields;
 
 /// Follows a JSON path through a schema. Returns the names on it, and the schema that it leads to.
 /// `may_quote`: names can stand in brackets, too.

@@ -3,33 +3,33 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `pruning` | pruning and defaulting; uniqueness of list items |
-//! | `schema_validation` | validation of types, bounds, patterns and required fields |
+//! | `pruning_and_defaulting` | pruning and defaulting; uniqueness of list items |
+//! | `object_validation` | validation of types, bounds, patterns and required fields |
 //! | `cel_rules` | the CEL rules of `x-kubernetes-validations` |
 //! | `cel_values` | objects as CEL values |
-//! | `crd_validation` `columns` `conversion` | validation of a CRD itself: names, versions, columns |
-//! | `crd_update` | validation of CRD updates |
-//! | `crd_schemas` `structural` `schema_keywords` | validation of a CRD's schemas and rules |
-//! | `cost_budget` | the cost budget of rules |
+//! | `crd_validation` `printer_column_validation` `conversion_validation` | validation of a CRD itself: names, versions, columns |
+//! | `crd_update_validation` | validation of CRD updates |
+//! | `crd_schema_validation` `structural_schema_check` `schema_keyword_validation` | validation of a CRD's schemas and rules |
+//! | `cel_cost_budget` | the cost budget of rules |
 //! | `cel_types` `json_path` | the CEL types of an object's fields; JSON paths to them |
 //!
 //! Simplified: the parts of the Gateway API have their rules in `validation`, whatever a definition says.
 //! Source: kubernetes/apiextensions-apiserver:pkg/registry/customresource/strategy.go.
 
+mod cel_cost_budget;
 mod cel_rules;
 mod cel_types;
 mod cel_values;
-mod columns;
-mod conversion;
-mod cost_budget;
-mod crd_schemas;
-mod crd_update;
+mod conversion_validation;
+mod crd_schema_validation;
+mod crd_update_validation;
 mod crd_validation;
 mod json_path;
-mod pruning;
-mod schema_keywords;
-mod schema_validation;
-mod structural;
+mod object_validation;
+mod printer_column_validation;
+mod pruning_and_defaulting;
+mod schema_keyword_validation;
+mod structural_schema_check;
 
 use std::sync::Arc;
 
@@ -41,7 +41,7 @@ use super::object::Object;
 use super::unstructured::Stored;
 use super::validation::FieldError;
 
-pub use crd_update::check as check_change;
+pub use crd_update_validation::check as check_change;
 pub(super) use crd_validation::check as check_schemas;
 
 /// Fields that every object has: the schema does not speak of them.
@@ -85,7 +85,7 @@ pub fn settle(definition: &Stored, object: &mut Object) -> Vec<String> {
     let Some(schema) = schema(definition, object) else { return Vec::new() };
     let mut json = object.to_json();
     let before = json.clone();
-    let unknown = pruning::settle(&mut json, schema);
+    let unknown = pruning_and_defaulting::settle(&mut json, schema);
     let Object::Stored(own) = object else { return unknown };
     let is_own = |name: &&String| !COMMON.contains(&name.as_str());
     let (Json::Object(old), Json::Object(new)) = (&before, &json) else { return unknown };
@@ -103,9 +103,9 @@ pub fn settle(definition: &Stored, object: &mut Object) -> Vec<String> {
 pub fn check(definition: &Stored, new: &Object, old: Option<&Object>) -> Vec<FieldError> {
     let Some(schema) = schema(definition, new) else { return Vec::new() };
     let (new, old) = (new.to_json(), old.map(Object::to_json));
-    let found = schema_validation::check(schema, &new, old.as_ref());
+    let found = object_validation::check(schema, &new, old.as_ref());
     let mut errors = found.errors;
-    let twice = |object: &Json| pruning::duplicates(schema, object);
+    let twice = |object: &Json| pruning_and_defaulting::duplicates(schema, object);
     if old.as_ref().is_none_or(|own| twice(own).is_empty()) {
         errors.extend(twice(&new));
     }

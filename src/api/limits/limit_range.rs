@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::api::columns::Column;
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::meta::{ObjectMeta, Str, Time};
-use crate::api::names::label_key_faults;
+use crate::api::name_syntax::label_key_faults;
+use crate::api::printer_columns::Column;
 use crate::api::quantity::{Quantity, ResourceList};
 use crate::api::validation::FieldError;
 

@@ -6,14 +6,14 @@ use crate::kernel::OrderedMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::api::columns::Column;
 use crate::api::conditions::Condition;
 use crate::api::intstr::IntOrString;
 use crate::api::kind_behavior::{Describe, status_with_conditions};
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::labels::LabelSelector;
 use crate::api::meta::{ObjectMeta, Str, Time};
-use crate::api::validation::{FieldError, workload};
+use crate::api::printer_columns::Column;
+use crate::api::validation::{FieldError, deployment_and_replica_set};
 use crate::api::{Conditions, Pod};
 
 /// Condition: whether a pod may be evicted now.
@@ -151,7 +151,7 @@ impl Describe for PodDisruptionBudget {
         {
             let path = format!("spec.{field}");
             let Some(part) = part else { continue };
-            workload::check_part(part, &path, errors);
+            deployment_and_replica_set::check_part(part, &path, errors);
             if matches!(part, IntOrString::String(_)) && part.scaled(100, true) > Ok(100) {
                 let why = "must not be greater than 100%";
                 errors.push(FieldError::invalid_text(path, &part.to_string(), why));

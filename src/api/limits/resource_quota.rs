@@ -2,11 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::api::columns::Column;
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::labels::Operator;
 use crate::api::meta::{ObjectMeta, Str};
+use crate::api::printer_columns::Column;
 use crate::api::quantity::ResourceList;
 use crate::api::validation::FieldError;
 

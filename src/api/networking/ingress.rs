@@ -5,7 +5,7 @@
 
 use serde::Deserialize;
 
-use crate::api::json;
+use crate::api::json_deserializer;
 use crate::api::{IntOrString, ObjectKey, Service, Stored, Str};
 
 /// The annotation that named the class before there were classes.
@@ -137,7 +137,7 @@ impl IngressRules {
     /// The rules of a stored Ingress; none when it has another shape.
     #[must_use]
     pub fn of(ingress: &Stored) -> Option<Self> {
-        let spec: Spec = json::read(ingress.at("/spec")?).ok()?;
+        let spec: Spec = json_deserializer::read(ingress.at("/spec")?).ok()?;
         let key = ingress.metadata.key();
         let older = || ingress.metadata.annotations.get(OLDER_CLASS).cloned();
         let mut paths = Vec::new();

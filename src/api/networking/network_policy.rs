@@ -7,7 +7,7 @@ use core::net::IpAddr;
 
 use serde::Deserialize;
 
-use crate::api::json;
+use crate::api::json_deserializer;
 use crate::api::{IntOrString, LabelSelector, Labels, Pod, Stored, Str};
 
 /// The rules of one NetworkPolicy.
@@ -123,7 +123,7 @@ impl PolicyRules {
     /// The rules of a stored NetworkPolicy; none when it has another shape.
     #[must_use]
     pub fn of(policy: &Stored) -> Option<Self> {
-        let spec: Spec = json::read(policy.at("/spec")?).ok()?;
+        let spec: Spec = json_deserializer::read(policy.at("/spec")?).ok()?;
         // Source: kubernetes/kubernetes:pkg/apis/networking/v1/defaults.go `SetDefaults_NetworkPolicy`.
         let types = spec.policy_types.filter(|types| !types.is_empty());
         let speaks = |of: &str, unsaid: bool| {

@@ -5,18 +5,18 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::api::columns::{self, Column};
 use crate::api::defaulting;
 use crate::api::intstr::IntOrString;
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::labels::Labels;
 use crate::api::meta::{ObjectKey, ObjectMeta, Str, Time};
-use crate::api::reasons;
+use crate::api::printer_columns::{self, Column};
 use crate::api::service_defaults;
 use crate::api::service_traffic::Hints;
-use crate::api::small_kinds::ObjectReference;
+use crate::api::small_core_kinds::ObjectReference;
 use crate::api::validation::{self, FieldError};
+use crate::api::well_known_constants;
 
 /// A stable name and address for changing pods.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -186,7 +186,10 @@ fn is_zero(port: &i32) -> bool {
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/dns/manifests.go.
 #[must_use]
 pub fn dns_service() -> ObjectKey {
-    ObjectKey { namespace: reasons::NS_KUBE_SYSTEM, name: arcstr::literal!("kube-dns") }
+    ObjectKey {
+        namespace: well_known_constants::NS_KUBE_SYSTEM,
+        name: arcstr::literal!("kube-dns"),
+    }
 }
 
 impl Describe for Service {
@@ -206,12 +209,12 @@ impl Describe for Service {
         Column::new("Cluster-IP", |it, _| {
             let first = it.metadata.rest.at("/spec/clusterIPs/0").and_then(Value::as_str);
             let own = Some(it.spec.cluster_ip.as_str()).filter(|own| !own.is_empty());
-            columns::or_none(own.or(first).unwrap_or_default())
+            printer_columns::or_none(own.or(first).unwrap_or_default())
         }),
         Column::new("External-IP", external_ip),
         Column::new("Port(s)", ports),
         Column::AGE,
-        Column::wide("Selector", |it, _| columns::labels(&it.spec.selector)),
+        Column::wide("Selector", |it, _| printer_columns::labels(&it.spec.selector)),
     ];
     const TYPICAL_SIZE: usize = 900;
 
@@ -283,14 +286,16 @@ impl Describe for EndpointSlice {
         Column::NAME,
         Column::new("AddressType", |it, _| it.address_type.to_string()),
         Column::new("Ports", |it, _| {
-            columns::some(it.ports.iter().map(|port| match (port.port, port.name.as_str()) {
-                (0, "") => "*".to_owned(),
-                (0, name) => name.to_owned(),
-                (number, _) => number.to_string(),
+            printer_columns::some(it.ports.iter().map(|port| {
+                match (port.port, port.name.as_str()) {
+                    (0, "") => "*".to_owned(),
+                    (0, name) => name.to_owned(),
+                    (number, _) => number.to_string(),
+                }
             }))
         }),
         Column::new("Endpoints", |it, _| {
-            columns::some(
+            printer_columns::some(
                 it.endpoints.iter().flat_map(|end| &end.addresses).map(ToString::to_string),
             )
         }),
@@ -321,12 +326,13 @@ fn external_ip(service: &Service, _: Time) -> String {
     match service.spec.kind {
         ServiceType::ExternalName => service.spec.external_name.to_string(),
         ServiceType::LoadBalancer => {
-            let all: Vec<&str> = columns::balancers(rest).into_iter().chain(stated).collect();
+            let all: Vec<&str> =
+                printer_columns::balancers(rest).into_iter().chain(stated).collect();
             // No cloud has given it an address, or not yet.
             if all.is_empty() { "<pending>".to_owned() } else { all.join(",") }
         }
         ServiceType::ClusterIP | ServiceType::NodePort => {
-            columns::or_none(&stated.collect::<Vec<_>>().join(","))
+            printer_columns::or_none(&stated.collect::<Vec<_>>().join(","))
         }
     }
 }
@@ -337,5 +343,5 @@ fn ports(service: &Service, _: Time) -> String {
         0 => format!("{}/{}", port.port, port.protocol),
         node_port => format!("{}:{node_port}/{}", port.port, port.protocol),
     };
-    columns::or_none(&service.spec.ports.iter().map(port).collect::<Vec<_>>().join(","))
+    printer_columns::or_none(&service.spec.ports.iter().map(port).collect::<Vec<_>>().join(","))
 }

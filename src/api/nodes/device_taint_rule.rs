@@ -4,13 +4,13 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::api::columns::Column;
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::meta::{ObjectMeta, Str, Time};
-use crate::api::names::{is_label_value, label_key_faults};
+use crate::api::name_syntax::{is_label_value, label_key_faults};
+use crate::api::printer_columns::Column;
 use crate::api::resource_claims::DeviceId;
-use crate::api::validation::{FieldError, meta::LABEL_VALUE};
+use crate::api::validation::{FieldError, object_meta::LABEL_VALUE};
 
 /// What a taint of a device can do.
 const EFFECTS: [&str; 3] = ["NoExecute", "NoSchedule", "None"];
@@ -96,7 +96,7 @@ impl Describe for DeviceTaintRule {
         Column::new("Value", |it, _| it.spec.taint.value.to_string()),
         Column::new("Effect", |it, _| it.spec.taint.effect.to_string()),
         Column::new("TimeAdded", |it, now| {
-            crate::api::columns::since(
+            crate::api::printer_columns::since(
                 it.spec.taint.time_added.or(it.metadata.creation_timestamp),
                 now,
             )

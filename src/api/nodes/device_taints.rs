@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::api::device_taint_rule::DeviceTaint;
 use crate::api::resource_claims::DeviceId;
-use crate::api::{DeviceTaintRule, Object, Str, json};
+use crate::api::{DeviceTaintRule, Object, Str, json_deserializer};
 
 /// The effect that ends the pods which have the device.
 pub const NO_EXECUTE: &str = "NoExecute";
@@ -39,7 +39,10 @@ impl DeviceToleration {
     /// The tolerations of a request, as it was written.
     #[must_use]
     pub fn of(request: &Value) -> Vec<DeviceToleration> {
-        request.get("tolerations").and_then(|own| json::read(own).ok()).unwrap_or_default()
+        request
+            .get("tolerations")
+            .and_then(|own| json_deserializer::read(own).ok())
+            .unwrap_or_default()
     }
 
     /// Whether it covers `taint`.
@@ -54,7 +57,7 @@ impl DeviceToleration {
 /// The taints of a device: those in its `entry` of a slice, and those of the rules that mean it.
 #[must_use]
 pub fn taints_of(id: &DeviceId, entry: &Value, rules: &[&Object]) -> Vec<DeviceTaint> {
-    let own = entry.get("taints").and_then(|own| json::read(own).ok());
+    let own = entry.get("taints").and_then(|own| json_deserializer::read(own).ok());
     let mut taints: Vec<DeviceTaint> = own.unwrap_or_default();
     let rules = rules.iter().filter_map(|own| own.as_kind::<DeviceTaintRule>());
     taints.extend(rules.filter(|own| own.means(id)).map(|own| own.spec.taint.clone()));

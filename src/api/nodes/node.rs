@@ -4,14 +4,14 @@ use crate::kernel::OrderedSet;
 
 use serde::{Deserialize, Serialize};
 
-use crate::api::columns::{self, Column};
 use crate::api::conditions::{ConditionStatus, Conditions};
 use crate::api::kind_behavior::{Describe, status_with_conditions};
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::meta::{ObjectMeta, Str, Time};
+use crate::api::printer_columns::{self, Column};
 use crate::api::quantity::ResourceList;
-use crate::api::reasons;
 use crate::api::validation::{self, FieldError};
+use crate::api::well_known_constants;
 
 /// A machine that a kubelet has registered.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -174,12 +174,12 @@ impl Describe for Node {
         }
         let range = &self.spec.pod_cidr;
         if !range.is_empty() {
-            validation::network::check_range(range, "spec.podCIDRs[0]", errors);
+            validation::ingress_and_network_policy::check_range(range, "spec.podCIDRs[0]", errors);
         }
         let both = self.metadata.rest.at("/spec/podCIDRs").filter(|all| all.get(1).is_some());
         if let Some(both) = both {
             let [one, other] = [0, 1].map(|place| both[place].as_str().unwrap_or_default());
-            validation::network::check_range(other, "spec.podCIDRs[1]", errors);
+            validation::ingress_and_network_policy::check_range(other, "spec.podCIDRs[1]", errors);
             if one.contains(':') == other.contains(':') || both.get(2).is_some() {
                 let why = "may specify no more than one CIDR for each IP family";
                 errors.push(FieldError::invalid_json("spec.podCIDRs", both, why));
@@ -213,7 +213,7 @@ impl Describe for Node {
 
 /// `Ready`, `NotReady,SchedulingDisabled`
 fn status(node: &Node, _: Time) -> String {
-    let ready = node.status.conditions.get(reasons::READY.as_str());
+    let ready = node.status.conditions.get(well_known_constants::READY.as_str());
     let word = match ready.map(|ready| ready.status) {
         Some(ConditionStatus::True) => "Ready",
         Some(ConditionStatus::False | ConditionStatus::Unknown) => "NotReady",
@@ -232,7 +232,7 @@ fn roles(node: &Node, _: Time) -> String {
         key.strip_prefix("node-role.kubernetes.io/").or(stated)
     });
     let roles: OrderedSet<&str> = roles.filter(|role| !role.is_empty()).collect();
-    columns::or_none(&roles.into_iter().collect::<Vec<_>>().join(","))
+    printer_columns::or_none(&roles.into_iter().collect::<Vec<_>>().join(","))
 }
 
 impl Node {
@@ -246,7 +246,7 @@ impl Node {
 /// The first address of a kind.
 fn address(node: &Node, kind: &str) -> String {
     let own = node.status.addresses.iter().find(|own| own.kind == kind);
-    columns::or_none(own.map_or("", |own| own.address.as_str()))
+    printer_columns::or_none(own.map_or("", |own| own.address.as_str()))
 }
 
 fn or_unknown(text: &str) -> String {

@@ -4,10 +4,12 @@
 
 use serde_json::Value;
 
-use crate::api::validation::security_annotations::{APP_ARMOR, SECCOMP_CONTAINER, SECCOMP_POD};
+use crate::api::validation::seccomp_apparmor_annotations::{
+    APP_ARMOR, SECCOMP_CONTAINER, SECCOMP_POD,
+};
 use crate::kernel::OrderedSet;
 
-use super::pod_view::{Subject, containers, context, list, plural, quoted, setters, text};
+use super::check_helpers::{Subject, containers, context, list, plural, quoted, setters, text};
 use super::{Broken, Check, NEVER};
 
 /// Capabilities that every container has anyway.

@@ -3,25 +3,25 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `mod` | the standards by level and version, and a pod's violations |
-//! | `policy` | a namespace's policy labels, and warnings when they become stricter |
-//! | `pod_view` | the view of a pod that the checks inspect; message helpers |
+//! | `namespace_policy` | a namespace's policy labels, and warnings when they become stricter |
+//! | `check_helpers` | the view of a pod that the checks inspect; message helpers |
 //! | `baseline` `restricted` | the checks of each level |
 //!
 //! Simplified: nobody is exempt, and a namespace without labels demands nothing.
 //! Source: kubernetes/pod-security-admission:policy/registry.go, policy/checks.go, api/helpers.go.
 
 mod baseline;
-mod pod_view;
-mod policy;
+mod check_helpers;
+mod namespace_policy;
 mod restricted;
 
 use std::fmt;
 
 use serde_json::Value;
 
-pub use policy::{Policy, changes_images, warnings, wrong_labels};
+pub use namespace_policy::{Policy, changes_images, warnings, wrong_labels};
 
-use pod_view::Subject;
+use check_helpers::Subject;
 
 /// How strict a standard is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

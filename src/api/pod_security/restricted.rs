@@ -7,7 +7,9 @@ use crate::kernel::OrderedSet;
 use serde_json::Value;
 
 use super::baseline::{open_proc, open_seccomp};
-use super::pod_view::{Subject, containers, context, list, plural, quoted, setters, text, texts};
+use super::check_helpers::{
+    Subject, containers, context, list, plural, quoted, setters, text, texts,
+};
 use super::{Broken, Check, NEVER};
 
 /// Volumes that hold nothing of the machine.

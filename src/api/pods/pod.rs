@@ -6,12 +6,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::kernel::Shared;
 
-use crate::api::columns::Column;
 use crate::api::conditions::Condition;
 use crate::api::defaulting;
 use crate::api::intstr::IntOrString;
 use crate::api::kind_behavior::{Describe, status_with_conditions};
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::labels::Labels;
 use crate::api::meta::{ObjectMeta, Str};
 use crate::api::pod_env_and_volumes::{EnvFromSource, EnvVar, Volume, VolumeMount};
@@ -25,6 +24,7 @@ pub use crate::api::pod_status::{
     ContainerState, ContainerStateRunning, ContainerStateTerminated, ContainerStateWaiting,
     ContainerStatus, PodPhase, PodStatus, QosClass,
 };
+use crate::api::printer_columns::Column;
 use crate::api::quantity::ResourceList;
 use crate::api::unsimulated_fields::Rest;
 use crate::api::validation::{self, FieldError};
@@ -333,7 +333,8 @@ impl Describe for Pod {
             // `applySchedulingGatedCondition`.
             let why = arcstr::literal!("Scheduling is blocked due to non-empty scheduling gates");
             let reason = arcstr::literal!("SchedulingGated");
-            let gated = Condition::new(crate::api::reasons::POD_SCHEDULED, false, reason, why);
+            let gated =
+                Condition::new(crate::api::well_known_constants::POD_SCHEDULED, false, reason, why);
             self.status.conditions.0.push(gated);
         }
     }

@@ -4,11 +4,11 @@
 
 use serde_json::Value;
 
-use crate::api::columns::{self, Column};
 use crate::api::meta::Time;
 use crate::api::pod::{Container, Pod, RestartPolicy};
 use crate::api::pod_status::{ContainerStateTerminated, ContainerStatus, PodStatus};
-use crate::api::reasons;
+use crate::api::printer_columns::{self, Column};
+use crate::api::well_known_constants;
 
 /// The reason of a pod whose node does not answer.
 /// Source: kubernetes/kubernetes:pkg/util/node/node.go `NodeUnreachablePodReason`.
@@ -27,10 +27,12 @@ pub(crate) const COLUMNS: &[Column<Pod>] = &[
     Column::wide("IP", |it, _| {
         let first = it.metadata.rest.at("/status/podIPs/0/ip").and_then(Value::as_str);
         let own = Some(it.status.pod_ip.as_str()).filter(|own| !own.is_empty());
-        columns::or_none(own.or(first).unwrap_or_default())
+        printer_columns::or_none(own.or(first).unwrap_or_default())
     }),
-    Column::wide("Node", |it, _| columns::or_none(&it.spec.node_name)),
-    Column::wide("Nominated Node", |it, _| columns::or_none(&it.status.nominated_node_name)),
+    Column::wide("Node", |it, _| printer_columns::or_none(&it.spec.node_name)),
+    Column::wide("Nominated Node", |it, _| {
+        printer_columns::or_none(&it.status.nominated_node_name)
+    }),
     Column::wide("Readiness Gates", readiness_gates),
 ];
 
@@ -41,7 +43,9 @@ fn is_sidecar(container: &Container) -> bool {
 /// How many of the conditions that others must set hold: `1/3`.
 fn readiness_gates(pod: &Pod, _: Time) -> String {
     let gates = pod.spec.rest.get("readinessGates").and_then(Value::as_array);
-    let Some(gates) = gates.filter(|gates| !gates.is_empty()) else { return columns::or_none("") };
+    let Some(gates) = gates.filter(|gates| !gates.is_empty()) else {
+        return printer_columns::or_none("");
+    };
     let kind = |gate: &Value| gate.get("conditionType").and_then(Value::as_str).map(str::to_owned);
     let holds = |kind: &String| pod.status.conditions.is_true(kind);
     format!("{}/{}", gates.iter().filter_map(kind).filter(holds).count(), gates.len())
@@ -76,7 +80,7 @@ impl Restarts {
     fn shown(self, now: Time) -> String {
         let Restarts { count, last_end } = self;
         match last_end.filter(|_| count != 0) {
-            Some(end) => format!("{count} ({} ago)", columns::since(Some(end), now)),
+            Some(end) => format!("{count} ({} ago)", printer_columns::since(Some(end), now)),
             None => count.to_string(),
         }
     }
@@ -117,7 +121,7 @@ impl Counts {
 }
 
 fn is_initialized(pod: &Pod) -> bool {
-    pod.status.conditions.is_true(reasons::INITIALIZED.as_str())
+    pod.status.conditions.is_true(well_known_constants::INITIALIZED.as_str())
 }
 
 /// Whether a container runs and takes requests.
@@ -176,7 +180,7 @@ fn word_of_containers(pod: &Pod, mut word: String) -> String {
 
 /// What is said of the pod as a whole.
 fn first_word(status: &PodStatus) -> String {
-    let scheduled = status.conditions.get(reasons::POD_SCHEDULED.as_str());
+    let scheduled = status.conditions.get(well_known_constants::POD_SCHEDULED.as_str());
     let gated = scheduled.filter(|condition| condition.reason == "SchedulingGated");
     match gated {
         Some(gated) => gated.reason.to_string(),

@@ -19,7 +19,7 @@ use crate::api::meta::Str;
 use crate::api::pod::{Container, Pod, PodSpec, ResourceRequirements};
 use crate::api::pod_status::ContainerStatus;
 use crate::api::quantity::ResourceList;
-use crate::api::reasons;
+use crate::api::well_known_constants;
 
 /// A field that few objects have: where it is missing it takes no room, and no digest knows of it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -66,7 +66,7 @@ pub const DEFERRED: Str = arcstr::literal!("Deferred");
 /// Whether only the kubelet writes this condition, and takes it away again when it is over.
 #[must_use]
 pub fn is_of_resize(condition: &str) -> bool {
-    [reasons::POD_RESIZE_PENDING, reasons::POD_RESIZE_IN_PROGRESS]
+    [well_known_constants::POD_RESIZE_PENDING, well_known_constants::POD_RESIZE_IN_PROGRESS]
         .iter()
         .any(|own| own == condition)
 }
@@ -144,7 +144,7 @@ impl Pod {
         if !self.tells_resources() {
             return Cow::Borrowed(&self.spec);
         }
-        let pending = self.status.conditions.get(&reasons::POD_RESIZE_PENDING);
+        let pending = self.status.conditions.get(&well_known_constants::POD_RESIZE_PENDING);
         let infeasible = pending.is_some_and(|own| own.reason == INFEASIBLE);
         let nothing = ResourceRequirements::default();
         let of = |_: usize, own: &Container| {
@@ -197,7 +197,7 @@ mod tests {
         let cpu = |pod: &Pod| pod.counted_spec().requests()["cpu"].to_string();
         assert_eq!([cpu(&pod("200m")), cpu(&pod("2"))], ["600m", "2"]);
         let mut never = pod("2");
-        let pending = reasons::POD_RESIZE_PENDING;
+        let pending = well_known_constants::POD_RESIZE_PENDING;
         never.status.conditions.0.push(Condition::new(pending, true, INFEASIBLE, Str::new()));
         assert_eq!(cpu(&never), "600m");
     }

@@ -9,7 +9,7 @@ use crate::api::meta::{Str, Time};
 use crate::api::pod::{Pod, ResourceRequirements, RestartPolicy};
 use crate::api::pod_resize::Rare;
 use crate::api::quantity::ResourceList;
-use crate::api::reasons;
+use crate::api::well_known_constants;
 
 /// Where a pod stands in its life.
 #[derive(
@@ -178,7 +178,7 @@ impl Pod {
     #[inline]
     #[must_use]
     pub fn is_ready(&self) -> bool {
-        self.status.conditions.is_true(reasons::READY.as_str())
+        self.status.conditions.is_true(well_known_constants::READY.as_str())
     }
 
     /// Whether nothing is wanting: the pod is ready, or has done its work. Where nothing starts

@@ -2,8 +2,8 @@
 
 use serde::Deserialize;
 
+use super::authorizer::Policy;
 use super::bootstrap_policy;
-use super::policy::Policy;
 use crate::api::{ObjectKey, Str};
 
 /// Who wants to do something.

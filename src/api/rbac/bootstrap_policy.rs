@@ -10,10 +10,10 @@
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/bootstrappolicy/policy.go.
 
-mod components;
-mod controllers;
-mod kubeadm;
-mod user_facing;
+mod component_roles;
+mod controller_roles;
+mod kubeadm_roles;
+mod user_facing_roles;
 
 use std::sync::{Arc, OnceLock};
 
@@ -48,18 +48,19 @@ pub fn usual() -> &'static [Object] {
             labels: Labels::default().with("kubernetes.io/bootstrapping", "rbac-defaults"),
             annotations: Labels::default().with(AUTO_UPDATE, "true"),
         };
-        let controllers = entries(controllers::ROLES);
-        let mut roles = entries(user_facing::ROLES);
+        let controllers = entries(controller_roles::ROLES);
+        let mut roles = entries(user_facing_roles::ROLES);
         gather(&mut roles);
-        roles.extend(entries(components::ROLES));
-        let local = entries(components::LOCAL_ROLES);
+        roles.extend(entries(component_roles::ROLES));
+        let local = entries(component_roles::LOCAL_ROLES);
         let mut all: Vec<Object> =
             roles.iter().chain(&controllers).map(|own| marks.role(own)).collect();
-        let bindings = [user_facing::BINDINGS, components::BINDINGS].into_iter().flat_map(entries);
+        let bindings =
+            [user_facing_roles::BINDINGS, component_roles::BINDINGS].into_iter().flat_map(entries);
         all.extend(bindings.map(|own| marks.binding(&own)));
         all.extend(controllers.iter().map(|own| marks.account_of(own)));
         all.extend(local.iter().map(|own| marks.role(own)));
-        all.extend(entries(components::LOCAL_BINDINGS).iter().map(|own| marks.binding(own)));
+        all.extend(entries(component_roles::LOCAL_BINDINGS).iter().map(|own| marks.binding(own)));
         all
     })
 }
@@ -70,8 +71,8 @@ pub fn of_kubeadm() -> &'static [Object] {
     static ALL: OnceLock<Vec<Object>> = OnceLock::new();
     ALL.get_or_init(|| {
         let marks = Marks::default();
-        let roles = entries(kubeadm::ROLES).into_iter().map(|own| marks.role(&own));
-        let bindings = entries(kubeadm::BINDINGS).into_iter().map(|own| marks.binding(&own));
+        let roles = entries(kubeadm_roles::ROLES).into_iter().map(|own| marks.role(&own));
+        let bindings = entries(kubeadm_roles::BINDINGS).into_iter().map(|own| marks.binding(&own));
         roles.chain(bindings).collect()
     })
 }
@@ -88,8 +89,10 @@ pub fn is_usual(kind: Kind, key: &ObjectKey) -> bool {
 #[must_use]
 pub fn is_controller(account: &str) -> bool {
     static NAMES: OnceLock<OrderedSet<&str>> = OnceLock::new();
-    let name = |line: &'static str| line.strip_prefix(controllers::PREFIX);
-    NAMES.get_or_init(|| controllers::ROLES.lines().filter_map(name).collect()).contains(account)
+    let name = |line: &'static str| line.strip_prefix(controller_roles::PREFIX);
+    NAMES
+        .get_or_init(|| controller_roles::ROLES.lines().filter_map(name).collect())
+        .contains(account)
 }
 
 /// One line without a space before it, and what stands below it.
@@ -210,7 +213,7 @@ impl Marks {
 
     /// The binding of a controller's account.
     fn account_of(&self, controller: &Entry) -> Object {
-        let account = controller.name.strip_prefix(controllers::PREFIX).unwrap_or_default();
+        let account = controller.name.strip_prefix(controller_roles::PREFIX).unwrap_or_default();
         let subjects = subject(&format!("account/{account}")).into_iter().collect();
         self.bound(controller.name, controller.name, subjects)
     }

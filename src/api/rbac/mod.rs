@@ -6,24 +6,24 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `mod` | policy rules: matching and coverage |
-//! | `policy` | authorization over all roles and bindings |
+//! | `authorizer` | authorization over all roles and bindings |
 //! | `bindings` | the subjects and the role of a binding |
 //! | `bootstrap_policy` | the bootstrap roles and bindings |
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/rbac/v1/evaluation_helpers.go;
 //! kubernetes/component-helpers:auth/rbac/validation/policy_comparator.go.
 
+mod authorizer;
 mod bindings;
 mod bootstrap_policy;
-mod policy;
 
 use serde::{Deserialize, Serialize};
 
 use super::Str;
 
+pub use authorizer::Policy;
 pub use bindings::{Binding, Caller};
 pub use bootstrap_policy::{is_controller, is_usual, of_kubeadm, usual};
-pub use policy::Policy;
 
 /// What everything is called in a rule.
 const ALL: &str = "*";

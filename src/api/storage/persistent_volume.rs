@@ -5,13 +5,13 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::api::columns::{self, Column};
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::labels::{LabelSelector, Labels};
 use crate::api::meta::{ObjectKey, ObjectMeta, Str, Uid};
 use crate::api::persistent_volume_claim::{OLD_CLASS, PersistentVolumeClaim};
 use crate::api::pod::NodeSelector;
+use crate::api::printer_columns::{self, Column};
 use crate::api::quantity::ResourceList;
 use crate::api::validation::{self, FieldError};
 use crate::api::volume_source::{
@@ -351,7 +351,7 @@ impl Describe for PersistentVolume {
         Column::new("Capacity", |it, _| {
             it.spec.capacity.get(STORAGE).map_or_else(|| "0".to_owned(), ToString::to_string)
         }),
-        Column::new("Access Modes", |it, _| columns::access(&it.spec.access_modes)),
+        Column::new("Access Modes", |it, _| printer_columns::access(&it.spec.access_modes)),
         Column::new("Reclaim Policy", |it, _| it.spec.persistent_volume_reclaim_policy.to_string()),
         Column::new("Status", |it, _| {
             let leaving = it.metadata.is_terminating();
@@ -368,7 +368,7 @@ impl Describe for PersistentVolume {
             reason.and_then(Value::as_str).unwrap_or_default().to_owned()
         }),
         Column::AGE,
-        Column::wide("VolumeMode", |it, _| columns::or_unset(&it.spec.volume_mode)),
+        Column::wide("VolumeMode", |it, _| printer_columns::or_unset(&it.spec.volume_mode)),
     ];
 
     /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_PersistentVolume`.

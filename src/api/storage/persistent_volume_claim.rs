@@ -5,13 +5,13 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::api::columns::{self, Column};
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::labels::LabelSelector;
 use crate::api::meta::{ObjectMeta, Str};
 use crate::api::persistent_volume::{BOUND, PENDING};
 use crate::api::pod::ResourceRequirements;
+use crate::api::printer_columns::{self, Column};
 use crate::api::quantity::ResourceList;
 use crate::api::validation::FieldError;
 
@@ -151,7 +151,7 @@ impl Describe for PersistentVolumeClaim {
         }),
         Column::new("Access Modes", |it, _| match it.spec.volume_name.as_str() {
             "" => String::new(),
-            _ => columns::access(&it.status.access_modes),
+            _ => printer_columns::access(&it.status.access_modes),
         }),
         Column::new("StorageClass", |it, _| it.class().to_owned()),
         Column::new("VolumeAttributesClass", |it, _| {
@@ -159,7 +159,7 @@ impl Describe for PersistentVolumeClaim {
             name.and_then(Value::as_str).unwrap_or("<unset>").to_owned()
         }),
         Column::AGE,
-        Column::wide("VolumeMode", |it, _| columns::or_unset(&it.spec.volume_mode)),
+        Column::wide("VolumeMode", |it, _| printer_columns::or_unset(&it.spec.volume_mode)),
     ];
 
     fn complete(this: &mut Arc<Self>) {

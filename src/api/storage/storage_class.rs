@@ -5,11 +5,11 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use crate::api::columns::Column;
 use crate::api::kind_behavior::Describe;
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::labels::Labels;
 use crate::api::meta::{ObjectMeta, Str};
+use crate::api::printer_columns::Column;
 use crate::api::validation::FieldError;
 use crate::api::volume_source::is_server;
 

@@ -7,11 +7,11 @@ use serde_json::Value;
 
 use crate::api::Stored;
 use crate::api::cel::{Expression, Own};
-use crate::api::names::is_dns1123_subdomain;
+use crate::api::name_syntax::is_dns1123_subdomain;
 use crate::kernel::OrderedSet;
 
-use super::meta::{check_key, is_path_segment, no_subdomain};
-use super::webhooks::{FAILURE_POLICIES, check_word};
+use super::object_meta::{check_key, is_path_segment, no_subdomain};
+use super::webhook_configurations::{FAILURE_POLICIES, check_word};
 use super::{FieldError, items, text};
 
 /// Most conditions of a policy or webhook.

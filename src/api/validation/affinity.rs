@@ -3,13 +3,13 @@
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateAffinity`
 //! `validateTopologySpreadConstraints`.
 
-use crate::api::names::is_dns1123_label;
+use crate::api::name_syntax::is_dns1123_label;
 use crate::api::pod::{NodeAffinity, NodeSelector, TopologySpreadConstraint};
 use crate::api::pod_affinity::{PodAffinity, PodAffinityTerm};
 use crate::api::{LabelSelector, Operator, PodSpec, Str};
 
 use super::FieldError;
-use super::meta::{check_key, no_label};
+use super::object_meta::{check_key, no_label};
 use super::selector::{check_node_term, check_selector};
 
 const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";

@@ -4,12 +4,12 @@
 
 use serde_json::{Value, json};
 
-use crate::api::autoscaling::{CrossVersionObjectReference, HorizontalPodAutoscaler};
-use crate::api::names::is_dns1123_label;
+use crate::api::horizontal_pod_autoscaler::{CrossVersionObjectReference, HorizontalPodAutoscaler};
+use crate::api::name_syntax::is_dns1123_label;
 use crate::api::{Kind, Quantity};
 
-use super::meta::{no_label, no_path_segment};
-use super::resources::check_resource_name;
+use super::container_resources::check_resource_name;
+use super::object_meta::{no_label, no_path_segment};
 use super::{FieldError, items, not_negative, text};
 
 /// Longest window and longest period \[s\].

@@ -3,8 +3,8 @@
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidateConfigMap`
 //! `ValidateSecret`, and the same with `Update`.
 
-use crate::api::names::config_key_faults;
-use crate::api::pods::environment::secret_text;
+use crate::api::name_syntax::config_key_faults;
+use crate::api::pods::env_var_resolution::secret_text;
 use crate::api::{ConfigMap, Labels, ObjectMeta, Secret};
 
 use super::FieldError;

@@ -6,7 +6,7 @@
 use core::net::IpAddr;
 
 use crate::api::Stored;
-use crate::api::names::is_port_number;
+use crate::api::name_syntax::is_port_number;
 
 use super::ip_addresses::ip_fault;
 use super::pod::PORT_RANGE;

@@ -7,14 +7,14 @@
 use serde_json::Value;
 
 use crate::api::Container;
-use crate::api::names::{
+use crate::api::name_syntax::{
     config_key_faults, is_dns1123_subdomain, label_key_faults, without_last_dash,
 };
 use crate::api::pod_env_and_volumes::{EnvFromSource, EnvVar, EnvVarSource, KeySelector};
 
 use super::FieldError;
-use super::meta::no_subdomain;
-use super::volumes::check_version;
+use super::object_meta::no_subdomain;
+use super::pod_volumes::check_version;
 
 const NAME: &str = "a valid environment variable name must consist only of printable ASCII characters other than '='";
 const TWO: &str = "may not have more than one field specified at a time";

@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::api::Event;
 
 use super::FieldError;
-use super::meta::{check_key, no_subdomain};
+use super::object_meta::{check_key, no_subdomain};
 
 /// The version whose Events are held to more rules.
 pub(super) const STRICT: &str = "events.k8s.io/v1";

@@ -6,11 +6,11 @@ use serde_json::Value;
 
 use crate::api::Stored;
 
-use super::field_rules::Rule::{
+use super::field_rule_engine::Rule::{
     Alone, Between, Fields, Label, Optional, Required, Subdomain, With, Word,
 };
-use super::field_rules::{NEEDED, Row};
-use super::meta::{no_label, no_subdomain};
+use super::field_rule_engine::{NEEDED, Row};
+use super::object_meta::{no_label, no_subdomain};
 use super::{FieldError, items, text};
 
 /// `priorityLevelConfigurationQueuingMaxQueues`

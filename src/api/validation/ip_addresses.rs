@@ -8,9 +8,9 @@ use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use serde_json::Value;
 
 use crate::api::Stored;
-use crate::api::names::is_dns1123_subdomain;
+use crate::api::name_syntax::is_dns1123_subdomain;
 
-use super::meta::{no_path_segment, no_subdomain};
+use super::object_meta::{no_path_segment, no_subdomain};
 use super::{FieldError, items, text};
 
 pub(super) const IP: &str = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";

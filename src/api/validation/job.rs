@@ -3,13 +3,13 @@
 //! Source: kubernetes/kubernetes:pkg/apis/batch/validation/validation.go.
 
 use crate::api::job::{CompletionMode, JobSpec, PodReplacementPolicy, own_labels};
-use crate::api::names::is_dns1123_label;
+use crate::api::name_syntax::is_dns1123_label;
 use crate::api::pod::RestartPolicy;
 use crate::api::{Job, Labels, Str};
 
-use super::meta::check_domain_path;
+use super::object_meta::check_domain_path;
 use super::pod::check_spec as check_pod_spec;
-use super::{FieldError, job_policy, not_negative};
+use super::{FieldError, job_failure_success_policy, not_negative};
 
 /// Most pods at once, and most failed indexes, of an indexed Job.
 /// Source: as above, `maxParallelismForIndexedJob`, `maxFailedIndexesForIndexedJob`.
@@ -54,7 +54,12 @@ pub(crate) fn check_spec(spec: &JobSpec, path: &str, errors: &mut Vec<FieldError
         check_not_indexed(spec, path, errors);
     }
     if let Some(policy) = &spec.pod_failure_policy {
-        job_policy::check_failure(policy, spec, &format!("{path}.podFailurePolicy"), errors);
+        job_failure_success_policy::check_failure(
+            policy,
+            spec,
+            &format!("{path}.podFailurePolicy"),
+            errors,
+        );
     }
     check_template(spec, path, errors);
 }
@@ -131,7 +136,12 @@ fn check_indexed(spec: &JobSpec, path: &str, errors: &mut Vec<FieldError>) {
         }
     }
     if let Some(policy) = &spec.success_policy {
-        job_policy::check_success(policy, completions, &format!("{path}.successPolicy"), errors);
+        job_failure_success_policy::check_success(
+            policy,
+            completions,
+            &format!("{path}.successPolicy"),
+            errors,
+        );
     }
 }
 
@@ -139,7 +149,10 @@ fn check_not_indexed(spec: &JobSpec, path: &str, errors: &mut Vec<FieldError>) {
     let given = [
         ("backoffLimitPerIndex", spec.backoff_limit_per_index.map(|value| value.to_string())),
         ("maxFailedIndexes", spec.max_failed_indexes.map(|value| value.to_string())),
-        ("successPolicy", spec.success_policy.as_ref().map(job_policy::show_success)),
+        (
+            "successPolicy",
+            spec.success_policy.as_ref().map(job_failure_success_policy::show_success),
+        ),
     ];
     for (field, value) in given {
         if let Some(value) = value {

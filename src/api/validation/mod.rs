@@ -6,102 +6,102 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `error` | one error at one field |
-//! | `field_rules` `field_tables` | table-driven rules for single fields; the tables of each kind |
-//! | `meta` | names, labels, annotations, finalizers |
+//! | `field_error` | one error at one field |
+//! | `field_rule_engine` `field_rules_by_kind` | table-driven rules for single fields; the tables of each kind |
+//! | `object_meta` | names, labels, annotations, finalizers |
 //! | `selector` | selectors of labels and of nodes |
 //! | `pod` | pod specs, containers, probes, tolerations |
-//! | `affinity` `resources` `security_context` | parts of a pod |
-//! | `containers` `hooks` `pod_host` `pod_references` `security_annotations` `env` `volumes` `volume_sources` | pod fields |
+//! | `affinity` `container_resources` `security_context` | parts of a pod |
+//! | `container_probes_restarts_mounts` `hooks_probes_host_ports` `pod_dns_host_namespaces` `pod_level_fields` `seccomp_apparmor_annotations` `env` `pod_volumes` `vendor_volume_sources` | pod fields |
 //! | `pod_update` | pod updates |
-//! | `windows` | Windows pods |
-//! | `resize` | in-place pod resize |
-//! | `pod_consistency` | consistency across a pod's fields |
-//! | `workload` `autoscaler` | Deployment, ReplicaSet; what all workloads share; HorizontalPodAutoscaler |
-//! | `job` `job_policy` `job_update` | Jobs, also of CronJobs; their policies; updates |
-//! | `service` `service_traffic` | Service, EndpointSlice; its traffic |
-//! | `endpoints` `network` | Endpoints; Ingress, NetworkPolicy |
+//! | `windows_pods` | Windows pods |
+//! | `pod_resize` | in-place pod resize |
+//! | `pod_cross_field` | consistency across a pod's fields |
+//! | `deployment_and_replica_set` `autoscaler` | Deployment, ReplicaSet; what all workloads share; HorizontalPodAutoscaler |
+//! | `job` `job_failure_success_policy` `job_update` | Jobs, also of CronJobs; their policies; updates |
+//! | `service` `service_traffic_policy` | Service, EndpointSlice; its traffic |
+//! | `endpoints` `ingress_and_network_policy` | Endpoints; Ingress, NetworkPolicy |
 //! | `ip_addresses` | IP addresses and CIDRs |
-//! | `storage` | PersistentVolume, PersistentVolumeClaim |
+//! | `persistent_volumes_and_claims` | PersistentVolume, PersistentVolumeClaim |
 //! | `config_map_and_secret` | ConfigMap, Secret |
-//! | `unstructured` | unstructured kinds |
-//! | `webhooks` `admission_policies` | admission webhooks; admission policies |
-//! | `extensions` | APIService, RuntimeClass, CertificateSigningRequest |
-//! | `devices` | DeviceClass, ResourceClaim, ResourceSlice |
-//! | `certificates` `drivers` | trust bundles; the objects of storage and device drivers |
+//! | `unstructured_and_rbac` | unstructured kinds |
+//! | `webhook_configurations` `admission_policies` | admission webhooks; admission policies |
+//! | `apiservice_runtimeclass_csr` | APIService, RuntimeClass, CertificateSigningRequest |
+//! | `dra_objects` | DeviceClass, ResourceClaim, ResourceSlice |
+//! | `trust_bundles_pod_certificates` `csi_and_device_drivers` | trust bundles; the objects of storage and device drivers |
 //! | `event` | Event |
-//! | `gateway` | the Gateway API |
+//! | `gateway_api` | the Gateway API |
 //! | `flow_control` | API Priority and Fairness |
 //! | `ratcheting` | validation ratcheting |
-//! | `feature_gates` | rules and dropped fields of older versions |
+//! | `older_version_rules` | rules and dropped fields of older versions |
 //!
 //! Simplified: fields that are not simulated are not there to be checked.
 //! Source: kubernetes/kubernetes:pkg/apis/*/validation/validation.go.
 
 mod admission_policies;
 pub(crate) mod affinity;
+mod apiservice_runtimeclass_csr;
 pub(super) mod autoscaler;
-mod certificates;
 pub(super) mod config_map_and_secret;
-mod containers;
-mod devices;
-mod drivers;
+mod container_probes_restarts_mounts;
+mod container_resources;
+mod csi_and_device_drivers;
+pub(super) mod deployment_and_replica_set;
+mod dra_objects;
 mod endpoints;
 mod env;
-mod error;
 pub(super) mod event;
-mod extensions;
-mod feature_gates;
-mod field_rules;
-mod field_tables;
+mod field_error;
+mod field_rule_engine;
+mod field_rules_by_kind;
 mod flow_control;
-mod gateway;
-mod hooks;
+mod gateway_api;
+mod hooks_probes_host_ports;
+pub(super) mod ingress_and_network_policy;
 pub(super) mod ip_addresses;
 pub(super) mod job;
-mod job_policy;
+mod job_failure_success_policy;
 pub(super) mod job_update;
-pub(super) mod meta;
-pub(super) mod network;
+pub(super) mod object_meta;
+mod older_version_rules;
+mod persistent_volumes_and_claims;
 pub(super) mod pod;
-mod pod_consistency;
-mod pod_host;
-mod pod_references;
+mod pod_cross_field;
+mod pod_dns_host_namespaces;
+mod pod_level_fields;
+mod pod_resize;
 pub(super) mod pod_update;
+pub(super) mod pod_volumes;
 mod ratcheting;
-mod resize;
-mod resources;
-pub(super) mod security_annotations;
+pub(super) mod seccomp_apparmor_annotations;
 mod security_context;
 mod selector;
 pub(super) mod service;
-mod service_traffic;
-mod storage;
-pub(super) mod unstructured;
-mod volume_sources;
-pub(super) mod volumes;
-pub(super) mod webhooks;
-mod windows;
-pub(super) mod workload;
+mod service_traffic_policy;
+mod trust_bundles_pod_certificates;
+pub(super) mod unstructured_and_rbac;
+mod vendor_volume_sources;
+pub(super) mod webhook_configurations;
+mod windows_pods;
 
 use serde_json::Value;
 
 use super::Object;
 
-pub use error::{ErrorType, FieldError};
-pub use feature_gates::{Gates, older};
-pub use resize::resize;
-pub use security_annotations::APP_ARMOR;
+pub use field_error::{ErrorType, FieldError};
+pub use older_version_rules::{Gates, older};
+pub use pod_resize::resize;
+pub use seccomp_apparmor_annotations::APP_ARMOR;
 
 /// Everything that is wrong with a new object.
 #[must_use]
 pub fn create(object: &Object) -> Vec<FieldError> {
     let mut errors = Vec::new();
-    meta::check(object, &mut errors);
+    object_meta::check(object, &mut errors);
     object.check(&mut errors);
-    storage::check(object, &mut errors);
-    field_tables::check(object, &mut errors);
-    webhooks::check_reserved(object, &mut errors);
+    persistent_volumes_and_claims::check(object, &mut errors);
+    field_rules_by_kind::check(object, &mut errors);
+    webhook_configurations::check_reserved(object, &mut errors);
     errors
 }
 
@@ -119,12 +119,12 @@ pub fn create_as(object: &Object, api_version: &str) -> Vec<FieldError> {
 #[must_use]
 pub fn update(object: &Object, stored: &Object) -> Vec<FieldError> {
     let mut errors = Vec::new();
-    meta::check_update(object.meta(), stored.meta(), &mut errors);
+    object_meta::check_update(object.meta(), stored.meta(), &mut errors);
     object.check_update(stored, &mut errors);
-    storage::check_update(object, stored, &mut errors);
+    persistent_volumes_and_claims::check_update(object, stored, &mut errors);
     // Simplified: a change of a typed kind is held to that kind's own rules only.
     if matches!(object, Object::Stored(_)) {
-        field_tables::check(object, &mut errors);
+        field_rules_by_kind::check(object, &mut errors);
     }
     ratcheting::forgive(stored, &mut errors);
     errors

@@ -7,7 +7,7 @@
 use serde_json::Value;
 
 use crate::api::PodSpec;
-use crate::api::names::is_user_id;
+use crate::api::name_syntax::is_user_id;
 
 use super::{FieldError, items};
 

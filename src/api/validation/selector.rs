@@ -7,9 +7,9 @@
 use serde_json::Value;
 
 use crate::api::pod::NodeSelectorTerm;
-use crate::api::{LabelSelector, Operator, Requirement, json};
+use crate::api::{LabelSelector, Operator, Requirement, json_deserializer};
 
-use super::meta::{check_key, check_labels, check_value, no_subdomain};
+use super::object_meta::{check_key, check_labels, check_value, no_subdomain};
 use super::{FieldError, items, text};
 
 const UNKNOWN_OPERATOR: &str = "not a valid selector operator";
@@ -32,11 +32,11 @@ pub(super) fn check_selector(selector: &LabelSelector, path: &str, errors: &mut 
 
 /// The same for one that is kept as JSON, and may have an operator that there is not.
 pub(super) fn check_written_selector(selector: &Value, path: &str, errors: &mut Vec<FieldError>) {
-    if let Ok(selector) = json::read::<LabelSelector>(selector) {
+    if let Ok(selector) = json_deserializer::read::<LabelSelector>(selector) {
         return check_selector(&selector, path, errors);
     }
     for (place, wanted) in items(selector.get("matchExpressions")) {
-        if json::read::<Requirement>(wanted).is_err() {
+        if json_deserializer::read::<Requirement>(wanted).is_err() {
             let path = format!("{path}.matchExpressions[{place}].operator");
             errors.push(FieldError::invalid_text(path, text(wanted, "operator"), UNKNOWN_OPERATOR));
         }

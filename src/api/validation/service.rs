@@ -2,17 +2,17 @@
 //!
 //! Source: kubernetes/kubernetes:pkg/apis/core/validation, pkg/apis/discovery/validation.
 
-use crate::api::names::{is_dns1123_label, is_dns1123_subdomain, is_port_number};
+use crate::api::name_syntax::{is_dns1123_label, is_dns1123_subdomain, is_port_number};
 use crate::api::service::{Endpoint, EndpointPort, ServicePort, ServiceType};
 use crate::api::{EndpointSlice, Service};
 
 use super::FieldError;
-use super::containers::check_target;
+use super::container_probes_restarts_mounts::check_target;
 use super::endpoints::check_address;
-use super::field_rules::{Row, Rule, hold};
-use super::meta::{check_key, check_labels, no_label, no_subdomain};
+use super::field_rule_engine::{Row, Rule, hold};
+use super::object_meta::{check_key, check_labels, no_label, no_subdomain};
 use super::pod::{PORT_RANGE, PROTOCOLS};
-use super::service_traffic::{check_reach, check_reach_update};
+use super::service_traffic_policy::{check_reach, check_reach_update};
 
 /// Most endpoints in one slice. Source: kubernetes/kubernetes:pkg/apis/discovery/validation.
 const ENDPOINTS_MAX: usize = 1_000;

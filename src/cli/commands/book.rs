@@ -4,20 +4,20 @@ use std::path::Path;
 
 use clap::{Arg, ArgMatches};
 
-use crate::book::coverage::{ROWS, carried};
-use crate::book::embedded::Unpacked;
-use crate::book::sources::{Findings, Shelf};
+use crate::book::embedded_sources::Unpacked;
+use crate::book::source_loader::{Findings, Shelf};
+use crate::book::topic_coverage::{ROWS, carried};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::book::BookTalk;
+use crate::texts::book_command::BookTalk;
 
 use super::Verb;
-use crate::cli::command::{choices, sub};
-use crate::cli::exercises::workspace::trouble;
-use crate::cli::exit::Exit;
+use crate::cli::clap_command_tree::{choices, sub};
+use crate::cli::exercises::learner_workspace::trouble;
+use crate::cli::exit_codes::Exit;
 use crate::cli::number_format;
-use crate::cli::options;
 use crate::cli::output::console::{Paint, Screen};
+use crate::cli::shared_options;
 
 pub(super) const VERB: Verb = Verb { name: "book", alias: "kitap", define, run };
 
@@ -38,7 +38,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 }
 
 fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
-    let task = match options::text(matches, "task").as_deref() {
+    let task = match shared_options::text(matches, "task").as_deref() {
         Some("build" | "kur") => Task::Build,
         Some("serve" | "sun") => Task::Serve,
         _ => Task::Check,
@@ -65,7 +65,7 @@ const OUT: &str = "target/book";
 fn book(wishes: &BookArgs, screen: &mut Screen) -> Exit {
     #[cfg(feature = "book")]
     if wishes.task != Task::Check && !is_replaceable(Path::new(OUT)) {
-        use crate::texts::{cli::Talk, output::Output};
+        use crate::texts::{cli_help_and_errors::Talk, output_files::Output};
         let text = Output::NoBook.fill(screen.lang, &[("folder", OUT)]);
         screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
         return Exit::Files;
@@ -144,14 +144,14 @@ fn tell(shelf: &Shelf, found: &Findings, screen: &mut Screen) {
 
 #[cfg(feature = "book")]
 fn build(root: &Path, shelf: &Shelf, screen: &mut Screen) -> Exit {
-    use crate::cli::output::atomic;
+    use crate::cli::output::atomic_write;
 
     // mdBook wants a place that does not depend on where the book stands.
     let out = std::path::absolute(OUT).unwrap_or_else(|_| OUT.into());
-    let out = atomic::resolved(&out);
+    let out = atomic_write::resolved(&out);
     // mdBook empties its folder first, so a failed build would cost the former book.
-    let (new, old) = (atomic::temporary_name(&out), atomic::temporary_name(&out));
-    let built = atomic::with_folders(&out, || {
+    let (new, old) = (atomic_write::temporary_name(&out), atomic_write::temporary_name(&out));
+    let built = atomic_write::with_folders(&out, || {
         let built = crate::book::build::build(root, &new, shelf).map_err(std::io::Error::other);
         let built = built.and_then(|()| swap(&new, &out, &old));
         let _ = std::fs::remove_dir_all(&new);

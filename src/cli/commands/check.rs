@@ -5,14 +5,14 @@ use serde_json::json;
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::{Help, Talk};
+use crate::texts::cli_help_and_errors::{Help, Talk};
 
 use super::Verb;
-use crate::cli::command::{flag, positional, sub};
-use crate::cli::exit::Exit;
-use crate::cli::options;
+use crate::cli::clap_command_tree::{flag, positional, sub};
+use crate::cli::exit_codes::Exit;
+use crate::cli::load_and_start_run::{Prepared, load_given};
 use crate::cli::output::console::Screen;
-use crate::cli::prepare::{Prepared, load_given};
+use crate::cli::shared_options;
 
 pub(super) const VERB: Verb = Verb { name: "check", alias: "denetle", define, run };
 
@@ -29,17 +29,20 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
                 .num_args(1..)
                 .required_unless_present("kustomize"),
         )
-        .arg(options::kustomize_arg(lang))
+        .arg(shared_options::kustomize_arg(lang))
         .arg(flag(lang, "json", None, Help::Json))
 }
 
 fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
-    check(&CheckArgs { files: options::files(matches), json: matches.get_flag("json") }, screen)
+    check(
+        &CheckArgs { files: shared_options::files(matches), json: matches.get_flag("json") },
+        screen,
+    )
 }
 
 /// Checks what a person named: scenarios one by one, manifests together.
 fn check(wishes: &CheckArgs, screen: &mut Screen) -> Exit {
-    let given = crate::cli::windows::input_files(&wishes.files);
+    let given = crate::cli::windows_support::input_files(&wishes.files);
     let is_scenario = |name: &&String| name.ends_with(".ron");
     let scenarios: Vec<Vec<String>> =
         given.iter().filter(is_scenario).map(|name| vec![name.clone()]).collect();

@@ -7,22 +7,22 @@ use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 use crate::kernel::SimTime;
-use crate::texts::cli::{Help, Talk};
-use crate::texts::serve::Serve;
+use crate::texts::cli_help_and_errors::{Help, Talk};
+use crate::texts::serve_clock_kubectl::Serve;
 use crate::texts::{Key as _, Lang};
 
 use super::Verb;
 use super::serve::{kubeconfig_arg, speed_arg};
-use crate::cli::command::{choices, flag, positional, sub};
-use crate::cli::exit::Exit;
+use crate::cli::clap_command_tree::{choices, flag, positional, sub};
+use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
-use crate::cli::output::io_errors::reason;
-use crate::cli::serving::clock::Speed;
-use crate::cli::serving::control::CLOCK;
-use crate::cli::serving::kubeconfig;
-use crate::cli::serving::session::Saved;
-use crate::cli::serving::timeline::fail;
-use crate::cli::{number_format, options};
+use crate::cli::output::io_error_messages::reason;
+use crate::cli::serving::clock_endpoints::CLOCK;
+use crate::cli::serving::kubeconfig_location;
+use crate::cli::serving::open_ended_timeline::fail;
+use crate::cli::serving::real_time_pacing::Speed;
+use crate::cli::serving::save_as_scenario::Saved;
+use crate::cli::{number_format, shared_options};
 
 pub(super) const VERB: Verb = Verb { name: "clock", alias: "saat", define, run };
 
@@ -77,7 +77,7 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
 
 /// Errors: a sentence about the command line.
 fn request(matches: &ArgMatches, lang: Lang) -> Result<Request, String> {
-    let word = options::text(matches, "command").unwrap_or_default();
+    let word = shared_options::text(matches, "command").unwrap_or_default();
     let named = COMMANDS.iter().find(|it| it.name == word || it.alias == word);
     let Command { name, value, .. } = named.unwrap_or(&COMMANDS[0]);
     let speed = matches.get_one::<Speed>("speed").map(Speed::to_string);
@@ -85,7 +85,7 @@ fn request(matches: &ArgMatches, lang: Lang) -> Result<Request, String> {
         return Err(Talk::Conflict.fill(lang, &[("word", "--speed"), ("other", *name)]));
     }
     let mut body = json!({"lang": if lang == Lang::En { "en" } else { "tr" }, "speed": speed});
-    match (value, options::text(matches, "value")) {
+    match (value, shared_options::text(matches, "value")) {
         // The server may run in another folder.
         (Some(("file", _)), Some(file)) => {
             let path = std::path::absolute(&file).unwrap_or_else(|_| file.into());
@@ -108,7 +108,7 @@ fn request(matches: &ArgMatches, lang: Lang) -> Result<Request, String> {
 ///
 /// Errors: a sentence and the exit code.
 fn send(request: &Request, matches: &ArgMatches, lang: Lang) -> Result<Value, (String, Exit)> {
-    let config = kubeconfig::find(options::text(matches, "kubeconfig").as_deref());
+    let config = kubeconfig_location::find(shared_options::text(matches, "kubeconfig").as_deref());
     let config = config.ok_or_else(|| (Serve::NoKubeconfig.text(lang).to_owned(), Exit::Files))?;
     let unreachable = |key: Serve, why: std::io::Error| {
         let args = [("server", config.server.clone()), ("reason", reason(&why, lang))];

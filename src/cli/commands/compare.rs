@@ -13,16 +13,16 @@ use crate::scenario::plan::PlannedStep;
 use crate::tell::verdict as words;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Help;
+use crate::texts::cli_help_and_errors::Help;
 use crate::texts::verdict::{Compares, Results};
 
 use super::Verb;
-use crate::cli::command::{flag, positional, sub};
-use crate::cli::exit::Exit;
-use crate::cli::options;
+use crate::cli::clap_command_tree::{flag, positional, sub};
+use crate::cli::exit_codes::Exit;
+use crate::cli::load_and_start_run::{Prepared, begin, load_given};
 use crate::cli::output::console::{Paint, Screen};
-use crate::cli::prepare::{Prepared, begin, load_given};
-use crate::cli::{number_format, output::report};
+use crate::cli::shared_options;
+use crate::cli::{number_format, output::run_summary};
 
 pub(super) const VERB: Verb = Verb { name: "compare", alias: "karsilastir", define, run };
 
@@ -37,14 +37,14 @@ struct CompareArgs {
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     sub(lang, names, Help::Compare, "DOSYA DOSYA")
         .arg(positional(lang, "files", "DOSYA", Help::Files).num_args(2).required(true))
-        .args(options::override_args(lang))
+        .args(shared_options::override_args(lang))
         .arg(flag(lang, "json", None, Help::Json))
 }
 
 fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
     let args = CompareArgs {
-        files: options::texts(matches, "files"),
-        overrides: options::overrides(matches),
+        files: shared_options::texts(matches, "files"),
+        overrides: shared_options::overrides(matches),
         json: matches.get_flag("json"),
     };
     compare(&args, screen)
@@ -80,7 +80,7 @@ fn compare(wishes: &CompareArgs, screen: &mut Screen) -> Exit {
     }
     let sides = [&one.verdict, &two.verdict].into_iter();
     let worse = sides.max_by_key(|verdict| (verdict.found_a_bug(), verdict.status));
-    worse.map_or(Exit::Fine, |verdict| report::exit_of(verdict))
+    worse.map_or(Exit::Fine, |verdict| run_summary::exit_of(verdict))
 }
 
 fn side(file: &String, wishes: &CompareArgs, screen: &mut Screen) -> Result<Side, Exit> {
@@ -157,7 +157,7 @@ fn reasons(sides: &[Side], screen: &mut Screen) {
         }
     }
     let lang = screen.lang;
-    let assumed = sides.iter().flat_map(|side| report::assumptions(&side.verdict, lang));
+    let assumed = sides.iter().flat_map(|side| run_summary::assumptions(&side.verdict, lang));
     for assumption in &assumed.collect::<OrderedSet<String>>() {
         screen.wrapped("", assumption, Paint::Dim, 2);
     }
@@ -214,7 +214,7 @@ fn to_json(sides: &[Side], differing: &[Compares], lang: Lang) -> Value {
             "nodes": side.staged.plan.cluster.nodes.len(),
             "control_planes": side.staged.plan.cluster.control_planes,
             "status": side.verdict.status.word(), "reason": side.reason,
-            "assumptions": report::assumptions(&side.verdict, lang),
+            "assumptions": run_summary::assumptions(&side.verdict, lang),
         })
     };
     let runs: Vec<Value> = sides.iter().map(one).collect();

@@ -4,11 +4,11 @@ use clap::ArgMatches;
 use clap_complete::Shell;
 
 use crate::texts::Lang;
-use crate::texts::cli::Help;
+use crate::texts::cli_help_and_errors::Help;
 
 use super::Verb;
-use crate::cli::command::{positional, sub, tree};
-use crate::cli::exit::Exit;
+use crate::cli::clap_command_tree::{positional, sub, tree};
+use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
 
 pub(super) const VERB: Verb = Verb { name: "completions", alias: "tamamla", define, run };

@@ -4,13 +4,13 @@ use clap::ArgMatches;
 
 use crate::scenario::Overrides;
 use crate::texts::Lang;
-use crate::texts::cli::Help;
+use crate::texts::cli_help_and_errors::Help;
 
 use super::Verb;
-use crate::cli::command::{positional, sub};
-use crate::cli::exit::Exit;
-use crate::cli::options;
+use crate::cli::clap_command_tree::{positional, sub};
+use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
+use crate::cli::shared_options;
 use crate::cli::tui;
 
 pub(super) const VERB: Verb = Verb { name: "dashboard", alias: "pano", define, run };
@@ -34,25 +34,25 @@ pub(in crate::cli) struct DashboardArgs {
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     sub(lang, names, Help::Dashboard, "[DOSYA…]")
         .arg(positional(lang, "files", "DOSYA", Help::DashboardFiles).num_args(1..))
-        .arg(options::kustomize_arg(lang))
-        .args(options::override_args(lang))
-        .args(options::display_args(lang))
-        .arg(options::mouse_arg(lang))
+        .arg(shared_options::kustomize_arg(lang))
+        .args(shared_options::override_args(lang))
+        .args(shared_options::display_args(lang))
+        .arg(shared_options::mouse_arg(lang))
 }
 
 pub(super) fn parse(matches: &ArgMatches) -> DashboardArgs {
     DashboardArgs {
-        files: options::files(matches),
-        overrides: options::overrides(matches),
-        at: options::text(matches, "at"),
-        theme: options::text(matches, "theme"),
-        ascii: options::is_set(matches, "ascii"),
-        mouse: !matches!(options::text(matches, "mouse").as_deref(), Some("off" | "kapali")),
-        lesson: options::text(matches, "lesson"),
+        files: shared_options::files(matches),
+        overrides: shared_options::overrides(matches),
+        at: shared_options::text(matches, "at"),
+        theme: shared_options::text(matches, "theme"),
+        ascii: shared_options::is_set(matches, "ascii"),
+        mouse: !matches!(shared_options::text(matches, "mouse").as_deref(), Some("off" | "kapali")),
+        lesson: shared_options::text(matches, "lesson"),
         size: None,
     }
 }
 
 fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
-    tui::dashboard::dashboard(&parse(matches), screen)
+    tui::event_loop::dashboard(&parse(matches), screen)
 }

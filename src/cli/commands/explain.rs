@@ -11,26 +11,26 @@ use crate::kernel::SimTime;
 use crate::lab::Run;
 use crate::observe::{Observation, Reason, explain_held, tell};
 use crate::scenario::Overrides;
-use crate::scenario::suggest::nearest;
-use crate::scenario::values::{Duration, ObjectRef};
+use crate::scenario::did_you_mean::nearest;
+use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::{Help, Talk};
+use crate::texts::cli_help_and_errors::{Help, Talk};
 use crate::texts::diagnostics;
 use crate::texts::verdict::Explains;
 
 use super::Verb;
-use crate::cli::command::{flag, option, positional, sub};
-use crate::cli::commands::audit::Audit;
-use crate::cli::commands::etcd;
-use crate::cli::commands::network::Network;
-use crate::cli::commands::who_can::WhoCan;
-use crate::cli::exit::Exit;
-use crate::cli::options;
+use crate::cli::clap_command_tree::{flag, option, positional, sub};
+use crate::cli::commands::explain_audit_log::Audit;
+use crate::cli::commands::explain_etcd_keys;
+use crate::cli::commands::explain_request_and_dns::Network;
+use crate::cli::commands::explain_who_can::WhoCan;
+use crate::cli::exit_codes::Exit;
+use crate::cli::load_and_start_run::{begin, load_given};
 use crate::cli::output::console::{Paint, Screen};
-use crate::cli::playback::play;
-use crate::cli::prepare::{begin, load_given};
-use crate::cli::{number_format, object_state, output::report};
+use crate::cli::run_playback_loop::play;
+use crate::cli::shared_options;
+use crate::cli::{number_format, object_state, output::run_summary};
 
 pub(super) const VERB: Verb = Verb { name: "explain", alias: "acikla", define, run };
 
@@ -50,16 +50,16 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(positional(lang, "what", "DOSYA", Help::ExplainWhat).required(true))
         .arg(positional(lang, "object", "NESNE", Help::ExplainObject))
         .arg(option(lang, ("at", "an"), "2m30s", Help::At))
-        .args(options::override_args(lang))
+        .args(shared_options::override_args(lang))
         .arg(flag(lang, "json", None, Help::Json))
 }
 
 fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
     let args = ExplainArgs {
-        what: options::text(matches, "what").unwrap_or_default(),
-        object: options::text(matches, "object"),
-        at: options::text(matches, "at"),
-        overrides: options::overrides(matches),
+        what: shared_options::text(matches, "what").unwrap_or_default(),
+        object: shared_options::text(matches, "object"),
+        at: shared_options::text(matches, "at"),
+        overrides: shared_options::overrides(matches),
         json: matches.get_flag("json"),
     };
     explain(&args, screen)
@@ -111,7 +111,7 @@ fn explain(wishes: &ExplainArgs, screen: &mut Screen) -> Exit {
         return audit.answer(&run, wishes.json, screen);
     }
     match prefix {
-        Some(prefix) => etcd::show(&run, &prefix, wishes.json, screen),
+        Some(prefix) => explain_etcd_keys::show(&run, &prefix, wishes.json, screen),
         None => answer(&run, &question, wishes.json, screen),
     }
 }
@@ -283,7 +283,7 @@ fn told(
     }
     let mut depth = None;
     for reason in telling(reasons, seen) {
-        let Some((when, text)) = report::sentence(reason.fact, seen, lang) else { continue };
+        let Some((when, text)) = run_summary::sentence(reason.fact, seen, lang) else { continue };
         let word = match depth {
             None => "",
             Some(before) if before == reason.depth => Explains::Beside.text(lang),
@@ -324,7 +324,7 @@ fn to_json(
     let chain: Vec<Value> = reasons
         .iter()
         .filter_map(|reason| {
-            let (when, text) = report::sentence(reason.fact, seen, Lang::En)?;
+            let (when, text) = run_summary::sentence(reason.fact, seen, Lang::En)?;
             Some(json!({"fact": reason.fact.0, "depth": reason.depth, "at_ns": when.as_nanos(), "text": text}))
         })
         .collect();

@@ -4,24 +4,24 @@
 use clap::ArgMatches;
 
 use crate::dashboard::app::App;
-use crate::dashboard::export::{ansi, cells, svg, text};
-use crate::dashboard::keys::line_of_keys;
-use crate::dashboard::plain::numbered;
+use crate::dashboard::key_press::line_of_keys;
+use crate::dashboard::plain_text_renderer::numbered;
+use crate::dashboard::screen_export::{ansi, cells, svg, text};
 use crate::dashboard::views::{VIEWS, view_named};
 use crate::kernel::Span;
 use crate::scenario::limits::{FRAME_COLUMNS, FRAME_ROWS};
-use crate::texts::cli::{Help, Talk};
+use crate::texts::cli_help_and_errors::{Help, Talk};
 use crate::texts::{Key as _, Lang};
 
 use super::Verb;
 use super::dashboard::{self, DashboardArgs};
-use crate::cli::command::{choices, option, positional, sub};
-use crate::cli::exercises::workspace::keys;
-use crate::cli::exit::Exit;
-use crate::cli::options;
+use crate::cli::clap_command_tree::{choices, option, positional, sub};
+use crate::cli::exercises::learner_workspace::keys;
+use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::{Colour, Screen};
+use crate::cli::shared_options;
 use crate::cli::tui::colour_depth::{Depth, depth};
-use crate::cli::tui::dashboard::begin;
+use crate::cli::tui::event_loop::begin;
 
 pub(super) const VERB: Verb = Verb { name: "frame", alias: "kare", define, run };
 
@@ -51,9 +51,9 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .hide_possible_values(true);
     sub(lang, names, Help::Frame, "[DOSYA…]")
         .arg(positional(lang, "files", "DOSYA", Help::Files).num_args(1..))
-        .arg(options::kustomize_arg(lang))
-        .args(options::override_args(lang))
-        .args(options::display_args(lang))
+        .arg(shared_options::kustomize_arg(lang))
+        .args(shared_options::override_args(lang))
+        .args(shared_options::display_args(lang))
         .arg(option(lang, ("size", "boyut"), "80x24", Help::FrameSize))
         .arg(option(lang, ("view", "gorunum"), "5", Help::FrameView))
         .arg(option(lang, ("keys", "tuslar"), "\"5 f\"", Help::FrameKeys).allow_hyphen_values(true))
@@ -63,19 +63,19 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 /// Errors: the message for an invalid size or view.
 fn parse(matches: &ArgMatches, lang: Lang) -> Result<FrameArgs, String> {
     let mut open = dashboard::parse(matches);
-    open.files = options::files_or_default(matches);
-    if let Some(word) = options::text(matches, "size") {
+    open.files = shared_options::files_or_default(matches);
+    if let Some(word) = shared_options::text(matches, "size") {
         open.size =
             Some(size_of(&word).ok_or_else(|| Talk::BadSize.fill(lang, &[("word", &word)]))?);
     }
-    let form = match options::text(matches, "form").as_deref() {
+    let form = match shared_options::text(matches, "form").as_deref() {
         Some("ansi") => Picture::Ansi,
         Some("svg") => Picture::Svg,
         Some("plain" | "duz") => Picture::Plain,
         _ => Picture::Text,
     };
-    let mut keys = options::text(matches, "keys").unwrap_or_default();
-    if let Some(view) = options::text(matches, "view") {
+    let mut keys = shared_options::text(matches, "keys").unwrap_or_default();
+    if let Some(view) = shared_options::text(matches, "view") {
         let place = view_named(&view).ok_or_else(|| {
             let names: Vec<&str> = VIEWS.iter().map(|one| one.id).collect();
             let args = [("option", "--view"), ("word", view.as_str())];

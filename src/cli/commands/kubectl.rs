@@ -12,22 +12,22 @@ use crate::kernel::{SimTime, Span};
 use crate::lab::{KubectlProgress, KubectlSession, Timeline};
 use crate::scenario::limits::OBJECT_BYTES;
 use crate::scenario::load::is_manifest;
-use crate::texts::cli::Help;
-use crate::texts::escape::printable;
-use crate::texts::serve::Serve;
+use crate::texts::cli_help_and_errors::Help;
+use crate::texts::serve_clock_kubectl::Serve;
+use crate::texts::terminal_and_shell_escaping::printable;
 use crate::texts::{Key as _, Lang};
 
 use super::Verb;
-use crate::cli::args::variable;
-use crate::cli::command::{option, positional, sub};
-use crate::cli::exercises::editor;
-use crate::cli::exit::Exit;
-use crate::cli::output::atomic;
+use crate::cli::argument_parsing::variable;
+use crate::cli::clap_command_tree::{option, positional, sub};
+use crate::cli::exercises::open_in_editor;
+use crate::cli::exit_codes::Exit;
+use crate::cli::output::atomic_write;
 use crate::cli::output::console::{Screen, whisper};
-use crate::cli::serving::clock::later;
-use crate::cli::serving::private_file;
-use crate::cli::serving::timeline::{self, fail};
-use crate::cli::{options, text_file};
+use crate::cli::serving::open_ended_timeline::{self, fail};
+use crate::cli::serving::owner_only_file;
+use crate::cli::serving::real_time_pacing::later;
+use crate::cli::{read_text_file, shared_options};
 
 pub(super) const VERB: Verb = Verb { name: "kubectl", alias: "k", define, run };
 
@@ -48,11 +48,11 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(words.num_args(1..).last(true))
         .arg(span(option(lang, ("at", "an"), "2m30s", Help::At)))
         .arg(span(option(lang, ("limit", "sinir"), "15m", Serve::KubectlLimit)))
-        .args(timeline::scenario_args(lang))
+        .args(open_ended_timeline::scenario_args(lang))
 }
 
 fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
-    let words = options::texts(matches, "words");
+    let words = shared_options::texts(matches, "words");
     if words.is_empty() {
         return fail(screen, Serve::KubectlUsage.text(screen.lang), Exit::Usage);
     }
@@ -63,7 +63,7 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
             return Exit::Failed;
         }
     };
-    let (prepared, mut timeline) = match timeline::open(matches, screen) {
+    let (prepared, mut timeline) = match open_ended_timeline::open(matches, screen) {
         Ok(opened) => opened,
         Err(exit) => return exit,
     };
@@ -130,7 +130,7 @@ fn expanded(name: &str) -> Result<Vec<String>, String> {
 /// What `-f` names: standard input, a file, or the manifests in a folder.
 fn manifests(name: &str) -> Files {
     if name == "-" {
-        let read = text_file::stdin().map_err(|why| unreadable(name, &why))?;
+        let read = read_text_file::stdin().map_err(|why| unreadable(name, &why))?;
         return Ok(vec![("STDIN".to_owned(), read.text.into_bytes())]);
     }
     if name.starts_with("http://") || name.starts_with("https://") {
@@ -142,7 +142,7 @@ fn manifests(name: &str) -> Files {
         return Err(format!("error reading [{name}]: recognized file extensions are {endings}"));
     }
     let read = |name: String| {
-        let text = text_file::read(&name).map_err(|why| unreadable(&name, &why))?;
+        let text = read_text_file::read(&name).map_err(|why| unreadable(&name, &why))?;
         Ok((name, text.into_bytes()))
     };
     names.into_iter().map(read).collect()
@@ -164,10 +164,12 @@ fn edited(text: &str) -> Files {
     let usual = if cfg!(windows) { "notepad" } else { "vi" };
     let program = ["KUBE_EDITOR", "EDITOR"].into_iter().find_map(variable);
     let program = program.unwrap_or_else(|| usual.to_owned());
-    let path = atomic::temporary_name(&std::env::temp_dir().join("edit")).with_extension("yaml");
+    let path =
+        atomic_write::temporary_name(&std::env::temp_dir().join("edit")).with_extension("yaml");
     let name = path.to_string_lossy().into_owned();
-    private_file::create_in_place(&path, text.as_bytes()).map_err(|why| unreadable(&name, &why))?;
-    let files = match editor::command(&program, &name).status() {
+    owner_only_file::create_in_place(&path, text.as_bytes())
+        .map_err(|why| unreadable(&name, &why))?;
+    let files = match open_in_editor::command(&program, &name).status() {
         Ok(status) if status.success() => manifests(&name),
         Ok(_) => Err(format!("there was a problem with the editor {program:?}")),
         Err(_) => Err(format!("unable to launch the editor {program:?}")),

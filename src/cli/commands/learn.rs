@@ -3,16 +3,16 @@
 use clap::ArgMatches;
 
 use crate::texts::Lang;
-use crate::texts::cli::Help;
+use crate::texts::cli_help_and_errors::Help;
 
 use super::Verb;
 use super::dashboard::{self, DashboardArgs};
-use crate::cli::args::variable;
-use crate::cli::command::{flag, number, option, positional, sub};
-use crate::cli::exercises::{grade, learn};
-use crate::cli::exit::Exit;
-use crate::cli::options;
+use crate::cli::argument_parsing::variable;
+use crate::cli::clap_command_tree::{flag, number, option, positional, sub};
+use crate::cli::exercises::{grade_workspace, learn_subcommands};
+use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
+use crate::cli::shared_options;
 
 pub(super) const VERB: Verb = Verb { name: "learn", alias: "ogren", define, run };
 
@@ -64,27 +64,27 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(flag(lang, "repair", Some("onar"), Help::LearnRepair).conflicts_with("id"))
         .arg(flag(lang, "verify", Some("sina"), Help::LearnVerify))
         .arg(number(lang, ("seeds", "tohumlar"), Help::LearnSeeds).requires("verify"))
-        .args(options::theme_args(lang))
-        .arg(options::mouse_arg(lang))
+        .args(shared_options::theme_args(lang))
+        .arg(shared_options::mouse_arg(lang))
         .group(clap::ArgGroup::new("wish").args(actions))
 }
 
 fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
     let args = LearnArgs {
-        id: options::text(matches, "id"),
+        id: shared_options::text(matches, "id"),
         list: matches.get_flag("list"),
         verify: matches.get_flag("verify"),
-        seeds: options::integer(matches, "seeds"),
+        seeds: shared_options::integer(matches, "seeds"),
         hint: matches.get_flag("hint"),
         solution: matches.get_flag("solution"),
         reset: matches.get_flag("reset"),
         skip: matches.get_flag("skip"),
         once: matches.get_flag("once"),
         json: matches.get_flag("json"),
-        class: options::text(matches, "class").or_else(|| variable(grade::CLASS)),
+        class: shared_options::text(matches, "class").or_else(|| variable(grade_workspace::CLASS)),
         lines: matches.get_flag("line"),
         repair: matches.get_flag("repair"),
         open: dashboard::parse(matches),
     };
-    learn::learn(&args, screen)
+    learn_subcommands::learn(&args, screen)
 }

@@ -3,15 +3,15 @@
 use clap::ArgMatches;
 use serde_json::{Value, json};
 
-use crate::course::assets;
+use crate::course::embedded_assets;
 use crate::course::scenario_translations::Texts;
-use crate::texts::cli::Help;
-use crate::texts::commands::Commands;
+use crate::texts::cli_help_and_errors::Help;
+use crate::texts::minor_commands::Commands;
 use crate::texts::{Key as _, Lang};
 
 use super::Verb;
-use crate::cli::command::{flag, sub};
-use crate::cli::exit::Exit;
+use crate::cli::clap_command_tree::{flag, sub};
+use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
 
 pub(super) const VERB: Verb = Verb { name: "list", alias: "liste", define, run };
@@ -22,7 +22,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 
 fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
     let texts = Texts::of(screen.lang);
-    let mut scenarios = assets::scenarios();
+    let mut scenarios = embedded_assets::scenarios();
     scenarios.sort();
     for (_, title) in &mut scenarios {
         if let Some(translated) = texts.said(title) {

@@ -2,13 +2,13 @@
 
 use clap::ArgMatches;
 
-use crate::texts::cli::Help;
-use crate::texts::commands::Commands;
+use crate::texts::cli_help_and_errors::Help;
+use crate::texts::minor_commands::Commands;
 use crate::texts::{Key as _, Lang};
 
 use super::Verb;
-use crate::cli::command::{sub, tree};
-use crate::cli::exit::Exit;
+use crate::cli::clap_command_tree::{sub, tree};
+use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
 
 pub(super) const VERB: Verb = Verb { name: "man", alias: "kilavuz", define, run };

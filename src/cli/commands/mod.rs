@@ -1,22 +1,23 @@
 //! One module for each command, and the questions of `prova explain`.
 
-pub(super) mod audit;
 mod book;
-pub(super) mod bugs;
+pub(super) mod bug_option;
 mod check;
 mod clock;
 mod compare;
 mod completions;
 pub(super) mod dashboard;
-pub(super) mod etcd;
 mod explain;
+pub(super) mod explain_audit_log;
+pub(super) mod explain_etcd_keys;
+pub(super) mod explain_request_and_dns;
+pub(super) mod explain_who_can;
 mod frame;
 mod help;
 mod kubectl;
 pub(super) mod learn;
 mod list;
 mod man;
-pub(super) mod network;
 pub(super) mod new;
 mod quiz;
 mod replay;
@@ -25,13 +26,12 @@ mod serve;
 mod settings;
 mod sweep;
 mod version;
-pub(super) mod who_can;
 
 use clap::ArgMatches;
 
 use crate::texts::Lang;
 
-use crate::cli::exit::Exit;
+use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
 
 /// All commands, in the order of the help.

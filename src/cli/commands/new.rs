@@ -6,29 +6,29 @@ use std::path::Path;
 
 use clap::ArgMatches;
 
-use crate::course::assets;
+use crate::course::embedded_assets;
 use crate::kernel::OrderedMap;
-use crate::scenario::file_names::portable;
-use crate::scenario::generate::written;
-use crate::scenario::insert_entry::{moved, with_entry, with_field};
+use crate::scenario::insert_source_entry::{moved, with_entry, with_field};
 use crate::scenario::load::{is_manifest, load};
 use crate::scenario::plan::ClusterPlan;
+use crate::scenario::source_from_arguments::written;
+use crate::scenario::windows_paths::portable;
 use crate::scenario::{Overrides, template};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::{Help, Talk};
-use crate::texts::output::Output;
+use crate::texts::cli_help_and_errors::{Help, Talk};
+use crate::texts::output_files::Output;
 
 use super::Verb;
-use crate::cli::command::{flag, option, positional, sub};
-use crate::cli::exercises::workspace::trouble;
-use crate::cli::exit::Exit;
-use crate::cli::options;
-use crate::cli::output::atomic;
+use crate::cli::clap_command_tree::{flag, option, positional, sub};
+use crate::cli::exercises::learner_workspace::trouble;
+use crate::cli::exit_codes::Exit;
+use crate::cli::input_sources::{not_found, short};
+use crate::cli::load_and_start_run::load_given;
+use crate::cli::output::atomic_write;
 use crate::cli::output::console::Screen;
-use crate::cli::prepare::load_given;
-use crate::cli::sources::{not_found, short};
-use crate::cli::tui::session::{self, SESSION};
+use crate::cli::shared_options;
+use crate::cli::tui::session_files::{self, SESSION};
 
 pub(super) const VERB: Verb = Verb { name: "new", alias: "yeni", define, run };
 
@@ -61,10 +61,10 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 /// Writes a scenario; a file that is there is never written over.
 fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
     let args = NewArgs {
-        file: options::text(matches, "file").unwrap_or_default(),
-        from: options::text(matches, "from"),
+        file: shared_options::text(matches, "file").unwrap_or_default(),
+        from: shared_options::text(matches, "from"),
         from_session: matches.get_flag("from-session"),
-        from_cluster: options::text(matches, "from-cluster"),
+        from_cluster: shared_options::text(matches, "from-cluster"),
     };
     create(&args, screen).err().unwrap_or(Exit::Fine)
 }
@@ -76,7 +76,7 @@ fn create(wishes: &NewArgs, screen: &mut Screen) -> Result<(), Exit> {
         return Err(refused(&why, Exit::Usage, screen));
     }
     let last = wishes.from_session.then(|| SESSION.to_owned());
-    let session = last.or_else(|| session::named(wishes.from.as_deref()?));
+    let session = last.or_else(|| session_files::named(wishes.from.as_deref()?));
     let (text, beside) = if let Some(session) = &session {
         (of_session(session, file, screen)?, OrderedMap::new())
     } else if let Some(name) = &wishes.from {
@@ -93,7 +93,7 @@ fn create(wishes: &NewArgs, screen: &mut Screen) -> Result<(), Exit> {
     // A name that begins with a dash would be taken for an option.
     let argument = if file.starts_with('-') { format!("./{file}") } else { file.to_owned() };
     screen.talk(&Talk::RunIt.fill(lang, &[("file", argument)]));
-    if let Some((_, former)) = session::former().pop().filter(|_| wishes.from_session) {
+    if let Some((_, former)) = session_files::former().pop().filter(|_| wishes.from_session) {
         screen.talk(&Output::FormerSession.fill(lang, &[("file", former)]));
     }
     Ok(())
@@ -123,10 +123,10 @@ fn write_all(
     let manifests = beside.iter().map(|(name, text)| (format!("{folder}{name}"), text.as_str()));
     let all: Vec<(String, &str)> = [(file.to_owned(), text)].into_iter().chain(manifests).collect();
     let folders = all.iter().flat_map(|(name, _)| Path::new(name).ancestors().skip(1));
-    let mut new_folders: Vec<&Path> = folders.filter(|it| !atomic::is_taken(it)).collect();
+    let mut new_folders: Vec<&Path> = folders.filter(|it| !atomic_write::is_taken(it)).collect();
     let mut written = Vec::new();
     for (name, text) in &all {
-        match atomic::create(Path::new(name), text.as_bytes()) {
+        match atomic_write::create(Path::new(name), text.as_bytes()) {
             Ok(()) => written.push(name.clone()),
             Err(why) if why.kind() == ErrorKind::AlreadyExists && name == file => {
                 let text = Talk::FileThere.fill(lang, &[("file", file)]);
@@ -165,8 +165,8 @@ fn of_session(session: &str, file: &str, screen: &mut Screen) -> Result<String, 
     if file.split('/').any(|part| part == "..") {
         return Err(refused(Talk::NoFolderAbove.text(lang), Exit::Usage, screen));
     }
-    let kept = crate::cli::text_file::read(session).ok();
-    let later = crate::cli::later_formats::refuse_session(
+    let kept = crate::cli::read_text_file::read(session).ok();
+    let later = crate::cli::newer_format_files::refuse_session(
         session,
         kept.as_deref().unwrap_or_default().as_bytes(),
     );
@@ -186,11 +186,12 @@ fn copied(name: &str, screen: &mut Screen) -> Result<(String, OrderedMap<String,
         screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
         return Err(Exit::Files);
     };
-    let loaded = load(&[path.as_str()], &Overrides::default(), &assets::Shelf);
+    let loaded = load(&[path.as_str()], &Overrides::default(), &embedded_assets::Shelf);
     let folder = path.rsplit_once('/').map_or("", |(folder, _)| folder);
     let beside = loaded.files.iter().filter_map(|file| {
         let name = file.name.strip_prefix(folder)?.trim_start_matches('/');
-        let text = assets::text(&file.name).filter(|_| atomic::stays_inside(name))?;
+        let text =
+            embedded_assets::text(&file.name).filter(|_| atomic_write::stays_inside(name))?;
         Some((name.to_owned(), text.to_owned()))
     });
     let mut beside: OrderedMap<String, String> = beside.collect();

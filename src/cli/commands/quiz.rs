@@ -8,17 +8,17 @@ use std::io::{BufRead as _, IsTerminal as _};
 use clap::ArgMatches;
 
 use crate::course::quiz::{Quiz, QuizKind, of_chapter, spoken};
-use crate::course::{assets, chapter, deserialize};
-use crate::scenario::suggest::nearest;
+use crate::course::{chapter, embedded_assets, ron_loader};
+use crate::scenario::did_you_mean::nearest;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::{Help, Talk};
+use crate::texts::cli_help_and_errors::{Help, Talk};
 use crate::texts::course::Course;
 use crate::texts::{decimal, fold};
 
 use super::Verb;
-use crate::cli::command::{positional, sub};
-use crate::cli::exit::Exit;
+use crate::cli::clap_command_tree::{positional, sub};
+use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::{Paint, Screen};
 
 pub(super) const VERB: Verb = Verb { name: "quiz", alias: "sinama", define, run };
@@ -40,7 +40,7 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
     let ids = chapters();
     let Some(id) = meant(named, &ids) else { return unknown(named, &ids, screen) };
     let Some(loaded) = spoken(id, screen.lang) else { return unknown(named, &ids, screen) };
-    let wrong = deserialize::errors(&loaded, screen.lang);
+    let wrong = ron_loader::errors(&loaded, screen.lang);
     let Some(questions) = loaded.value else {
         screen.complain(&wrong);
         return Exit::Invalid;
@@ -50,7 +50,7 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
 
 /// Ids of the chapters that have questions, in their order.
 fn chapters() -> Vec<String> {
-    let paths = assets::chapters().into_iter();
+    let paths = embedded_assets::chapters().into_iter();
     let ids = paths.filter_map(|path| {
         let name = path.strip_prefix("book/src/")?.strip_suffix(".md")?;
         Some(name.to_owned())
@@ -108,7 +108,7 @@ fn asked(id: &str, questions: &[Quiz], screen: &mut Screen) -> Exit {
     let lang = screen.lang;
     let all = questions.len();
     let path = format!("book/src/{id}.md");
-    let parsed = assets::text(&path).and_then(|text| chapter::parse(&path, text).value);
+    let parsed = embedded_assets::text(&path).and_then(|text| chapter::parse(&path, text).value);
     let title = parsed.map_or_else(|| id.to_owned(), |chapter| chapter.head.name(lang).to_owned());
     let args = [("title", title), ("count", all.to_string())];
     let head = screen.painted(&Course::QuizHead.fill(lang, &args), Paint::Bold);

@@ -12,22 +12,22 @@ use crate::lab::{Checkpoint, Difference, Run, first_difference};
 use crate::observe::{FactId, Observation, TRACE_SCHEMA, trace_lines};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::{Help, Talk};
-use crate::texts::compatibility::Compatibility;
+use crate::texts::cli_help_and_errors::{Help, Talk};
 use crate::texts::verdict::Replays;
+use crate::texts::version_compatibility::Compatibility;
 
 use super::Verb;
-use crate::cli::command::{flag, positional, sub};
-use crate::cli::engine_version::Build;
-use crate::cli::exit::Exit;
+use crate::cli::clap_command_tree::{flag, positional, sub};
+use crate::cli::engine_fingerprint::Build;
+use crate::cli::exit_codes::Exit;
+use crate::cli::input_sources::Shelf;
+use crate::cli::load_and_start_run::{begin, load_named};
 use crate::cli::number_format;
-use crate::cli::options;
 use crate::cli::output::console::{Paint, Screen};
-use crate::cli::output::io_errors::reason;
-use crate::cli::output::recording::Recording;
-use crate::cli::playback::{Reader, play};
-use crate::cli::prepare::{begin, load_named};
-use crate::cli::sources::Shelf;
+use crate::cli::output::io_error_messages::reason;
+use crate::cli::output::recording_format::Recording;
+use crate::cli::run_playback_loop::{Reader, play};
+use crate::cli::shared_options;
 
 pub(super) const VERB: Verb = Verb { name: "replay", alias: "oynat", define, run };
 
@@ -45,7 +45,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 }
 
 fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
-    let file = options::text(matches, "file").unwrap_or_default();
+    let file = shared_options::text(matches, "file").unwrap_or_default();
     replay(&ReplayArgs { file, json: matches.get_flag("json") }, screen)
 }
 
@@ -135,9 +135,9 @@ fn replay(wishes: &ReplayArgs, screen: &mut Screen) -> Exit {
 
 fn read(file: &str, lang: Lang) -> Result<Recording, (String, Exit)> {
     let bytes = if file == "-" {
-        crate::cli::text_file::stdin().map(|read| read.text.into_bytes())
+        crate::cli::read_text_file::stdin().map(|read| read.text.into_bytes())
     } else {
-        crate::cli::text_file::read(file).map(String::into_bytes)
+        crate::cli::read_text_file::read(file).map(String::into_bytes)
     };
     let bytes = bytes.map_err(|why| {
         let args = [("file", file.to_owned()), ("reason", reason(&why, lang))];

@@ -16,21 +16,21 @@ use crate::lab::Run;
 use crate::scenario::Overrides;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::{Help, Talk};
-use crate::texts::commands::Commands;
+use crate::texts::cli_help_and_errors::{Help, Talk};
+use crate::texts::minor_commands::Commands;
 
 use super::Verb;
-use crate::cli::command::{flag, option, place, positional, sub};
-use crate::cli::exit::Exit;
-use crate::cli::options;
+use crate::cli::clap_command_tree::{flag, option, place, positional, sub};
+use crate::cli::exit_codes::Exit;
+use crate::cli::load_and_start_run::{Prepared, begin, load_given};
 use crate::cli::output::console::Screen;
-use crate::cli::output::io_errors::reason;
+use crate::cli::output::io_error_messages::reason;
 use crate::cli::output::narrate::Narrator;
-use crate::cli::output::recording::Writer;
-use crate::cli::playback::{Reader, play};
-use crate::cli::prepare::{Prepared, begin, load_given};
+use crate::cli::output::recording_format::Writer;
+use crate::cli::run_playback_loop::{Reader, play};
+use crate::cli::shared_options;
 use crate::cli::{
-    number_format, output::destination, output::junit, output::report, output::verdict,
+    number_format, output::junit, output::output_files, output::print_verdict, output::run_summary,
 };
 
 pub(super) const VERB: Verb = Verb { name: "run", alias: "calistir", define, run };
@@ -53,8 +53,8 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let junit = Arg::new("junit").long("junit").value_name(place(lang, "DOSYA"));
     sub(lang, names, Help::Run, "DOSYA…")
         .arg(positional(lang, "files", "DOSYA", Help::Files).num_args(1..))
-        .arg(options::kustomize_arg(lang))
-        .args(options::override_args(lang))
+        .arg(shared_options::kustomize_arg(lang))
+        .args(shared_options::override_args(lang))
         .arg(option(lang, ("trace", "iz"), "DOSYA", Help::Trace))
         .arg(option(lang, ("record", "kayit"), "DOSYA", Help::Record))
         .arg(junit.help(Commands::Junit.text(lang)))
@@ -63,12 +63,12 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 
 fn parse(matches: &ArgMatches) -> RunArgs {
     RunArgs {
-        files: options::files_or_default(matches),
-        overrides: options::overrides(matches),
-        trace: options::text(matches, "trace"),
-        record: options::text(matches, "record"),
-        junit: options::text(matches, "junit"),
-        json: options::is_set(matches, "json"),
+        files: shared_options::files_or_default(matches),
+        overrides: shared_options::overrides(matches),
+        trace: shared_options::text(matches, "trace"),
+        record: shared_options::text(matches, "record"),
+        junit: shared_options::text(matches, "junit"),
+        json: shared_options::is_set(matches, "json"),
     }
 }
 
@@ -89,10 +89,10 @@ fn load(wishes: &RunArgs, screen: &mut Screen) -> Result<Prepared, Exit> {
 
 /// Writes the report even if there is no verdict, so that CI never reads that of an earlier run.
 fn with_junit(name: &str, wishes: &RunArgs, screen: &mut Screen) -> Result<Exit, Exit> {
-    let mut file = destination::open_junit(name, wishes, screen)?;
+    let mut file = output_files::open_junit(name, wishes, screen)?;
     let loaded = load(wishes, screen);
     if let Ok(staged) = &loaded {
-        destination::check_junit_is_no_input(name, staged.shelf.read_so_far().keys(), screen)?;
+        output_files::check_junit_is_no_input(name, staged.shelf.read_so_far().keys(), screen)?;
     }
     let (exit, xml) = loaded
         .and_then(|staged| judge(&staged, wishes, screen))
@@ -116,15 +116,15 @@ fn judge(
     screen: &mut Screen,
 ) -> Result<(Exit, Option<String>), Exit> {
     let mut run = begin(staged, screen)?;
-    let mut writers = destination::open_all(wishes, staged, run.sim().seed(), screen)?;
+    let mut writers = output_files::open_all(wishes, staged, run.sim().seed(), screen)?;
     let started = Instant::now();
     tell(staged, &mut run, wishes, &mut writers, screen);
     let end = run.report();
     if wishes.json {
-        let value = report::to_json(staged, &run, &end, screen.lang);
+        let value = run_summary::to_json(staged, &run, &end, screen.lang);
         screen.line(&value.to_string());
     } else if !screen.closed() {
-        verdict::closing(staged, &run, &end, screen);
+        print_verdict::closing(staged, &run, &end, screen);
     }
     for (path, writer) in writers {
         if let Err(why) = writer.close() {
@@ -137,7 +137,7 @@ fn judge(
         Span::nanos(u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX)),
         screen,
     );
-    let exit = report::exit_of(&end.verdict);
+    let exit = run_summary::exit_of(&end.verdict);
     let xml = wishes.junit.is_some().then(|| junit::of_run(staged, &run, &end, screen.lang));
     // The process ends: the system takes all memory back at once, while freeing millions of objects
     // one by one takes seconds.
@@ -155,7 +155,7 @@ fn tell(
 ) {
     let story = !wishes.json && !screen.look.quiet;
     if story {
-        verdict::opening(staged, run.sim().seed(), screen);
+        print_verdict::opening(staged, run.sim().seed(), screen);
     }
     let mut readers: Vec<&mut dyn Reader> = Vec::new();
     for (_, writer) in writers.iter_mut() {
@@ -192,7 +192,7 @@ fn unwritable(path: &str, why: &std::io::Error, screen: &mut Screen) -> Exit {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cli::args::read;
+    use crate::cli::argument_parsing::read;
 
     fn parsed(line: &str) -> RunArgs {
         let words: Vec<String> = line.split(' ').map(str::to_owned).collect();

@@ -11,19 +11,19 @@ use serde_json::json;
 use signal_hook::consts::{SIGINT, SIGTERM};
 
 use crate::lab::Timeline;
-use crate::texts::serve::Serve;
+use crate::texts::serve_clock_kubectl::Serve;
 use crate::texts::{Key as _, Lang};
 
 use super::Verb;
-use crate::cli::command::{flag, option, place, positional, sub};
-use crate::cli::exit::Exit;
-use crate::cli::options;
+use crate::cli::clap_command_tree::{flag, option, place, positional, sub};
+use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
-use crate::cli::output::io_errors::reason;
-use crate::cli::serving::clock::{Clock, Speed};
-use crate::cli::serving::session::Session;
-use crate::cli::serving::timeline::{self, fail};
-use crate::cli::serving::{Serving, kubeconfig};
+use crate::cli::output::io_error_messages::reason;
+use crate::cli::serving::open_ended_timeline::{self, fail};
+use crate::cli::serving::real_time_pacing::{Clock, Speed};
+use crate::cli::serving::save_as_scenario::Session;
+use crate::cli::serving::{Serving, kubeconfig_location};
+use crate::cli::shared_options;
 
 pub(super) const VERB: Verb = Verb { name: "serve", alias: "sun", define, run };
 
@@ -31,7 +31,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let port = Arg::new("port").long("port").value_name("N").value_parser(value_parser!(u16));
     sub(lang, names, Serve::About, "[DOSYA…]")
         .arg(positional(lang, "files", "DOSYA", Serve::Files).num_args(1..))
-        .args(timeline::scenario_args(lang))
+        .args(open_ended_timeline::scenario_args(lang))
         .arg(speed_arg(lang))
         .arg(flag(lang, "paused", Some("duraklat"), Serve::Paused))
         .arg(port.help(Serve::Port.text(lang)))
@@ -54,18 +54,21 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
 
 fn serve(matches: &ArgMatches, screen: &mut Screen) -> Result<Exit, Exit> {
     let lang = screen.lang;
-    let name = options::text(matches, "kubeconfig");
-    let path = kubeconfig::destination(name.as_deref().unwrap_or(kubeconfig::DEFAULT), lang)
-        .map_err(|why| fail(screen, &why, Exit::Files))?;
-    let (prepared, mut timeline) = timeline::open(matches, screen)?;
-    let (session, save) = (Session::new(&prepared), options::text(matches, "save"));
+    let name = shared_options::text(matches, "kubeconfig");
+    let path = kubeconfig_location::destination(
+        name.as_deref().unwrap_or(kubeconfig_location::DEFAULT),
+        lang,
+    )
+    .map_err(|why| fail(screen, &why, Exit::Files))?;
+    let (prepared, mut timeline) = open_ended_timeline::open(matches, screen)?;
+    let (session, save) = (Session::new(&prepared), shared_options::text(matches, "save"));
     match session.check(&timeline, &save.clone().unwrap_or_else(|| session.free_name()), lang) {
         Err(why) if save.is_some() => return Err(fail(screen, &why, Exit::Files)),
         Err(why) => screen.talk(&why),
         Ok(()) => {}
     }
     prepared.remarks.iter().for_each(|remark| screen.talk(remark));
-    timeline::boot(&mut timeline);
+    open_ended_timeline::boot(&mut timeline);
 
     let speed = matches.get_one::<Speed>("speed").copied().unwrap_or(Speed::Times(1));
     let clock = Clock::new(speed, matches.get_flag("paused"));
@@ -75,7 +78,8 @@ fn serve(matches: &ArgMatches, screen: &mut Screen) -> Result<Exit, Exit> {
         fail(screen, &Serve::CannotListen.fill(lang, &args), Exit::Files)
     })?;
     let is_asked_to_end = catch_signals();
-    kubeconfig::write(&path, &config, lang).map_err(|why| fail(screen, &why, Exit::Files))?;
+    kubeconfig_location::write(&path, &config, lang)
+        .map_err(|why| fail(screen, &why, Exit::Files))?;
     let json = matches.get_flag("json");
     announce(&config, &path, json, screen);
 
@@ -121,7 +125,7 @@ fn announce(config: &Kubeconfig, path: &Path, json: bool, screen: &mut Screen) {
         screen.line(&ready.to_string());
     } else {
         screen.talk(&Serve::Ready.fill(screen.lang, &[("server", &config.server)]));
-        kubeconfig::lines_to_paste(path).iter().for_each(|line| screen.line(line));
+        kubeconfig_location::lines_to_paste(path).iter().for_each(|line| screen.line(line));
         screen.talk(Serve::Hints.text(screen.lang));
     }
     screen.flush();

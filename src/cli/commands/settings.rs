@@ -3,18 +3,18 @@
 use clap::ArgMatches;
 use serde_json::{Value, json};
 
-use crate::scenario::settings::catalog::{self, RealName};
+use crate::scenario::settings::printed_catalog::{self, RealName};
 use crate::scenario::settings::{Setting, SettingError, find};
-use crate::texts::cli::{Help, Talk};
+use crate::texts::cli_help_and_errors::{Help, Talk};
 use crate::texts::diagnostics::settings::Origin;
-use crate::texts::settings::Listing;
+use crate::texts::settings_command::Listing;
 use crate::texts::{Key as _, Lang};
 
 use super::Verb;
-use crate::cli::command::{flag, positional, sub};
-use crate::cli::exit::Exit;
-use crate::cli::options;
+use crate::cli::clap_command_tree::{flag, positional, sub};
+use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::{Paint, Screen};
+use crate::cli::shared_options;
 
 pub(super) const VERB: Verb = Verb { name: "settings", alias: "ayarlar", define, run };
 
@@ -32,16 +32,16 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 }
 
 fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
-    let filter = options::text(matches, "filter");
+    let filter = shared_options::text(matches, "filter");
     settings(&SettingsArgs { filter, json: matches.get_flag("json") }, screen)
 }
 
 /// Lists what matches the filter. Without a filter, only JSON has the many names that are not simulated.
 fn settings(wishes: &SettingsArgs, screen: &mut Screen) -> Exit {
     let filter = wishes.filter.as_deref().unwrap_or_default();
-    let simulated = catalog::simulated(filter);
+    let simulated = printed_catalog::simulated(filter);
     let with_others = wishes.json || wishes.filter.is_some();
-    let others = if with_others { catalog::not_simulated(filter) } else { Vec::new() };
+    let others = if with_others { printed_catalog::not_simulated(filter) } else { Vec::new() };
     if wishes.json {
         screen.line(&as_json(&simulated, &others).to_string());
     } else if simulated.is_empty() && others.is_empty() {
@@ -51,11 +51,12 @@ fn settings(wishes: &SettingsArgs, screen: &mut Screen) -> Exit {
             table(component, screen);
         }
         not_simulated(&others, screen);
-        let own = simulated.iter().filter(|one| catalog::origin(one) == Origin::Prova).count();
+        let own =
+            simulated.iter().filter(|one| printed_catalog::origin(one) == Origin::Prova).count();
         let args = [
             ("count", simulated.len().to_string()),
             ("own", own.to_string()),
-            ("version", catalog::version()),
+            ("version", printed_catalog::version()),
         ];
         screen.line(&Listing::Summary.fill(screen.lang, &args));
     }
@@ -65,29 +66,29 @@ fn settings(wishes: &SettingsArgs, screen: &mut Screen) -> Exit {
 fn as_json(simulated: &[Setting], others: &[RealName]) -> Value {
     let setting = |one: &Setting| {
         json!({
-            "component": one.component, "name": one.flag, "default": catalog::default(one),
-            "kind": catalog::origin_id(catalog::origin(one)), "source": one.source,
+            "component": one.component, "name": one.flag, "default": printed_catalog::default(one),
+            "kind": printed_catalog::origin_id(printed_catalog::origin(one)), "source": one.source,
             "aliases": aliases(one),
         })
     };
-    let other = |one: &RealName| json!({"component": one.component, "name": one.name, "kind": catalog::origin_id(one.origin)});
+    let other = |one: &RealName| json!({"component": one.component, "name": one.name, "kind": printed_catalog::origin_id(one.origin)});
     json!({
-        "schema": "prova.settings/1", "kubernetes": catalog::version(),
+        "schema": "prova.settings/1", "kubernetes": printed_catalog::version(),
         "settings": simulated.iter().map(setting).collect::<Vec<_>>(),
         "not_simulated": others.iter().map(other).collect::<Vec<_>>(),
     })
 }
 
 fn aliases(setting: &Setting) -> Vec<&'static str> {
-    catalog::names(setting).into_iter().skip(1).collect()
+    printed_catalog::names(setting).into_iter().skip(1).collect()
 }
 
 fn cells(setting: &Setting, lang: Lang) -> [String; 4] {
-    let default = Some(catalog::default(setting)).filter(|text| !text.is_empty());
+    let default = Some(printed_catalog::default(setting)).filter(|text| !text.is_empty());
     [
         setting.flag.to_owned(),
         default.unwrap_or_else(|| "\"\"".to_owned()),
-        catalog::origin(setting).text(lang).to_owned(),
+        printed_catalog::origin(setting).text(lang).to_owned(),
         setting.source.to_owned(),
     ]
 }

@@ -1,6 +1,6 @@
 //! `prova sweep`: runs many seeds and reports the distribution of the results.
 
-mod export;
+mod json_and_csv;
 
 use std::io::IsTerminal as _;
 use std::mem::discriminant;
@@ -16,19 +16,21 @@ use crate::lab::{
     measure, quantiles, shrink,
 };
 use crate::scenario::Overrides;
-use crate::scenario::suggest::nearest;
+use crate::scenario::did_you_mean::nearest;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::{Help, Talk};
+use crate::texts::cli_help_and_errors::{Help, Talk};
 use crate::texts::verdict::{Results, Sweeps, Verdict};
 
 use super::Verb;
-use crate::cli::command::{flag, many, number, option, positional, sub};
-use crate::cli::exit::Exit;
-use crate::cli::options;
+use crate::cli::clap_command_tree::{flag, many, number, option, positional, sub};
+use crate::cli::exit_codes::Exit;
+use crate::cli::load_and_start_run::{Prepared, load_given};
 use crate::cli::output::console::{Paint, Screen};
-use crate::cli::prepare::{Prepared, load_given};
-use crate::cli::{expectations, number_format, output::report, output::verdict, panics};
+use crate::cli::shared_options;
+use crate::cli::{
+    expectations, number_format, output::print_verdict, output::run_summary, panic_hook,
+};
 
 pub(super) const VERB: Verb = Verb { name: "sweep", alias: "tara", define, run };
 
@@ -66,8 +68,8 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         )
         .arg(option(lang, ("seeds", "tohumlar"), "1..1000", Help::Seeds))
         .arg(many(lang, ("measure", "olcu"), "AD", Help::Measure))
-        .arg(options::kustomize_arg(lang))
-        .args(options::override_args(lang))
+        .arg(shared_options::kustomize_arg(lang))
+        .args(shared_options::override_args(lang))
         .arg(number(lang, ("threads", "iplik"), Help::Threads))
         .arg(flag(lang, "json", None, Help::Json))
         .arg(flag(lang, "shrink", Some("kucult"), Help::Shrink).conflicts_with("csv"))
@@ -83,11 +85,12 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
         Form::Text
     };
     let args = SweepArgs {
-        files: options::files(matches),
-        overrides: options::overrides(matches),
-        seeds: options::text(matches, "seeds").unwrap_or_else(|| "1..20".to_owned()),
-        measures: options::texts(matches, "measure"),
-        threads: options::integer(matches, "threads").and_then(|count| usize::try_from(count).ok()),
+        files: shared_options::files(matches),
+        overrides: shared_options::overrides(matches),
+        seeds: shared_options::text(matches, "seeds").unwrap_or_else(|| "1..20".to_owned()),
+        measures: shared_options::texts(matches, "measure"),
+        threads: shared_options::integer(matches, "threads")
+            .and_then(|count| usize::try_from(count).ok()),
         shrink: matches.get_flag("shrink"),
         form,
     };
@@ -118,11 +121,11 @@ fn sweep(wishes: &SweepArgs, screen: &mut Screen) -> Exit {
         Ok(staged) => staged,
         Err(exit) => return exit,
     };
-    panics::sweep_begins(&staged.names, &staged.overrides);
+    panic_hook::sweep_begins(&staged.names, &staged.overrides);
     let result = play(&staged, seeds, &measures, wishes.threads, screen);
     let result = result.and_then(|result| {
         let first = result.failed().next().filter(|_| wishes.shrink);
-        panics::shrinking_begins();
+        panic_hook::shrinking_begins();
         let kept = first.map(|sample| shrink(&staged.plan, sample)).transpose();
         Ok((kept.map_err(|why| why.to_string())?, result))
     });
@@ -140,7 +143,7 @@ fn sweep(wishes: &SweepArgs, screen: &mut Screen) -> Exit {
         Form::Text => {
             to_text(&staged, &result, &measures, screen);
             match &objected {
-                Some((run, end)) => verdict::closing(&staged, run, end, screen),
+                Some((run, end)) => print_verdict::closing(&staged, run, end, screen),
                 None => failures(&staged, &result, screen),
             }
             if let Some((sample, kept)) = shrunk {
@@ -149,13 +152,13 @@ fn sweep(wishes: &SweepArgs, screen: &mut Screen) -> Exit {
         }
         Form::Json => {
             let told = (&result, shrunk, objected.as_ref());
-            screen.line(&export::to_json(&staged, told, &measures, lang).to_string());
+            screen.line(&json_and_csv::to_json(&staged, told, &measures, lang).to_string());
         }
-        Form::Csv => export::to_csv(&result, &measures, screen),
+        Form::Csv => json_and_csv::to_csv(&result, &measures, screen),
     }
     let verdicts = result.samples.iter().map(|sample| &sample.verdict);
     let worst = verdicts.max_by_key(|verdict| (verdict.found_a_bug(), verdict.status));
-    worst.map_or(Exit::Fine, |verdict| report::exit_of(verdict))
+    worst.map_or(Exit::Fine, |verdict| run_summary::exit_of(verdict))
 }
 
 fn inconclusive(result: &Sweep) -> Vec<u64> {

@@ -3,11 +3,11 @@
 use clap::ArgMatches;
 
 use crate::texts::Lang;
-use crate::texts::commands::Commands;
+use crate::texts::minor_commands::Commands;
 
 use super::Verb;
-use crate::cli::command::{sub, tree};
-use crate::cli::exit::Exit;
+use crate::cli::clap_command_tree::{sub, tree};
+use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
 
 pub(super) const VERB: Verb = Verb { name: "version", alias: "surum", define, run };

@@ -2,14 +2,14 @@
 
 use std::path::Path;
 
-use crate::course::assets;
+use crate::course::embedded_assets;
 use crate::kernel::OrderedMap;
 use crate::texts::Key as _;
-use crate::texts::cli::Talk;
+use crate::texts::cli_help_and_errors::Talk;
 use crate::texts::course::Course;
 
-use crate::cli::exercises::workspace::{self, Trouble};
-use crate::cli::exit::Exit;
+use crate::cli::exercises::learner_workspace::{self, Trouble};
+use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
 
 /// What a course is written in; pictures and whatever else lies there are left alone.
@@ -20,24 +20,25 @@ const ENDINGS: [&str; 6] = ["ron", "md", "yaml", "yml", "json", "rs"];
 /// Errors: a file cannot be read, or there is no course; after the complaint.
 pub(in crate::cli) fn open(folder: &str, screen: &mut Screen) -> Result<(), Exit> {
     let mut texts = OrderedMap::new();
-    for place in assets::PLACES {
+    for place in embedded_assets::PLACES {
         if Path::new(folder).join(place).is_dir() {
             gather(Path::new(folder), place, &mut texts).map_err(|it| it.told(screen))?;
         }
     }
     if texts.is_empty() {
-        let args = [("folder", folder.to_owned()), ("places", assets::PLACES.join(", "))];
+        let args = [("folder", folder.to_owned()), ("places", embedded_assets::PLACES.join(", "))];
         let text = Course::NoCourse.fill(screen.lang, &args);
         screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
         return Err(Exit::Files);
     }
-    assets::add_own(texts);
+    embedded_assets::add_own(texts);
     Ok(())
 }
 
 /// The texts in and below `place`, which ends with a slash, by their paths in the course.
 fn gather(root: &Path, place: &str, texts: &mut OrderedMap<String, String>) -> Result<(), Trouble> {
-    let trouble = |path: &Path, why| workspace::unreadable(&path.display().to_string(), why);
+    let trouble =
+        |path: &Path, why| learner_workspace::unreadable(&path.display().to_string(), why);
     let folder = root.join(place);
     for entry in std::fs::read_dir(&folder).map_err(|why| trouble(&folder, why))? {
         let entry = entry.map_err(|why| trouble(&folder, why))?;
@@ -49,7 +50,8 @@ fn gather(root: &Path, place: &str, texts: &mut OrderedMap<String, String>) -> R
         if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
             gather(root, &format!("{place}{own}/"), texts)?;
         } else if path.extension().is_some_and(|own| ENDINGS.iter().any(|ending| own == *ending)) {
-            let text = crate::cli::text_file::read(&path).map_err(|why| trouble(&path, why))?;
+            let text =
+                crate::cli::read_text_file::read(&path).map_err(|why| trouble(&path, why))?;
             texts.insert(format!("{place}{own}"), text);
         }
     }

@@ -7,20 +7,20 @@ use std::io::BufRead as _;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::Duration;
 
-use crate::course::assets;
-use crate::course::exercise::Exercise;
-use crate::course::progress::{Progress, State};
+use crate::course::embedded_assets;
+use crate::course::exercise_schema::Exercise;
+use crate::course::learner_progress::{Progress, State};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::course::Course;
 use crate::texts::fold;
-use crate::texts::learn::Learn;
+use crate::texts::learn_line_mode::Learn;
 use crate::texts::learner_program::Program;
 
-use crate::cli::exercises::learn::{self, Asked};
-use crate::cli::exit::Exit;
+use crate::cli::exercises::learn_subcommands::{self, Asked};
+use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::{Paint, Screen};
-use crate::cli::{exercises::watch, exercises::workspace};
+use crate::cli::{exercises::learner_workspace, exercises::watch_and_grade};
 
 /// How often the learner's file is looked at.
 const LOOK_EVERY: Duration = Duration::from_millis(300);
@@ -94,7 +94,7 @@ fn meant(line: &str) -> Option<Deed> {
 
 /// The exercise that comes next: the first open one behind this, or else before it.
 fn next_open(id: &str, progress: &Progress) -> Option<&'static str> {
-    let ids = assets::exercise_ids();
+    let ids = embedded_assets::exercise_ids();
     let behind = ids.iter().position(|one| *one == id).map_or(0, |at| at + 1);
     let round = ids.iter().cycle().skip(behind).take(ids.len());
     let open = |one: &&str| !matches!(progress.state(one), State::Done | State::Skipped);
@@ -106,7 +106,7 @@ pub(in crate::cli) struct Sitting<'p> {
     exercise: Exercise,
     progress: &'p mut Progress,
     /// The save that was judged last.
-    judged: Option<watch::Mark>,
+    judged: Option<watch_and_grade::Mark>,
     exit: Exit,
     /// Who types is a person: to look in and leave is no failure.
     person: bool,
@@ -154,7 +154,7 @@ impl<'p> Sitting<'p> {
                 Err(RecvTimeoutError::Timeout) => {}
             }
             // A save just before the end is judged, too.
-            let now = watch::modified(&self.exercise.desk_file());
+            let now = watch_and_grade::modified(&self.exercise.desk_file());
             // While an editor replaces the file there is none for a moment.
             if now.is_some() && now != self.judged {
                 screen.line("");
@@ -178,11 +178,11 @@ impl<'p> Sitting<'p> {
         };
         match deed {
             Deed::Hint => {
-                learn::hint(&self.exercise, self.progress, screen)?;
+                learn_subcommands::hint(&self.exercise, self.progress, screen)?;
             }
-            Deed::Task => learn::task(&self.exercise, screen),
+            Deed::Task => learn_subcommands::task(&self.exercise, screen),
             Deed::Verdict => self.judge(screen)?,
-            Deed::List => learn::list(self.progress, screen),
+            Deed::List => learn_subcommands::list(self.progress, screen),
             Deed::Next => self.next(screen)?,
             Deed::Reset if sure => self.reset(screen)?,
             Deed::Reset => {
@@ -191,7 +191,7 @@ impl<'p> Sitting<'p> {
                 screen.wrapped("", &Learn::Sure.fill(screen.lang, &args), Paint::Plain, 2);
             }
             Deed::Solution => {
-                learn::solution(&self.exercise, self.progress, screen);
+                learn_subcommands::solution(&self.exercise, self.progress, screen);
             }
             Deed::Help => help(screen),
             Deed::Quit => return Ok(true),
@@ -200,10 +200,10 @@ impl<'p> Sitting<'p> {
     }
 
     fn open(&mut self, screen: &mut Screen) -> Result<(), Exit> {
-        workspace::lay_out(&self.exercise).map_err(|it| it.told(screen))?;
-        learn::task(&self.exercise, screen);
+        learner_workspace::lay_out(&self.exercise).map_err(|it| it.told(screen))?;
+        learn_subcommands::task(&self.exercise, screen);
         // Who has just come has not tried yet.
-        self.judged = watch::modified(&self.exercise.desk_file());
+        self.judged = watch_and_grade::modified(&self.exercise.desk_file());
         self.judge(screen)?;
         if self.person {
             self.exit = Exit::Fine;
@@ -212,11 +212,11 @@ impl<'p> Sitting<'p> {
     }
 
     fn judge(&mut self, screen: &mut Screen) -> Result<(), Exit> {
-        let now = watch::modified(&self.exercise.desk_file());
+        let now = watch_and_grade::modified(&self.exercise.desk_file());
         // To ask twice about one save is no second attempt.
         let asked = Asked { counts: now != self.judged, lines: true };
         self.judged = now;
-        self.exit = learn::judged(&self.exercise, self.progress, asked, screen)?;
+        self.exit = learn_subcommands::judged(&self.exercise, self.progress, asked, screen)?;
         if self.exit == Exit::Fine {
             let text = match next_open(&self.exercise.id, self.progress) {
                 Some(id) => Learn::NextOffer.fill(screen.lang, &[("id", id)]),
@@ -238,7 +238,7 @@ impl<'p> Sitting<'p> {
             screen.line(text);
             return Ok(());
         };
-        let next = learn::open(id, screen)?;
+        let next = learn_subcommands::open(id, screen)?;
         if next.program.is_some() {
             screen.line(&Program::InTerminal.fill(screen.lang, &[("id", id)]));
             return Ok(());
@@ -249,9 +249,9 @@ impl<'p> Sitting<'p> {
     }
 
     fn reset(&mut self, screen: &mut Screen) -> Result<(), Exit> {
-        learn::reset(&self.exercise, screen)?;
+        learn_subcommands::reset(&self.exercise, screen)?;
         // The start is no attempt; it is judged when it is saved or asked about.
-        self.judged = watch::modified(&self.exercise.desk_file());
+        self.judged = watch_and_grade::modified(&self.exercise.desk_file());
         Ok(())
     }
 }
@@ -328,7 +328,7 @@ mod tests {
 
     #[test]
     fn the_next_one_is_open_and_another_and_lies_behind_before_it_lies_before() {
-        let ids = assets::exercise_ids();
+        let ids = embedded_assets::exercise_ids();
         let mut progress = Progress::default();
         assert_eq!(next_open(ids[0], &progress), Some(ids[1]));
         assert_eq!(next_open(ids[ids.len() - 1], &progress), Some(ids[0]));

@@ -1,12 +1,12 @@
 //! `prova learn`: the learner's files, the grading loop and its front ends.
 
 pub(super) mod custom_course;
-pub(super) mod editor;
-pub(super) mod grade;
-pub(super) mod learn;
-pub(super) mod learner_program;
+pub(super) mod grade_workspace;
+pub(super) mod learn_subcommands;
+pub(super) mod learner_program_runner;
+pub(super) mod learner_workspace;
 pub(super) mod line_mode;
-pub(super) mod repair;
-pub(super) mod revision;
-pub(super) mod watch;
-pub(super) mod workspace;
+pub(super) mod open_in_editor;
+pub(super) mod repair_progress;
+pub(super) mod started_revision;
+pub(super) mod watch_and_grade;

@@ -18,13 +18,13 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Talk;
-use crate::texts::escape::printable;
-use crate::texts::output::Output;
+use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::output_files::Output;
+use crate::texts::terminal_and_shell_escaping::printable;
 use crate::texts::verdict::Verdict;
 
-use crate::cli::exit::Exit;
-use crate::cli::output::io_errors::reason;
+use crate::cli::exit_codes::Exit;
+use crate::cli::output::io_error_messages::reason;
 
 /// What stands for `ESC [` in painted text until it is written. Painted pieces are joined with
 /// users' text into plain strings, and only this marker tells our sequences from theirs.
@@ -252,7 +252,7 @@ fn rendered(text: &str) -> String {
 
 fn has_colour(look: OutputOptions, out: &impl IsTerminal) -> bool {
     // Asked in any case: until then a console of Windows shows escape sequences as text.
-    let is_able = crate::cli::windows::has_colour_console() || !cfg!(windows);
+    let is_able = crate::cli::windows_support::has_colour_console() || !cfg!(windows);
     let wanted = match look.colour {
         Colour::Always => true,
         Colour::Never => false,

@@ -6,10 +6,10 @@
 use crate::lab::{Cause, Report, Run, Status};
 use crate::tell::{expectations, verdict as words};
 use crate::texts::Lang;
-use crate::texts::escape::printable;
+use crate::texts::terminal_and_shell_escaping::printable;
 
-use crate::cli::exit::Exit;
-use crate::cli::prepare::Prepared;
+use crate::cli::exit_codes::Exit;
+use crate::cli::load_and_start_run::Prepared;
 
 /// How every report begins. Only a file that begins like this is overwritten.
 pub(super) const SIGNATURE: &str =

@@ -4,13 +4,13 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli::Talk;
-use crate::texts::commands::Commands;
-use crate::texts::escape::shell_word;
+use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::minor_commands::Commands;
+use crate::texts::terminal_and_shell_escaping::shell_word;
 
-use crate::cli::exit::Exit;
+use crate::cli::exit_codes::Exit;
+use crate::cli::input_sources::built_in_names;
 use crate::cli::output::console::{OutputOptions, Screen, whisper};
-use crate::cli::sources::built_in_names;
 
 /// Shows what clap wants to say: help on stdout, a complaint on stderr.
 pub(in crate::cli) fn complain(error: &clap::Error, words: &[String], lang: Lang) -> Exit {
@@ -33,7 +33,7 @@ pub(in crate::cli) fn complain(error: &clap::Error, words: &[String], lang: Lang
 /// The command that was meant, if it is one.
 fn command(words: &[String]) -> Option<&String> {
     let known = |word: &&String| {
-        let tree = crate::cli::command::tree(Lang::Tr);
+        let tree = crate::cli::clap_command_tree::tree(Lang::Tr);
         tree.get_subcommands().any(|sub| {
             sub.get_name() == word.as_str() || sub.get_all_aliases().any(|a| a == word.as_str())
         })

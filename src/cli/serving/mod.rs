@@ -6,19 +6,19 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `mod` | requests between the HTTP server and the timeline; timeouts; the time offset |
-//! | `clock` | pacing virtual time against the wall clock |
-//! | `control` | the endpoints under `/prova/v1/` |
-//! | `kubeconfig` `private_file` | writing and finding the kubeconfig; files that only their owner reads |
-//! | `session` `timeline` | saving a session and its branches; a timeline without an end |
+//! | `real_time_pacing` | pacing virtual time against the wall clock |
+//! | `clock_endpoints` | the endpoints under `/prova/v1/` |
+//! | `kubeconfig_location` `owner_only_file` | writing and finding the kubeconfig; files that only their owner reads |
+//! | `save_as_scenario` `open_ended_timeline` | saving a session and its branches; a timeline without an end |
 
 #![expect(clippy::disallowed_types, reason = "clients live by the wall clock")]
 
-pub(super) mod clock;
-pub(super) mod control;
-pub(super) mod kubeconfig;
-pub(super) mod private_file;
-pub(super) mod session;
-pub(super) mod timeline;
+pub(super) mod clock_endpoints;
+pub(super) mod kubeconfig_location;
+pub(super) mod open_ended_timeline;
+pub(super) mod owner_only_file;
+pub(super) mod real_time_pacing;
+pub(super) mod save_as_scenario;
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant, SystemTime};
@@ -30,8 +30,8 @@ use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::SimTime;
 use crate::lab::{Clients, Output, Timeline};
 
-use clock::Clock;
-use session::Session;
+use real_time_pacing::Clock;
+use save_as_scenario::Session;
 
 /// Source: kubernetes/apiserver:pkg/server/config.go `RequestTimeout`.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);

@@ -1,7 +1,7 @@
 //! How many colours the terminal has.
 
 use crate::cli::output::console::{Colour, Screen, no_colour};
-use crate::cli::windows::has_colour_console;
+use crate::cli::windows_support::has_colour_console;
 
 /// How many colours a terminal has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -9,11 +9,11 @@ use std::path::Path;
 use crate::scenario::limits::OBJECT_BYTES;
 use crate::scenario::load::is_manifest;
 
-use crate::cli::args::variable;
-use crate::cli::exercises::editor;
-use crate::cli::output::atomic;
-use crate::cli::serving::private_file;
-use crate::cli::text_file;
+use crate::cli::argument_parsing::variable;
+use crate::cli::exercises::open_in_editor;
+use crate::cli::output::atomic_write;
+use crate::cli::read_text_file;
+use crate::cli::serving::owner_only_file;
 
 /// The names and contents of files, or kubectl's message.
 pub(in crate::cli) type Files = Result<Vec<(String, Vec<u8>)>, String>;
@@ -50,7 +50,7 @@ pub(in crate::cli) fn manifests(name: &str) -> Files {
         return Err(format!("error reading [{name}]: recognized file extensions are {endings}"));
     }
     let read = |name: String| {
-        let text = text_file::read(&name).map_err(|why| unreadable(&name, &why))?;
+        let text = read_text_file::read(&name).map_err(|why| unreadable(&name, &why))?;
         Ok((name, text.into_bytes()))
     };
     names.into_iter().map(read).collect()
@@ -72,10 +72,12 @@ pub(in crate::cli) fn edited(text: &str) -> Files {
     let usual = if cfg!(windows) { "notepad" } else { "vi" };
     let program = ["KUBE_EDITOR", "EDITOR"].into_iter().find_map(variable);
     let program = program.unwrap_or_else(|| usual.to_owned());
-    let path = atomic::temporary_name(&std::env::temp_dir().join("edit")).with_extension("yaml");
+    let path =
+        atomic_write::temporary_name(&std::env::temp_dir().join("edit")).with_extension("yaml");
     let name = path.to_string_lossy().into_owned();
-    private_file::create_in_place(&path, text.as_bytes()).map_err(|why| unreadable(&name, &why))?;
-    let files = match editor::command(&program, &name).status() {
+    owner_only_file::create_in_place(&path, text.as_bytes())
+        .map_err(|why| unreadable(&name, &why))?;
+    let files = match open_in_editor::command(&program, &name).status() {
         Ok(status) if status.success() => manifests(&name),
         Ok(_) => Err(format!("there was a problem with the editor {program:?}")),
         Err(_) => Err(format!("unable to launch the editor {program:?}")),

@@ -8,12 +8,12 @@ use crate::scenario::Overrides;
 use crate::texts::Key as _;
 use crate::texts::dashboard::kubectl::Kubectl;
 
-use crate::cli::output::io_errors::reason;
-use crate::cli::prepare::Prepared;
-use crate::cli::serving::clock::{Clock, Speed};
-use crate::cli::serving::session::Session;
-use crate::cli::serving::{Serving, kubeconfig};
-use crate::cli::sources::Shelf;
+use crate::cli::input_sources::Shelf;
+use crate::cli::load_and_start_run::Prepared;
+use crate::cli::output::io_error_messages::reason;
+use crate::cli::serving::real_time_pacing::{Clock, Speed};
+use crate::cli::serving::save_as_scenario::Session;
+use crate::cli::serving::{Serving, kubeconfig_location};
 
 /// So many servers can run in one folder, each with its own kubeconfig.
 const KUBECONFIGS_MAX: u32 = 9;
@@ -84,20 +84,20 @@ impl Server {
 fn listen(app: &mut App) -> Result<Option<Serving>, String> {
     let lang = app.look().lang;
     let Some((name, timeline)) = app.timeline() else { return Ok(None) };
-    let mut file = kubeconfig::DEFAULT.to_owned();
-    let mut path = kubeconfig::destination(&file, lang);
+    let mut file = kubeconfig_location::DEFAULT.to_owned();
+    let mut path = kubeconfig_location::destination(&file, lang);
     for number in 2..=KUBECONFIGS_MAX {
         if path.is_err() {
-            file = format!("{}-{number}", kubeconfig::DEFAULT);
-            path = kubeconfig::destination(&file, lang);
+            file = format!("{}-{number}", kubeconfig_location::DEFAULT);
+            path = kubeconfig_location::destination(&file, lang);
         }
     }
     let path = path?;
     let clock = Clock::new(Speed::Times(1), !app.is_playing());
     let (serving, config) = Serving::start(0, timeline, clock, session(name, timeline))
         .map_err(|why| Kubectl::CannotListen.fill(lang, &[("reason", reason(&why, lang))]))?;
-    kubeconfig::write(&path, &config, lang)?;
-    app.serving_began(&config.server, &file, kubeconfig::lines_to_paste(&path));
+    kubeconfig_location::write(&path, &config, lang)?;
+    app.serving_began(&config.server, &file, kubeconfig_location::lines_to_paste(&path));
     Ok(Some(serving))
 }
 

@@ -3,7 +3,7 @@
 use crate::lab::{Moment, Timeline};
 
 use super::App;
-use super::open_scenario::{Branch, Stage};
+use super::open_scenario_state::{Branch, Stage};
 
 /// Where a client last saw the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,15 +1,15 @@
 //! Exercise commands other than answering: hints, the exercise list, reset, solution and editor.
 
-use crate::course::exercise::spoken;
-use crate::course::{State, assets};
+use crate::course::exercise_schema::spoken;
+use crate::course::{State, embedded_assets};
 use crate::dashboard::exercise_panel::{Standing, hints, next_after, word};
 use crate::dashboard::page_model::{Role, Text};
 use crate::texts::Key as _;
-use crate::texts::dashboard::screen;
-use crate::texts::dashboard::task::Task as Say;
+use crate::texts::dashboard::exercise_panel::Task as Say;
+use crate::texts::dashboard::prompts_and_notices;
 
-use super::prompt::{Ask, Item};
 use super::prompt_actions::Doing;
+use super::prompt_overlay::{Ask, Item};
 use super::{App, Effect};
 
 impl App {
@@ -33,7 +33,7 @@ impl App {
             lines.push(self.words().text(Say::HintLast));
         }
         self.effects.push(Effect::Progress(id));
-        self.cache = super::view::Cache::default();
+        self.cache = super::build_screen::Cache::default();
         let last = lines.len().saturating_sub(1);
         self.show_text(Ask::Hint, Say::HintTitle.text(lang), &lines.join("\n"));
         if let Some(overlay) = &mut self.overlay {
@@ -44,7 +44,7 @@ impl App {
     /// `l`: every exercise with its state.
     pub(super) fn ask_exercises(&mut self) {
         let (lang, ascii) = (self.look.lang, self.look.ascii);
-        let ids = assets::exercise_ids();
+        let ids = embedded_assets::exercise_ids();
         let done = ids.iter().filter(|id| self.progress.state(id) == State::Done).count();
         let args = [("done", done.to_string()), ("all", ids.len().to_string())];
         let title = Say::ListTitle.fill(lang, &args);
@@ -59,7 +59,7 @@ impl App {
             Some(Item::new(Text::plain(*id), about, Doing::Sit((*id).to_owned())))
         });
         let items = items.collect();
-        let label = screen::Say::NarrowLabel.text(lang);
+        let label = prompts_and_notices::Say::NarrowLabel.text(lang);
         self.ask_titled(Ask::Exercises, &title, Some(label), items);
         if let Some(overlay) = &mut self.overlay {
             overlay.chosen = chosen;
@@ -93,7 +93,8 @@ impl App {
             self.tell(Role::Unknown, self.words().text(Say::SolutionLater));
             return;
         }
-        let text = assets::text(&assets::path_of(id, "solution.ron")).unwrap_or_default();
+        let text = embedded_assets::text(&embedded_assets::path_of(id, "solution.ron"))
+            .unwrap_or_default();
         let text = sitting.exercise.with_own_names(text);
         self.show_text(Ask::Text, Say::SolutionTitle.text(lang), &text);
     }

@@ -1,16 +1,16 @@
 //! The key bar: the currently available keys, most important first.
 
-use crate::dashboard::key_bindings::{BINDINGS, Command, binding_of};
-use crate::dashboard::screen::Hint;
+use crate::dashboard::default_key_bindings::{BINDINGS, Command, binding_of};
+use crate::dashboard::screen_model::Hint;
 use crate::texts::Key as TextKey;
 use crate::texts::Pair;
-use crate::texts::dashboard::keys;
+use crate::texts::dashboard::command_labels;
 use crate::texts::dashboard::kubectl::Kubectl;
-use crate::texts::dashboard::screen::Say;
+use crate::texts::dashboard::prompts_and_notices::Say;
 use crate::texts::dashboard::views::compare::Fate;
 
 use super::App;
-use super::open_scenario::Focus;
+use super::open_scenario_state::Focus;
 
 impl App {
     /// The keys that matter, the most important first. A running server is shown before them,
@@ -104,7 +104,7 @@ impl App {
                 let all = all.into_iter();
                 // Whoever opened something is told first how to get out of it.
                 let opened = stage.has_opened();
-                let home = self.sitting.is_some().then_some(keys::TASK_PANEL_BAR);
+                let home = self.sitting.is_some().then_some(command_labels::TASK_PANEL_BAR);
                 let word = home.filter(|_| !opened && stage.focus == Focus::Main);
                 let first = (opened || word.is_some()).then_some((Command::Out, word));
                 let rest = all.filter(|command| first.is_none() || *command != Command::Out);
@@ -117,17 +117,22 @@ impl App {
 
     /// Before a class: the arrows, playing, and the way out.
     fn projector_bar(&self) -> Vec<Hint> {
-        let arrows = [("←→", keys::FACT_BAR), ("↑", keys::WHY_BAR), ("↓", keys::OUT_BAR)];
+        let arrows = [
+            ("←→", command_labels::FACT_BAR),
+            ("↑", command_labels::WHY_BAR),
+            ("↓", command_labels::OUT_BAR),
+        ];
         let hint = |(key, word): (&str, Pair)| {
             let word = word.template(self.look.lang).to_owned();
             Hint { key: key.to_owned(), said: key.to_owned(), word }
         };
         // Without a key of its own the way out is its name in the palette.
-        let end = self.key_of(Command::Projector, Some(keys::PROJECTOR_BAR)).or_else(|| {
-            let palette = self.keys.on_bar(Command::Palette, true)?;
-            let key = palette + keys::PROJECTOR.0.template(self.look.lang);
-            Some(hint((&key, keys::PROJECTOR_BAR)))
-        });
+        let end =
+            self.key_of(Command::Projector, Some(command_labels::PROJECTOR_BAR)).or_else(|| {
+                let palette = self.keys.on_bar(Command::Palette, true)?;
+                let key = palette + command_labels::PROJECTOR.0.template(self.look.lang);
+                Some(hint((&key, command_labels::PROJECTOR_BAR)))
+            });
         let own = self.key_of(Command::Play, None).into_iter().chain(end);
         arrows.into_iter().map(hint).chain(own).collect()
     }
@@ -144,13 +149,13 @@ impl App {
         // Tab says where it leads; where there is one panel only, it leads nowhere.
         let word = if command == Command::Panel && self.stage.is_some() {
             Some(match self.next_panel()? {
-                Focus::Main => keys::VIEW_PANEL_BAR,
-                Focus::Lesson => keys::LESSON_PANEL_BAR,
-                Focus::Why => keys::WHY_BAR,
-                Focus::Task => keys::TASK_PANEL_BAR,
+                Focus::Main => command_labels::VIEW_PANEL_BAR,
+                Focus::Lesson => command_labels::LESSON_PANEL_BAR,
+                Focus::Why => command_labels::WHY_BAR,
+                Focus::Task => command_labels::TASK_PANEL_BAR,
             })
         } else if command == Command::Play && self.is_playing() {
-            Some(keys::PAUSE_BAR)
+            Some(command_labels::PAUSE_BAR)
         } else {
             word
         };
@@ -166,7 +171,7 @@ impl App {
             let key = self.keys.on_bar(Command::Help, ascii);
             key.unwrap_or_else(|| self.words().key(Command::Help))
         };
-        let word = keys::MORE_BAR.template(self.look.lang).to_owned();
+        let word = command_labels::MORE_BAR.template(self.look.lang).to_owned();
         Hint { key: shown(self.look.ascii), said: shown(true), word }
     }
 
@@ -175,16 +180,19 @@ impl App {
         let mut own = Vec::new();
         // Enter always answers; what is solved is followed by the next exercise.
         let enter = match (self.is_solved(), self.has_answers()) {
-            (true, _) => keys::NEXT_BAR,
-            (false, true) => keys::ANSWER_BAR,
-            (false, false) => keys::EDIT_BAR,
+            (true, _) => command_labels::NEXT_BAR,
+            (false, true) => command_labels::ANSWER_BAR,
+            (false, false) => command_labels::EDIT_BAR,
         };
         own.push((Command::In, Some(enter)));
         // Only keys that lead somewhere here.
         if self.stage.is_some() {
             own.push((Command::Play, None));
             own.push((Command::Panel, None));
-            own.push((Command::Goto, self.means_a_moment().then_some(keys::VIOLATION_BAR)));
+            own.push((
+                Command::Goto,
+                self.means_a_moment().then_some(command_labels::VIOLATION_BAR),
+            ));
             if !self.has_answers() && self.has_failed() {
                 own.push((Command::Why, None));
             }
@@ -194,16 +202,16 @@ impl App {
         }
         own.push((Command::Hint, None));
         if self.has_answers() {
-            own.push((Command::Edit, Some(keys::EDIT_BAR)));
+            own.push((Command::Edit, Some(command_labels::EDIT_BAR)));
         }
         own.push((Command::Exercises, None));
         if self.is_done() {
-            own.push((Command::Solution, Some(keys::SOLUTION_BAR)));
+            own.push((Command::Solution, Some(command_labels::SOLUTION_BAR)));
         }
         let rest = [Command::Again, Command::Palette, Command::Quit];
-        own.extend(
-            rest.map(|command| (command, (command == Command::Again).then_some(keys::AGAIN_BAR))),
-        );
+        own.extend(rest.map(|command| {
+            (command, (command == Command::Again).then_some(command_labels::AGAIN_BAR))
+        }));
         own.into_iter().filter_map(|(command, word)| self.key_of(command, word)).collect()
     }
 }

@@ -1,14 +1,14 @@
 //! The kubectl prompt: its keys, its completion, and the command that runs.
 
 use crate::api::Kind;
-use crate::dashboard::key_bindings::Command;
-use crate::dashboard::keys::{Key, Press};
+use crate::dashboard::default_key_bindings::Command;
+use crate::dashboard::key_press::{Key, Press};
 use crate::dashboard::page_model::Role;
-use crate::dashboard::screen::{Console, console_rows};
+use crate::dashboard::screen_model::{Console, console_rows};
 use crate::lab::{KubectlProgress, KubectlSession};
 use crate::texts::Key as _;
 use crate::texts::dashboard::kubectl::Kubectl;
-use crate::texts::dashboard::screen::Say;
+use crate::texts::dashboard::prompts_and_notices::Say;
 
 use super::clients::Position;
 use super::line_editor::{LineEditor, before_last_word};

@@ -1,22 +1,22 @@
 //! Shows a chapter beside the run: opens on its text, asks a question before an event occurs, and
 //! hides the answer until then.
 
-use crate::course::assets;
 use crate::course::chapter::Moment;
-use crate::dashboard::keymap::Words;
-use crate::dashboard::keys::{Key, Press};
-use crate::dashboard::lesson::{Reading, notes_page};
+use crate::course::embedded_assets;
+use crate::dashboard::effective_keymap::Words;
+use crate::dashboard::key_press::{Key, Press};
+use crate::dashboard::lesson_panel::{Reading, notes_page};
 use crate::dashboard::page_model::{Page, Role, Text, Tier};
-use crate::dashboard::screen::tier;
+use crate::dashboard::screen_model::tier;
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Mark, MarkKind};
-use crate::scenario::values::Duration;
+use crate::scenario::scalar_types::Duration;
 use crate::texts::Key as _;
-use crate::texts::dashboard::screen::Say;
+use crate::texts::dashboard::prompts_and_notices::Say;
 
 use super::App;
-use super::open_scenario::{Focus, Stage, short_name};
-use super::prompt::{Ask, Overlay};
+use super::open_scenario_state::{Focus, Stage, short_name};
+use super::prompt_overlay::{Ask, Overlay};
 
 /// A lesson begins so long before the first thing that it tells.
 const BEFORE: Span = Span::secs(8);
@@ -81,7 +81,7 @@ impl Stage {
         self.read(words, |reading| reading.page()).unwrap_or_else(|| {
             let plan = self.timeline().run().plan();
             // Notes of the reader's own are no secret.
-            let ours = assets::text(&self.name).is_some();
+            let ours = embedded_assets::text(&self.name).is_some();
             let all = self.timeline().known().bookmarks().len() == plan.bookmarks.len();
             let seen = all && self.marks().iter().all(|mark| mark.at <= self.reached);
             let seen = seen && !self.asks;

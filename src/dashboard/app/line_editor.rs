@@ -1,6 +1,6 @@
 //! An input line with a cursor and a history.
 
-use crate::dashboard::keys::{Key, Press};
+use crate::dashboard::key_press::{Key, Press};
 
 /// How many lines the history keeps.
 const HISTORY_MAX: usize = 500;

@@ -1,84 +1,84 @@
 //! The dashboard's state, and its updates on key presses and elapsed time.
 //!
 //! The host (a terminal loop, a test, a line reader) gives presses and passing time, asks for a
-//! [`Screen`](super::screen::Screen) when something changed, and carries out the [`Effect`]s. The
+//! [`Screen`](super::screen_model::Screen) when something changed, and carries out the [`Effect`]s. The
 //! state opens no file and reads no clock: texts come from the shelf of the course or from the
 //! host, time comes in as spans.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `open_scenario` | an open scenario: branches, panes, panels |
-//! | `command` | execution of commands |
-//! | `playback` | playback: playing, stepping |
-//! | `seek` `fact_search` | incremental seeking; seeking to facts |
+//! | `open_scenario_state` | an open scenario: branches, panes, panels |
+//! | `command_dispatch` | execution of commands |
+//! | `playback_controls` | playback: playing, stepping |
+//! | `incremental_seek` `seek_to_fact` | incremental seeking; seeking to facts |
 //! | `selection` | navigation and selection within a page |
-//! | `prompt` | the prompt overlay: an input line and a list of choices |
+//! | `prompt_overlay` | the prompt overlay: an input line and a list of choices |
 //! | `prompt_actions` | actions on the answer to a prompt |
-//! | `palette` | the command palette and the help; the effective keys |
-//! | `goto` | parsing of a typed position in time |
-//! | `branch` | forks and comparisons |
-//! | `election` | playback of a Raft election |
-//! | `animation` | animation of the picture during playback |
+//! | `command_palette` | the command palette and the help; the effective keys |
+//! | `goto_parser` | parsing of a typed position in time |
+//! | `fork_and_compare` | forks and comparisons |
+//! | `election_playback` | playback of a Raft election |
+//! | `traffic_animation` | animation of the picture during playback |
 //! | `display_options` | display options |
 //! | `lesson_reader` | a chapter beside the run |
-//! | `menu` | the action menu of the selected item |
+//! | `action_menu` | the action menu of the selected item |
 //! | `kubectl_line` | the kubectl line of each action in that menu |
 //! | `kubectl_prompt` `line_editor` `scrollback` | the kubectl prompt; its input; its output |
 //! | `clients` `serving` | lending the timeline to API clients; the state of `:serve` |
-//! | `home` | the list of lessons and scenarios |
-//! | `exercise` `questions` `violation` `exercise_commands` | an exercise: state, answers, violations, commands |
-//! | `side_panels` | previews in the space that a page leaves |
-//! | `view` `header` `key_bar` | builds the screen; the header; the key bar |
+//! | `home_page` | the list of lessons and scenarios |
+//! | `open_exercise` `exercise_questions` `jump_to_violation` `exercise_commands` | an exercise: state, answers, violations, commands |
+//! | `side_panel_content` | previews in the space that a page leaves |
+//! | `build_screen` `header_tabs_timeline` `key_bar` | builds the screen; the header; the key bar |
 
-mod animation;
-mod branch;
+mod action_menu;
+mod build_screen;
 mod clients;
-mod command;
+mod command_dispatch;
+mod command_palette;
 mod display_options;
-mod election;
-mod exercise;
+mod election_playback;
 mod exercise_commands;
-mod fact_search;
-mod goto;
-mod header;
-mod home;
+mod exercise_questions;
+mod fork_and_compare;
+mod goto_parser;
+mod header_tabs_timeline;
+mod home_page;
+mod incremental_seek;
+mod jump_to_violation;
 mod key_bar;
 mod kubectl_line;
 mod kubectl_prompt;
 mod lesson_reader;
 mod line_editor;
-mod menu;
-mod open_scenario;
-mod palette;
-mod playback;
-mod prompt;
+mod open_exercise;
+mod open_scenario_state;
+mod playback_controls;
 mod prompt_actions;
-mod questions;
+mod prompt_overlay;
 mod scrollback;
-mod seek;
+mod seek_to_fact;
 mod selection;
 mod serving;
-mod side_panels;
-mod view;
-mod violation;
+mod side_panel_content;
+mod traffic_animation;
 
 use crate::course::Progress;
 use crate::kernel::Span;
-use crate::texts::dashboard::screen::Say;
+use crate::texts::dashboard::prompts_and_notices::Say;
 
-use super::key_bindings::Command;
-use super::keymap::Keymap;
-use super::keys::{Key, Press};
+use super::default_key_bindings::Command;
+use super::effective_keymap::Keymap;
+use super::key_press::{Key, Press};
 use super::page_model::{Role, Text};
 use super::selectable_lines::Stop;
 
 pub use display_options::DisplayOptions;
-pub use exercise::News;
-pub use open_scenario::{Focus, Opened};
+pub use open_exercise::News;
+pub use open_scenario_state::{Focus, Opened};
 
-use exercise::Sitting;
-use open_scenario::Stage;
-use prompt::Overlay;
+use open_exercise::Sitting;
+use open_scenario_state::Stage;
+use prompt_overlay::Overlay;
 use selection::Pane;
 
 #[doc(hidden)]
@@ -172,7 +172,7 @@ pub struct App {
     effects: Vec<Effect>,
     /// How many scenarios were opened.
     opened: usize,
-    cache: view::Cache,
+    cache: build_screen::Cache,
 }
 
 impl App {
@@ -192,7 +192,7 @@ impl App {
             notice: None,
             effects: Vec::new(),
             opened: 0,
-            cache: view::Cache::default(),
+            cache: build_screen::Cache::default(),
         }
     }
 
@@ -207,7 +207,7 @@ impl App {
         self.opened += 1;
         self.overlay = None;
         self.kubectl.close();
-        self.cache = view::Cache::default();
+        self.cache = build_screen::Cache::default();
         if chapter {
             self.begin_reading();
         }
@@ -374,7 +374,7 @@ impl App {
         self.stage = None;
         self.sitting = None;
         self.kubectl.close();
-        self.cache = view::Cache::default();
+        self.cache = build_screen::Cache::default();
     }
 
     /// What would be lost is said once, before it is.

@@ -1,27 +1,27 @@
 //! Acts on the user's answer to a prompt.
 
 use crate::api::Kind;
-use crate::dashboard::key_bindings::Command;
+use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Change, RunsBySeed, SeedLine, UserAction};
-use crate::scenario::file_names::portable;
-use crate::scenario::insert_entry::has_comment;
+use crate::scenario::insert_source_entry::has_comment;
 use crate::scenario::settings;
 use crate::scenario::source::Sources;
 use crate::scenario::steps::Action;
+use crate::scenario::windows_paths::portable;
 use crate::scenario::{action_now, action_with_objects};
 use crate::tell::number_format;
 use crate::texts::Key as _;
-use crate::texts::dashboard::screen::Say;
+use crate::texts::dashboard::prompts_and_notices::Say;
 use crate::texts::fold;
 
 use super::App;
 use super::Effect;
-use super::goto;
-use super::palette;
-use super::prompt::{Ask, Item};
-use super::seek::Chase;
+use super::command_palette;
+use super::goto_parser;
+use super::incremental_seek::Chase;
+use super::prompt_overlay::{Ask, Item};
 
 /// What taking a line does.
 #[derive(Clone, Debug, PartialEq)]
@@ -94,7 +94,7 @@ impl App {
     ///
     /// Errors: a sentence about what is wrong with the object.
     fn spoken(&mut self, line: &str) -> Result<bool, String> {
-        if let Some(command) = palette::named(line) {
+        if let Some(command) = command_palette::named(line) {
             self.command(command);
             return Ok(true);
         }
@@ -350,7 +350,7 @@ impl App {
         if stage.is_large() {
             return Err(Say::TooLargeForSeeds.text(lang).to_owned());
         }
-        let predicate = goto::predicate(words, chosen.as_ref(), lang)?;
+        let predicate = goto_parser::predicate(words, chosen.as_ref(), lang)?;
         stage.stop();
         let run = stage.timeline().run();
         let first = run.plan().seed;

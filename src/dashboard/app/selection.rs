@@ -5,11 +5,11 @@ use crate::dashboard::selectable_lines::{Stop, first_stop, stops};
 use crate::dashboard::view_context::Filter;
 use crate::dashboard::views::VIEWS;
 use crate::texts::Key as _;
-use crate::texts::dashboard::screen::Say;
+use crate::texts::dashboard::prompts_and_notices::Say;
 
 use super::App;
-use super::open_scenario::{Focus, Stage};
-use super::prompt::Ask;
+use super::open_scenario_state::{Focus, Stage};
+use super::prompt_overlay::Ask;
 
 /// Where the reader is in a panel.
 #[derive(Clone, Debug, Default)]

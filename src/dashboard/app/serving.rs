@@ -6,16 +6,16 @@ use crate::dashboard::page_model::Role;
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Goal, Options, Timeline};
 use crate::scenario::Plan;
-use crate::scenario::insert_entry::with_field;
+use crate::scenario::insert_source_entry::with_field;
 use crate::scenario::steps::name_of;
 use crate::texts::Key as _;
 use crate::texts::dashboard::kubectl::Kubectl;
-use crate::texts::serve::Serve;
+use crate::texts::serve_clock_kubectl::Serve;
 
 use super::clients::Position;
-use super::open_scenario::Stage;
-use super::playback::Pace;
-use super::prompt::Ask;
+use super::open_scenario_state::Stage;
+use super::playback_controls::Pace;
+use super::prompt_overlay::Ask;
 use super::{App, Effect};
 
 /// A served run gets a later end when it is this near to its end, so that a write can be answered.

@@ -3,11 +3,11 @@
 use ratatui::layout::{Constraint, Layout, Rect};
 
 use crate::dashboard::page_model::{Role, Text};
-use crate::dashboard::screen::{Console, console_rows};
+use crate::dashboard::screen_model::{Console, console_rows};
 
 use super::Brush;
-use super::chrome::tail;
-use super::line::{Line, width, without_stumps};
+use super::bars_and_overlays::tail;
+use super::styled_line::{Line, width, without_stumps};
 
 const LABEL: &str = "kubectl❯ ";
 

@@ -6,42 +6,42 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `line` | lines of styled spans; wrapping and truncation |
-//! | `page` `table` `map` `lanes` `diagram` | blocks as lines |
+//! | `styled_line` | lines of styled spans; wrapping and truncation |
+//! | `page_layout` `table_layout` `cluster_map` `space_time_diagram` `flow_diagram` | blocks as lines |
 //! | `picture` | the cluster, or an election, as a picture |
-//! | `timeline` `chrome` | the timeline; all elements around and over the panels |
+//! | `timeline_strip` `bars_and_overlays` | the timeline; all elements around and over the panels |
 //! | `console` | the kubectl prompt |
-//! | `side_panels` | layout of the space that a page leaves |
-//! | `ascii` | conversion to ASCII |
+//! | `side_panel_layout` | layout of the space that a page leaves |
+//! | `ascii_fallback` | conversion to ASCII |
 
-mod ascii;
-mod chrome;
+mod ascii_fallback;
+mod bars_and_overlays;
+mod cluster_map;
 mod console;
-mod diagram;
-mod lanes;
-mod line;
-mod map;
-mod page;
+mod flow_diagram;
+mod page_layout;
 mod picture;
-mod side_panels;
-mod table;
-mod timeline;
+mod side_panel_layout;
+mod space_time_diagram;
+mod styled_line;
+mod table_layout;
+mod timeline_strip;
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Position, Rect};
 use ratatui::style::Modifier;
 use ratatui::widgets::{Block as Frame, BorderType, Clear, Widget as _};
 
-use crate::texts::escape::is_unprintable;
+use crate::texts::terminal_and_shell_escaping::is_unprintable;
 
 use super::app::Focus;
 use super::page_model::{Block, Page, Role, Text, Tier};
-use super::screen::{Panel, Screen, of_width, tier};
+use super::screen_model::{Panel, Screen, of_width, tier};
 use super::selectable_lines::Stop;
 use super::theme::Theme;
 
-use line::{Line, cut_text, width, without_stumps, wrap};
-use page::Room;
+use page_layout::Room;
+use styled_line::{Line, cut_text, width, without_stumps, wrap};
 
 /// Where something that can be pointed at was drawn.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,7 +87,7 @@ pub fn draw(screen: &Screen, theme: &Theme, buffer: &mut Buffer) -> Vec<Hit> {
         cell.set_char(char::REPLACEMENT_CHARACTER);
     }
     if screen.ascii {
-        ascii::rewrite(buffer);
+        ascii_fallback::rewrite(buffer);
     }
     hits
 }
@@ -172,7 +172,7 @@ impl Brush<'_> {
         let task = column.first().is_some_and(|panel| panel.focus == Focus::Task);
         let most = area.height / if task { 3 } else { 2 };
         let full = |panel: &Panel| {
-            let lines = page::lines(&panel.page, self.room(width, of_width(area.width)));
+            let lines = page_layout::lines(&panel.page, self.room(width, of_width(area.width)));
             u16::try_from(lines.len() + 2).unwrap_or(u16::MAX).min(most)
         };
         let above = column.first().map(|_| Constraint::Fill(1));
@@ -313,7 +313,7 @@ impl Brush<'_> {
         let room = self.room(usize::from(inner.width.saturating_sub(1)), tier);
         let (own, left) = match panel.spare.is_empty() {
             true => (inner, None),
-            false => side_panels::share(&panel.page, room, inner),
+            false => side_panel_layout::share(&panel.page, room, inner),
         };
         self.page(&panel.page, panel.chosen.as_ref(), panel.active, (own, tier, panel.focus));
         if let Some(left) = left {
@@ -336,7 +336,7 @@ impl Brush<'_> {
     ) {
         // The last column tells whether there is more above or below.
         let room = self.room(usize::from(area.width.saturating_sub(1)), tier);
-        let all = page::lines(page, room);
+        let all = page_layout::lines(page, room);
         // A diagram stays in sight, where that leaves the lines below it half of the room.
         let drawn = matches!(page.blocks.first(), Some(Block::Diagram(_)));
         let fixed = all.iter().take_while(|line| drawn && line.block == 0).count();

@@ -2,24 +2,24 @@
 //! between them.
 //!
 //! Like every page it has meaning and no looks: [`cells`](super::cells) draws it at every size,
-//! [`description`] makes sentences of it. Every number in it was read from the run.
+//! [`text_description`] makes sentences of it. Every number in it was read from the run.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `election` | etcd's members in an election |
-//! | `branches` | the outcomes of two branches |
-//! | `administrator` | the administrator of machines without Kubernetes |
-//! | `pods` | pods, missing pods, and their controllers |
-//! | `zone` | groups of machines at fixed positions |
-//! | `description` | the picture described in sentences |
+//! | `raft_election_model` | etcd's members in an election |
+//! | `branch_comparison_model` | the outcomes of two branches |
+//! | `administrator_model` | the administrator of machines without Kubernetes |
+//! | `pod_model` | pods, missing pods, and their controllers |
+//! | `zone_model` | groups of machines at fixed positions |
+//! | `text_description` | the picture described in sentences |
 
-mod administrator;
-mod branches;
-mod control_plane;
-pub mod description;
-mod election;
-mod pods;
-mod zone;
+mod administrator_model;
+mod branch_comparison_model;
+mod control_plane_model;
+mod pod_model;
+mod raft_election_model;
+pub mod text_description;
+mod zone_model;
 
 #[doc(hidden)]
 pub use crate::aliases::dashboard_picture::*;
@@ -27,16 +27,16 @@ pub use crate::aliases::dashboard_picture::*;
 use crate::api::Str;
 use crate::kernel::Span;
 use crate::observe::Answers;
-use crate::texts::dashboard::views::picture::Label;
+use crate::texts::dashboard::views::cluster_picture::Label;
 
 use super::page_model::Target;
 
-pub use administrator::{Knows, Person};
-pub use branches::{Futures, Gain, Gap, Row, Side};
-pub use control_plane::{Member, Office, Shut, Standing, Strain};
-pub use election::{Ballot, Seat, Ticket, Word};
-pub use pods::{Ailing, Held, Lack, Pod, PodLook, Rollout, Scaler, Short, Waiting};
-pub use zone::Zone;
+pub use administrator_model::{Knows, Person};
+pub use branch_comparison_model::{Futures, Gain, Gap, Row, Side};
+pub use control_plane_model::{Member, Office, Shut, Standing, Strain};
+pub use pod_model::{Ailing, Held, Lack, Pod, PodLook, Rollout, Scaler, Short, Waiting};
+pub use raft_election_model::{Ballot, Seat, Ticket, Word};
+pub use zone_model::Zone;
 
 /// A picture.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,16 +1,16 @@
 //! The flow diagram of an API call: caller, authentication, authorization, admission and etcd,
 //! showing where it was rejected and what was mutated.
 
-use crate::dashboard::diagram::{Diagram, Passing, Station};
+use crate::dashboard::flow_diagram_model::{Diagram, Passing, Station};
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::view_context::Scene;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::diagram::Guards as W;
-use crate::texts::dashboard::views::request::RequestWords as Words;
+use crate::texts::dashboard::views::api_requests::RequestWords as Words;
+use crate::texts::dashboard::views::flow_diagrams::Guards as W;
 use crate::wire::observer_notes::CallNote;
 
-use super::request::{Stage, only_reads, refused_at};
+use super::api_requests::{Stage, only_reads, refused_at};
 
 /// Who shows no credentials is this user.
 /// Source: kubernetes/apiserver:pkg/authentication/user/user.go, `Anonymous`.
@@ -96,7 +96,7 @@ fn passes(note: &CallNote, stage: Stage, lang: Lang) -> Station {
             };
             passed(W::Changed).and(fields[0]).and(&more)
         }
-        Stage::Storage if only_reads(note) && super::request::is_from_cache(note) => {
+        Stage::Storage if only_reads(note) && super::api_requests::is_from_cache(note) => {
             station(Passing::Skipped, Words::FromCache.text(lang))
         }
         Stage::Storage if only_reads(note) => passed(W::Read),
@@ -131,7 +131,7 @@ pub(super) fn says(scene: &Scene<'_>, note: &CallNote) -> Text {
             _ if changed(note).is_empty() => W::SaysWritten,
             _ => W::SaysChanged,
         };
-        return super::common::headline(scene, Role::Good, key.text(scene.lang));
+        return super::shared_helpers::headline(scene, Role::Good, key.text(scene.lang));
     };
     let key = match refused_at(note, *reason) {
         Stage::Authenticate => W::SaysWho,
@@ -142,5 +142,5 @@ pub(super) fn says(scene: &Scene<'_>, note: &CallNote) -> Text {
         Stage::Storage => W::SaysFailed,
     };
     let args = [("user", note.user.to_string()), ("reason", format!("{reason:?}"))];
-    super::common::headline(scene, Role::Bad, &key.fill(scene.lang, &args))
+    super::shared_helpers::headline(scene, Role::Bad, &key.fill(scene.lang, &args))
 }

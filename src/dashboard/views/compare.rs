@@ -5,12 +5,12 @@ use crate::api::Time;
 use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
 use crate::dashboard::view_context::Scene;
 use crate::lab::{FieldDifference as Difference, ObjectDifference};
+use crate::tell::fact_sentence;
 use crate::tell::number_format;
-use crate::tell::sentence;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::compare::CompareWords as W;
 
-use super::common::{column, first_said};
+use super::shared_helpers::{column, first_said};
 
 /// The page of `differences` between the side called `left` and the one called `right`.
 ///
@@ -46,7 +46,7 @@ pub fn compare_page(
 
 /// Whether the filter lets an object through: by its name, or by a field that differs.
 fn fits(scene: &Scene<'_>, it: &ObjectDifference) -> bool {
-    let mut letters = sentence::object(it.kind, &it.key);
+    let mut letters = fact_sentence::object(it.kind, &it.key);
     if let Difference::Changed(fields) = &it.difference {
         for (path, old, new) in fields {
             letters.push_str(&format!(" {path} {old} {new}"));
@@ -71,7 +71,7 @@ fn names(scene: &Scene<'_>, key: W, role: Role, which: &[&ObjectDifference]) -> 
     let rows = which.iter().map(|it| Row {
         target: Some(Target::Object(it.kind, it.key.clone())),
         cells: vec![
-            Text::state(role, sentence::object(it.kind, &it.key), scene.ascii),
+            Text::state(role, fact_sentence::object(it.kind, &it.key), scene.ascii),
             because(scene, it),
         ],
         now: false,
@@ -111,7 +111,7 @@ fn fields(scene: &Scene<'_>, which: &[&ObjectDifference]) -> Vec<Block> {
 
 /// The line of an object that changed. It needs no head: a name and a reason speak for themselves.
 fn changed(scene: &Scene<'_>, it: &ObjectDifference) -> Block {
-    let name = sentence::object(it.kind, &it.key);
+    let name = fact_sentence::object(it.kind, &it.key);
     let row = Row {
         target: Some(Target::Object(it.kind, it.key.clone())),
         cells: vec![Text::state(Role::Changed, name, scene.ascii), because(scene, it)],

@@ -7,17 +7,17 @@ use crate::api::Str;
 use crate::cluster::Group;
 use crate::cluster::Role as Seat;
 use crate::controllers::QueueStatus;
-use crate::dashboard::diagram::Diagram;
+use crate::dashboard::flow_diagram_model::Diagram;
 use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
 use crate::dashboard::view_context::Scene;
 use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::controllers as words;
 use crate::texts::dashboard::views::controllers::ControllerWords as W;
-use crate::texts::dashboard::views::diagram::Loop;
+use crate::texts::dashboard::views::flow_diagrams::Loop;
 
 use super::View;
-use super::common::{age, column, is_alive, numbers, row};
+use super::shared_helpers::{age, column, is_alive, numbers, row};
 use super::work_queue_diagram::{self, Controller};
 
 pub(super) const VIEW: View = View::new("controllers", None, (words::NAME, words::HINT), page)

@@ -3,20 +3,20 @@
 //! This is all that a cluster remembers. Who can read the disk reads it, too, unless it is encrypted.
 
 use crate::api::{Kind, Object};
-use crate::dashboard::diagram::{Diagram, Passing, Station};
+use crate::dashboard::flow_diagram_model::{Diagram, Passing, Station};
 use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
 use crate::dashboard::view_context::Scene;
 use crate::observe::{Folder, Folders};
-use crate::tell::etcd_keys::{self, Leaf, Line};
+use crate::tell::etcd_key_tree::{self, Leaf, Line};
 use crate::tell::number_format;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::diagram::{Guards, Store};
 use crate::texts::dashboard::views::etcd as words;
 use crate::texts::dashboard::views::etcd::EtcdWords as W;
+use crate::texts::dashboard::views::flow_diagrams::{Guards, Store};
 use crate::wire::etcd::{KeyValue, NO_LEASE, stored_bytes};
 
 use super::View;
-use super::common::{column, headline, number, numbers, row};
+use super::shared_helpers::{column, headline, number, numbers, row};
 
 pub(super) const VIEW: View =
     View::new("etcd", None, (words::NAME, words::HINT), page).opening(inside).of_kubernetes();
@@ -66,7 +66,7 @@ fn folder(scene: &Scene<'_>, path: &str) -> Page {
         }
         return page;
     }
-    let pairs = etcd_keys::inside(scene.run.sim().world().stored_pairs(path), path);
+    let pairs = etcd_key_tree::inside(scene.run.sim().world().stored_pairs(path), path);
     if let [only] = pairs.as_slice()
         && only.key == path
     {
@@ -75,7 +75,7 @@ fn folder(scene: &Scene<'_>, path: &str) -> Page {
     // Whoever has opened a folder wants to see what is in it.
     let most = if path == ROOT { 0 } else { OPEN_MAX };
     let most = if scene.filter.is_empty() { most } else { usize::MAX };
-    let lines = etcd_keys::tree(&pairs, path, most);
+    let lines = etcd_key_tree::tree(&pairs, path, most);
     let lines: Vec<Line<'_>> = lines.into_iter().filter(|line| is_shown(scene, line)).collect();
     let rows = lines.iter().zip(branches(&lines)).take(LINES_MAX);
     let rows = rows.map(|(one, branch)| line(scene, one, &branch)).collect();
@@ -276,7 +276,7 @@ pub(super) fn why(scene: &Scene<'_>, target: &str) -> Option<Page> {
         let said = Block::Prose(vec![Text::plain(Store::WhyMany.text(lang))]);
         return Some(Page { title, blocks: vec![said] });
     }
-    let pairs = etcd_keys::inside(scene.run.sim().world().stored_pairs(path), path);
+    let pairs = etcd_key_tree::inside(scene.run.sim().world().stored_pairs(path), path);
     let pair = pairs.iter().max_by_key(|pair| pair.mod_revision)?;
     let object = pair.value.as_object();
     let chain = object.and_then(|it| super::why::behind_object(scene, it.kind(), &it.key()));

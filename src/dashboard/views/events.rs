@@ -4,8 +4,8 @@ use crate::dashboard::page_model::{Block, Link, Page, Role, Row, Table, Target, 
 use crate::dashboard::view_context::Scene;
 use crate::kernel::{SimTime, Slot};
 use crate::observe::{Fact, FactId, What};
+use crate::tell::fact_sentence;
 use crate::tell::number_format;
-use crate::tell::sentence;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::events as words;
 use crate::texts::dashboard::views::events::LogWords;
@@ -13,8 +13,8 @@ use crate::wire::Note;
 use crate::wire::observer_notes::RequestNote;
 
 use super::View;
-use super::common::{column, first_said, said, told};
-use super::fields::fields;
+use super::fact_fields::fields;
+use super::shared_helpers::{column, first_said, said, told};
 use super::why;
 
 /// The most rows; who wants older ones goes back in time.
@@ -121,7 +121,7 @@ fn rows_of(scene: &Scene<'_>, id: FactId, fact: &Fact) -> Vec<Row> {
         let object = told
             .object
             .as_ref()
-            .map(|(kind, key)| sentence::object(*kind, key))
+            .map(|(kind, key)| fact_sentence::object(*kind, key))
             .unwrap_or_default();
         let letters = format!("{} {object} {}", text.letters(), told.what);
         scene.filter.lets_through(&letters).then(|| Row {
@@ -150,7 +150,7 @@ pub(super) fn one(scene: &Scene<'_>, id: FactId) -> Page {
         (word(LogWords::Event).to_owned(), Text::plain(fact.event.0.to_string())),
     ];
     for (kind, key) in told.iter().filter_map(|told| told.object.as_ref()).take(1) {
-        let name = sentence::object(*kind, key);
+        let name = fact_sentence::object(*kind, key);
         pairs.push((word(LogWords::About).to_owned(), Text::plain(name)));
     }
     for told in &told {

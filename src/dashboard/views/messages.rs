@@ -6,14 +6,14 @@ use crate::dashboard::page_model::{Text, Tier};
 use crate::dashboard::view_context::Scene;
 use crate::kernel::{EventId, LostWhy, OrderedMap, OrderedSet, SimTime, Slot};
 use crate::observe::Delivery;
+use crate::tell::fact_sentence;
 use crate::tell::number_format;
-use crate::tell::sentence;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::messages as words;
 use crate::texts::dashboard::views::messages::MessageWords as W;
 
 use super::View;
-use super::common::{column, numbers};
+use super::shared_helpers::{column, numbers};
 use super::why;
 
 /// The messages of a picture.
@@ -146,7 +146,7 @@ fn label(scene: &Scene<'_>, delivery: &Delivery) -> String {
 fn about(delivery: &Delivery) -> Option<String> {
     let (kind, key) = delivery.object.as_ref()?;
     let all = key.name.is_empty();
-    Some(if all { kind.name().to_owned() } else { sentence::object(*kind, key) })
+    Some(if all { kind.name().to_owned() } else { fact_sentence::object(*kind, key) })
 }
 
 /// Arrows in the order of time; the timers of a lane between two of its messages are one arrow.

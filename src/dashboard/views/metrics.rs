@@ -1,7 +1,7 @@
 //! The metrics view (Metrik): desired against actual state, availability, latencies, time without a
 //! leader and rejected calls, with time series derived from the facts.
 
-use crate::api::reasons::NS_KUBE_SYSTEM;
+use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, Object, Progress};
 use crate::cluster::Group;
 use crate::cluster::Role as Seat;
@@ -9,7 +9,7 @@ use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, 
 use crate::dashboard::view_context::Scene;
 use crate::kernel::Span;
 use crate::observe::{Latency, RequestCounts};
-use crate::tell::{number_format, sentence};
+use crate::tell::{fact_sentence, number_format};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::metrics as words;
@@ -17,7 +17,7 @@ use crate::texts::dashboard::views::metrics::FigureWords as W;
 use crate::wire::api::StatusReason;
 
 use super::View;
-use super::common::{column, is_alive, number, numbers, row, share, shown};
+use super::shared_helpers::{column, is_alive, number, numbers, row, share, shown};
 use super::time_series;
 
 /// The kinds that keep a number of pods.
@@ -62,7 +62,7 @@ fn workloads(scene: &Scene<'_>) -> Block {
         let (kind, key) = (it.kind(), it.key());
         let role = if pods.ready < pods.wanted { Role::Warning } else { Role::Good };
         let name =
-            if kind == Kind::Deployment { shown(&key) } else { sentence::object(kind, &key) };
+            if kind == Kind::Deployment { shown(&key) } else { fact_sentence::object(kind, &key) };
         let cells = vec![
             Text::state(role, name, scene.ascii),
             number(pods.wanted),

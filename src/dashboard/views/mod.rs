@@ -6,21 +6,21 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `map` | Harita: the cluster as a picture |
-//! | `machines` | the same as a list: every machine with all that runs there |
+//! | `cluster_map_list` | the same as a list: every machine with all that runs there |
 //! | `zone_summary` | the summary by zone of a large cluster |
 //! | `resource_bars` | requests against capacities |
-//! | `process` | a process as a cell, and its page |
+//! | `process_detail` | a process as a cell, and its page |
 //! | `objects` | Nesne: kinds, and the objects of a kind |
-//! | `tables` | kubectl's columns of each kind |
-//! | `object_detail` `yaml` | one object |
+//! | `kubectl_columns` | kubectl's columns of each kind |
+//! | `object_detail` `object_yaml` | one object |
 //! | `events` | Olay: the log, and one fact |
 //! | `messages` | İleti: messages between lanes, and one message |
-//! | `raft_election` `raft` | Raft: etcd's members as a picture, and in numbers |
+//! | `raft_election` `raft_tables` | Raft: etcd's members as a picture, and in numbers |
 //! | `scheduler` | Zamanlayıcı: decisions and their tables |
 //! | `net` | Ağ: Services, endpoints, rules, requests |
-//! | `request` | İstek: calls, and the stages of one |
-//! | `api_call_diagram` `request_diagram` `work_queue_diagram` | the diagrams of a call, of a client's request, of a controller |
-//! | `request_details` | a client's request paths; DNS records; an object before and after a call |
+//! | `api_requests` | İstek: calls, and the stages of one |
+//! | `api_call_diagram` `client_request_diagram` `work_queue_diagram` | the diagrams of a call, of a client's request, of a controller |
+//! | `request_and_dns_details` | a client's request paths; DNS records; an object before and after a call |
 //! | `etcd` | etcd: its keys as a tree, and values as stored on disk |
 //! | `controllers` | Denetleyici: each controller with its queue |
 //! | `verdict` | Sonuç: the verdict with its reasons and assumptions |
@@ -29,44 +29,44 @@
 //! | `why` | Neden?: the chain of causes |
 //! | `compare` | Fark: field differences between two points in time or branches |
 //! | `branch_outcomes` | the outcomes of two branches |
-//! | `common` | helpers shared by views |
+//! | `shared_helpers` | helpers shared by views |
 
 mod api_call_diagram;
+mod api_requests;
 mod branch_outcomes;
-mod common;
+mod client_request_diagram;
+mod cluster_map_list;
 mod compare;
 mod controllers;
 mod etcd;
 mod events;
-mod fields;
-mod machines;
+mod fact_fields;
+mod kubectl_columns;
 mod map;
 mod messages;
 mod metrics;
 mod net;
 mod object_detail;
+mod object_yaml;
 mod objects;
-mod process;
-mod raft;
+mod process_detail;
 mod raft_election;
-mod request;
-mod request_details;
-mod request_diagram;
+mod raft_tables;
+mod request_and_dns_details;
 mod resource_bars;
 mod scheduler;
-mod tables;
+mod shared_helpers;
 mod time_series;
 mod verdict;
 mod why;
 mod work_queue_diagram;
-mod yaml;
 mod zone_summary;
 
 pub use branch_outcomes::futures_page;
 pub use compare::compare_page;
 pub use why::{known_beside, last_events, last_happened, why};
 
-use crate::texts::dashboard::views::picture::Headline;
+use crate::texts::dashboard::views::cluster_picture::Headline;
 use crate::texts::{Key as _, Pair};
 
 use super::page_model::{Block, Page, Target, Text};
@@ -102,10 +102,10 @@ pub const VIEWS: &[View] = &[
     objects::VIEW,
     events::VIEW,
     messages::VIEW,
-    raft::VIEW,
+    raft_tables::VIEW,
     scheduler::VIEW,
     net::VIEW,
-    request::VIEW,
+    api_requests::VIEW,
     metrics::VIEW,
     etcd::VIEW,
     controllers::VIEW,
@@ -180,10 +180,10 @@ impl View {
         }
         match target {
             Target::Object(kind, key) => object_detail::page(scene, *kind, key),
-            Target::Process(slot) => process::page(scene, *slot),
+            Target::Process(slot) => process_detail::page(scene, *slot),
             Target::Fact(id) => events::one(scene, *id),
             Target::Message(id) => messages::one(scene, *id),
-            Target::Call(id) => request::one(scene, *id),
+            Target::Call(id) => api_requests::one(scene, *id),
             Target::Moment(_) | Target::Named(_) => (self.page)(scene),
         }
     }

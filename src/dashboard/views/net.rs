@@ -7,24 +7,24 @@ use crate::api::ObjectKey;
 use crate::api::Service;
 use crate::api::Str;
 use crate::api::gateway::HTTP_ROUTE;
-use crate::api::reasons::NS_KUBE_SYSTEM;
 use crate::api::service::Endpoint;
+use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::cluster::Role as Seat;
 use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
 use crate::dashboard::view_context::Scene;
 use crate::kernel::{ActorState, OrderedSet};
 use crate::observe::{RequestCounts, lost_name};
+use crate::tell::fact_sentence::lost_words;
 use crate::tell::number_format;
-use crate::tell::sentence::lost_words;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::net as words;
 use crate::texts::dashboard::views::net::NetWords as W;
 use crate::texts::dashboard::views::objects::ObjectWords;
 use crate::texts::verdict::Verdict;
-use crate::wire::runtime::ServiceRules;
+use crate::wire::node_machine_messages::ServiceRules;
 
 use super::View;
-use super::common::{column, number, numbers, row, share, shown};
+use super::shared_helpers::{column, number, numbers, row, share, shown};
 
 /// With more Services than this, only the opened one shows its endpoints and rules.
 const OPEN_MAX: usize = 4;
@@ -42,12 +42,12 @@ pub(super) const VIEW: View =
 /// One Service with its endpoints, rules and records, or the way of a client's requests.
 fn inside(scene: &Scene<'_>, target: &Target) -> Option<Page> {
     if let Target::Named(client) = target {
-        return super::request_details::client(scene, client);
+        return super::request_and_dns_details::client(scene, client);
     }
     let Target::Object(Kind::Service, key) = target else { return None };
     let mut blocks = vec![services(scene, Some(key))];
     blocks.extend(one(scene, key));
-    blocks.extend(super::request_details::records(scene, key));
+    blocks.extend(super::request_and_dns_details::records(scene, key));
     let title = Text::new(Role::Strong, format!("service/{}", shown(key)));
     Some(Page { title, blocks })
 }
@@ -61,7 +61,7 @@ fn page(scene: &Scene<'_>) -> Page {
         .map(|service| service.metadata.key())
         .collect();
     let mut blocks: Vec<Block> =
-        super::request_details::of_moment(scene).map(Block::Diagram).into_iter().collect();
+        super::request_and_dns_details::of_moment(scene).map(Block::Diagram).into_iter().collect();
     if scene.run.sim().world().assumes_dns() {
         blocks.push(Block::Prose(vec![Text::new(
             Role::Warning,

@@ -10,20 +10,20 @@ use crate::api::Time;
 use crate::dashboard::page_model::{Block, Page, Role, Table, Target, Text, Tier};
 use crate::dashboard::view_context::Scene;
 use crate::kernel::SimTime;
+use crate::tell::fact_sentence;
 use crate::tell::number_format;
 use crate::tell::object_state;
-use crate::tell::sentence;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::objects::ObjectWords as W;
 
-use super::common::{age, column, pod_state, row};
+use super::kubectl_columns;
+use super::object_yaml;
 use super::objects::ROWS_MAX;
-use super::tables;
-use super::yaml;
+use super::shared_helpers::{age, column, pod_state, row};
 
 /// The page of one object.
 pub(super) fn page(scene: &Scene<'_>, kind: Kind, key: &ObjectKey) -> Page {
-    let title = Text::new(Role::Strong, sentence::object(kind, key));
+    let title = Text::new(Role::Strong, fact_sentence::object(kind, key));
     let mut blocks = Vec::new();
     match scene.seen.model.get(kind, key) {
         Some(object) => {
@@ -46,7 +46,7 @@ pub(super) fn page(scene: &Scene<'_>, kind: Kind, key: &ObjectKey) -> Page {
 /// One object as YAML, and nothing else: it has the whole room.
 pub(super) fn raw_page(scene: &Scene<'_>, kind: Kind, key: &ObjectKey) -> Page {
     let Some(object) = scene.seen.model.get(kind, key) else { return page(scene, kind, key) };
-    let title = Text::new(Role::Strong, sentence::object(kind, key));
+    let title = Text::new(Role::Strong, fact_sentence::object(kind, key));
     let title = title.and(Role::Faint, format!("  {}", W::Raw.text(scene.lang)));
     let raw = raw(scene, object).into_iter().filter(|block| matches!(block, Block::Prose(_)));
     Page { title, blocks: raw.collect() }
@@ -83,7 +83,7 @@ fn owner(scene: &Scene<'_>, object: &Object) -> Option<Block> {
     let meta = object.meta();
     let owner = meta.controller()?;
     let key = ObjectKey::new(meta.namespace.clone(), owner.name.clone());
-    let name = Text::plain(sentence::object(owner.kind, &key));
+    let name = Text::plain(fact_sentence::object(owner.kind, &key));
     let columns = vec![column(W::Owner.text(scene.lang), Tier::Small, 20, 1)];
     let rows = vec![row(Target::Object(owner.kind, key), vec![name])];
     Some(Block::Table(Table { columns, rows, empty: String::new() }))
@@ -112,12 +112,12 @@ fn owned(scene: &Scene<'_>, kind: Kind, object: &Object) -> Vec<Block> {
         model.in_namespace(below, &object.meta().namespace).collect()
     };
     let rows = near.into_iter().filter(is_mine).take(ROWS_MAX);
-    let rows: Vec<_> = rows.map(|other| tables::row_of(scene, other)).collect();
+    let rows: Vec<_> = rows.map(|other| kubectl_columns::row_of(scene, other)).collect();
     if rows.is_empty() {
         return Vec::new();
     }
     let title = format!("{}: {}", W::Owned.text(scene.lang), below.name());
-    let columns = tables::columns(scene, below);
+    let columns = kubectl_columns::columns(scene, below);
     let table = Table { columns, rows, empty: String::new() };
     vec![Block::Heading(Text::new(Role::Title, title)), Block::Table(table)]
 }
@@ -211,7 +211,7 @@ pub(super) fn recent_events(scene: &Scene<'_>, most: usize) -> Vec<Text> {
     }
     let line = |(event, count): &(&Event, usize)| {
         let about = &event.involved_object;
-        let text = event_line(scene, event, &sentence::object(about.kind, &about.key()));
+        let text = event_line(scene, event, &fact_sentence::object(about.kind, &about.key()));
         if *count == 1 {
             return text;
         }
@@ -225,19 +225,19 @@ fn events(scene: &Scene<'_>, kind: Kind, key: &ObjectKey) -> Vec<Block> {
     let about = about(scene, kind, key);
     let rows: Vec<_> = about
         .into_iter()
-        .map(|event| tables::row_of(scene, &Object::Event(event.clone().into())))
+        .map(|event| kubectl_columns::row_of(scene, &Object::Event(event.clone().into())))
         .collect();
     if kind == Kind::Event {
         return Vec::new();
     }
     let empty = W::NoEvents.text(scene.lang).to_owned();
-    let table = Table { columns: tables::columns(scene, Kind::Event), rows, empty };
+    let table = Table { columns: kubectl_columns::columns(scene, Kind::Event), rows, empty };
     vec![Block::Heading(Text::new(Role::Title, W::Events.text(scene.lang))), Block::Table(table)]
 }
 
 /// The object as YAML, a paragraph a line.
 fn raw(scene: &Scene<'_>, object: &Object) -> Vec<Block> {
-    let lines = yaml::lines(&object.to_json()).into_iter();
+    let lines = object_yaml::lines(&object.to_json()).into_iter();
     let lines = lines.map(|line| Text::new(Role::Plain, line)).collect();
     vec![Block::Heading(Text::new(Role::Title, W::Raw.text(scene.lang))), Block::Prose(lines)]
 }

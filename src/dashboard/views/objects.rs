@@ -10,7 +10,7 @@ use crate::api::ObjectKey;
 use crate::api::Pod;
 use crate::api::Resource as _;
 use crate::api::rbac;
-use crate::api::reasons;
+use crate::api::well_known_constants;
 use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
 use crate::dashboard::view_context::Scene;
 use crate::kernel::OrderedSet;
@@ -22,8 +22,8 @@ use crate::texts::dashboard::views::objects::ObjectWords;
 use crate::texts::fold;
 
 use super::View;
-use super::common::{States, all_states, column, node_state, numbers, row};
-use super::tables;
+use super::kubectl_columns;
+use super::shared_helpers::{States, all_states, column, node_state, numbers, row};
 
 /// The most rows of a list; who looks for one object among thousands filters.
 pub(super) const ROWS_MAX: usize = 500;
@@ -95,24 +95,24 @@ fn list(scene: &Scene<'_>, kind: Kind) -> Page {
     let of_system =
         |object: &&Object| Pod::of(object).is_some_and(|pod| is_of_system(pod)) || is_usual(object);
     let own = model.all(kind).filter(|object| !of_system(object));
-    let system = reasons::NS_KUBE_SYSTEM;
+    let system = well_known_constants::NS_KUBE_SYSTEM;
     let pods = (kind == Kind::Pod).then(|| model.in_namespace(kind, &system));
     let roles = has_roles.then(|| model.all(kind).filter(is_usual));
     let rows = own.chain(pods.into_iter().flatten()).chain(roles.into_iter().flatten());
-    let rows = rows.map(|object| tables::row_of(scene, object));
+    let rows = rows.map(|object| kubectl_columns::row_of(scene, object));
     let sifts = !scene.filter.is_empty() && model.count(kind) > READ_MAX;
     let (rows, all) = if scene.filter.is_empty() {
         (rows.take(ROWS_MAX).collect(), model.count(kind))
     } else if sifts {
         let likely = likely(scene, kind).into_iter().filter_map(|key| model.get(kind, key));
-        filtered(scene, likely.map(|object| tables::row_of(scene, object)))
+        filtered(scene, likely.map(|object| kubectl_columns::row_of(scene, object)))
     } else {
         filtered(scene, rows)
     };
     let empty = ObjectWords::Empty.text(scene.lang).to_owned();
     let count = if sifts { format!(" ({all}+)") } else { format!(" ({all})") };
     let title = Text::new(Role::Strong, kind.name()).and(Role::Faint, count);
-    let table = Table { columns: tables::columns(scene, kind), rows, empty };
+    let table = Table { columns: kubectl_columns::columns(scene, kind), rows, empty };
     let mut blocks = vec![Block::Table(table)];
     if sifts {
         let args = [("count", number_format::count(scene.lang, LIKELY_MAX as u64))];

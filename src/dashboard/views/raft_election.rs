@@ -9,10 +9,10 @@ use crate::observe::Delivery;
 use crate::raft::{Index, NodeId, Role as RaftRole};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::picture::Headline as W;
+use crate::texts::dashboard::views::cluster_picture::Headline as W;
 use crate::wire::etcd::member_number;
 
-use super::map::{is_cut, last_step, leader, recent_events, standing};
+use super::map::{is_cut, last_step_sentence, leader, recent_events, standing};
 
 /// So many entries of the logs are shown.
 const LOG: u64 = 9;
@@ -33,7 +33,7 @@ pub(super) fn is_under_way(scene: &Scene<'_>) -> bool {
     let mut members = scene.run.sim().world().etcd().zip(slots(scene));
     let asks = members.any(|(member, slot)| {
         let role = member.node().role();
-        super::common::is_alive(scene, slot)
+        super::shared_helpers::is_alive(scene, slot)
             && matches!(role, RaftRole::Candidate | RaftRole::PreCandidate)
     });
     let last = scene.seen.tape.deliveries().next_back();
@@ -63,7 +63,7 @@ fn ballot(scene: &Scene<'_>) -> Ballot {
         messages: messages(scene, &slots),
     };
     ballot.head = headline(&ballot, scene.lang);
-    ballot.head.step = last_step::sentence(scene);
+    ballot.head.step = last_step_sentence::sentence(scene);
     ballot
 }
 

@@ -17,7 +17,7 @@ use crate::wire::Note;
 use crate::wire::observer_notes::{DecisionNote, NodeScore};
 
 use super::View;
-use super::common::{column, first_said, is_alive, number, numbers, row, shown};
+use super::shared_helpers::{column, first_said, is_alive, number, numbers, row, shown};
 
 /// The most nodes of a table; the best and the first ones.
 const NODES_MAX: usize = 40;

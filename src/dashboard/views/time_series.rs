@@ -6,7 +6,7 @@ use crate::api::Kind;
 use crate::api::Object;
 use crate::api::ObjectKey;
 use crate::api::Pod;
-use crate::api::reasons::NS_KUBE_SYSTEM;
+use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::dashboard::page_model::{Role, Series};
 use crate::dashboard::view_context::Scene;
 use crate::kernel::Span;
@@ -17,7 +17,7 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::metrics::FigureWords as W;
 use crate::wire::Note;
 
-use super::common::shown;
+use super::shared_helpers::shown;
 
 /// How many values a series has.
 const BUCKETS: usize = 60;

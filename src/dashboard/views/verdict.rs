@@ -6,7 +6,7 @@ use crate::dashboard::view_context::Scene;
 use crate::lab::{Assumption, Cause, Report, Status, standing_caveat};
 use crate::tell::{expectations, verdict};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::picture::Headline as Situation;
+use crate::texts::dashboard::views::cluster_picture::Headline as Situation;
 use crate::texts::dashboard::views::verdict::{self as words, VerdictWords as W};
 
 use super::View;

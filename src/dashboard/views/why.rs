@@ -1,20 +1,20 @@
 //! The causal chain view (Neden?): the causes of an object's state, a fact, a process or a message.
 
-use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Resource as _, reasons};
+use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Resource as _, well_known_constants};
 use crate::dashboard::page_model::{Block, Link, Page, Role, Target, Text};
 use crate::dashboard::picture::Entry;
 use crate::dashboard::view_context::Scene;
 use crate::kernel::KernelNote;
 use crate::kernel::Slot;
 use crate::observe::{Fact, FactId, Reason, What, chain, explain_held};
+use crate::tell::fact_sentence;
 use crate::tell::number_format;
 use crate::tell::object_state;
-use crate::tell::sentence;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::why::WhyWords;
 use crate::wire::Note;
 
-use super::common::{first_said, last_heartbeat};
+use super::shared_helpers::{first_said, last_heartbeat};
 
 /// The page of reasons for `target`, the latest first.
 #[must_use]
@@ -24,7 +24,9 @@ pub fn why(scene: &Scene<'_>, target: &Target) -> Page {
     }
     let facts = &scene.seen.facts;
     let (title, reasons) = match target {
-        Target::Object(kind, key) => (sentence::object(*kind, key), of_object(scene, *kind, key)),
+        Target::Object(kind, key) => {
+            (fact_sentence::object(*kind, key), of_object(scene, *kind, key))
+        }
         Target::Fact(id) => (String::new(), known(scene, Some(*id))),
         Target::Process(slot) => {
             (scene.seen.directory.name(*slot).to_string(), known(scene, of_process(scene, *slot)))
@@ -52,9 +54,10 @@ pub fn why(scene: &Scene<'_>, target: &Target) -> Page {
 /// The reasons for what only its own view knows.
 fn of_view(scene: &Scene<'_>, target: &Target) -> Option<Page> {
     match target {
-        Target::Call(id) => super::request::why(scene, *id),
+        Target::Call(id) => super::api_requests::why(scene, *id),
         Target::Named(name) => {
-            let asked = [super::etcd::why, super::controllers::why, super::request_details::why];
+            let asked =
+                [super::etcd::why, super::controllers::why, super::request_and_dns_details::why];
             asked.iter().find_map(|why| why(scene, name))
         }
         Target::Object(kind, key) => super::map::why_by_hand(scene, *kind, key),
@@ -82,7 +85,7 @@ pub fn known_beside(scene: &Scene<'_>, target: Option<&Target>) -> Vec<Block> {
         let rows = object_state::rows(object, &scene.seen.model, scene.lang).into_iter();
         let rows = rows.filter(|(_, value)| value.chars().count() <= LONG);
         let rows = rows.map(|(label, value)| (label.to_owned(), Text::plain(value)));
-        blocks.push(Block::Heading(Text::new(Role::Title, sentence::object(*kind, key))));
+        blocks.push(Block::Heading(Text::new(Role::Title, fact_sentence::object(*kind, key))));
         blocks.push(Block::Pairs(rows.collect()));
     }
     let events = super::object_detail::recent_events(scene, EVENTS);
@@ -185,7 +188,8 @@ fn silence(scene: &Scene<'_>, reason: &Reason) -> Option<Link> {
     let fact = scene.seen.facts.get(reason.fact)?;
     let What::Changed(change) = &fact.what else { return None };
     let given_up = |node: &Node| {
-        node.status.conditions.status(&reasons::READY) == Some(ConditionStatus::Unknown)
+        node.status.conditions.status(&well_known_constants::READY)
+            == Some(ConditionStatus::Unknown)
     };
     let node = change.new.as_ref().and_then(Node::of).filter(|node| given_up(node))?;
     // What else changes of a silent node has this behind it, and not in it.

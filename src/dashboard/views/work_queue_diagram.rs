@@ -3,16 +3,16 @@
 
 use crate::api::{Kind, ObjectKey};
 use crate::controllers::QueueStatus;
-use crate::dashboard::diagram::{Diagram, Passing, Station};
+use crate::dashboard::flow_diagram_model::{Diagram, Passing, Station};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::view_context::Scene;
 use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::controllers::ControllerWords;
-use crate::texts::dashboard::views::diagram::Loop as W;
+use crate::texts::dashboard::views::flow_diagrams::Loop as W;
 
-use super::common::{age, headline};
+use super::shared_helpers::{age, headline};
 
 /// So many names have a cell each.
 const CELLS_MAX: usize = 8;

@@ -9,10 +9,10 @@ use crate::dashboard::view_context::Scene;
 use crate::kernel::OrderedMap;
 use crate::observe::{Alike, Asked};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::map::MapWords;
+use crate::texts::dashboard::views::cluster_map::MapWords;
 
-use super::common::{States, count_states, node_state};
 use super::resource_bars;
+use super::shared_helpers::{States, count_states, node_state};
 
 /// The zones as boxes.
 pub(super) fn group(scene: &Scene<'_>, zones: &OrderedMap<Str, Vec<&Node>>) -> Group {

@@ -16,13 +16,13 @@ use crate::api::rbac::Target;
 use crate::api::{Kind, ObjectKey, Str};
 use crate::kernel::SimTime;
 use crate::wire::api::{ApiOk, Status, WatchStart};
-use crate::wire::audit::{AuditEvent, AuditLevel, AuditStage};
-use crate::wire::setting::SettingValue;
+use crate::wire::audit_event::{AuditEvent, AuditLevel, AuditStage};
+use crate::wire::named_setting::SettingValue;
 use crate::wire::{Cx, Note};
 
+use super::actor::ApiServer;
 use super::authenticate::{Desk, Identity, recognise};
-use super::in_flight::Call;
-use super::server::ApiServer;
+use super::in_flight_requests::Call;
 
 /// The version of policies that is read.
 const API_VERSION: Str = arcstr::literal!("audit.k8s.io/v1");

@@ -6,15 +6,15 @@ use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::{Kind, ObjectKey, Str};
 use crate::kernel::{SimTime, Span};
 use crate::wire::api::{ApiOk, Status, StatusReason};
-use crate::wire::authorizer::AccessReview;
+use crate::wire::authorization_webhook_messages::AccessReview;
 use crate::wire::credentials::{ActsAs, Claims, Credential, Login, TokenRequest};
 use crate::wire::observer_notes::Denial;
 use crate::wire::{Cx, Note};
 
+use super::actor::ApiServer;
 use super::authenticate::{Desk, Identity, Unknown, common_name, recognise, trusted};
 use super::authorize::{Attributes, Resource, Rights, attributes, authorize, evidence};
-use super::in_flight::{Call, Stage};
-use super::server::ApiServer;
+use super::in_flight_requests::{Call, Stage};
 use super::status_errors;
 
 /// How long a token of a service account holds if nobody says otherwise.

@@ -8,8 +8,8 @@
 mod authenticators;
 
 use crate::api::rbac::{Caller, is_controller};
-use crate::api::reasons::NS_KUBE_SYSTEM;
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
+use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, ObjectKey, Str};
 use crate::wire::api::{Status, StatusReason};
 use crate::wire::credentials::{Credential, Login};

@@ -7,24 +7,24 @@
 mod abac;
 mod denial_details;
 mod node;
+mod simulated_webhook_service;
 mod webhook;
-mod webhook_service;
 
 use crate::api::Kind;
 use crate::api::rbac::{Policy, Target};
 use crate::kernel::SimTime;
 use crate::wire::api::{ApiCall, ApiRequest, FieldSelector, Scope, Status};
-use crate::wire::authorizer::AccessReview;
+use crate::wire::authorization_webhook_messages::AccessReview;
 
-use super::auth_options::Access;
+use super::auth_flags::Access;
 use super::authenticate::{Class, Identity};
 use super::status_errors::forbidden;
 use super::watchcache::KindCache;
 
 pub(super) use abac::PolicyFile;
 pub(super) use denial_details::evidence;
+pub use simulated_webhook_service::WebhookService;
 pub(super) use webhook::{Remembered, Said};
-pub use webhook_service::WebhookService;
 
 /// What is to be touched.
 #[derive(Clone, Copy, Debug)]

@@ -6,12 +6,12 @@ use crate::api::Str;
 use crate::api::validation::Gates;
 use crate::kernel::{OrderedMap, Span};
 use crate::setting;
-use crate::wire::setting::{Setting, read};
-use crate::wire::webhook::WebhookSaid;
+use crate::wire::admission_webhook_messages::WebhookSaid;
+use crate::wire::named_setting::{Setting, read};
 
 use super::audit::AuditPolicy;
-use super::auth_options::Access;
-use super::encryption::Encryption;
+use super::auth_flags::Access;
+use super::encryption_at_rest::Encryption;
 use super::flag_types::{Cidr, PluginNames, PortRange};
 
 /// Everything about an API server that can be changed.

@@ -9,23 +9,23 @@
 //! once. No `Endpoints` object is written beside it.
 //! Source: kubernetes/kubernetes:pkg/controlplane/reconcilers/{lease,endpointsadapter}.go.
 
-use crate::api::reasons::NS_DEFAULT;
 use crate::api::service::{
     API_SERVER_PORT, Endpoint, EndpointConditions, EndpointPort, SERVICE_NAME_LABEL,
 };
+use crate::api::well_known_constants::NS_DEFAULT;
 use crate::api::{EndpointSlice, Kind, Object, ObjectMeta, Resource as _, Str};
 use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, Part};
-use crate::wire::apiserver::ApiServerTimer;
+use crate::wire::apiserver_messages::ApiServerTimer;
 use crate::wire::etcd::{
     EtcdRequest, EtcdResponse, EtcdResult, KeyRange, KeyValue, LeaseGrantRequest, NO_LEASE,
     PutRequest, RangeRequest, RequestOp, ResponseOp, TxnRequest,
 };
 
-use super::bootstrap::SERVICE;
+use super::actor::{ApiServer, timer};
+use super::bootstrap_objects::SERVICE;
 use super::etcd_client::Asker;
-use super::server::{ApiServer, timer};
 
 /// Where the keys lie; each ends with the address of its server.
 const PREFIX: &str = "/registry/masterleases/";

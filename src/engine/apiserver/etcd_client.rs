@@ -13,7 +13,7 @@ use crate::api::Kind;
 use crate::kernel::{OrderedMap, SimTime, Slot, Span};
 use crate::wire::Cx;
 use crate::wire::Msg;
-use crate::wire::apiserver::{ApiServerIn, ApiServerTimer};
+use crate::wire::apiserver_messages::{ApiServerIn, ApiServerTimer};
 use crate::wire::etcd::{EtcdIn, EtcdRequest, WatchRequest};
 
 /// Longest wait for an answer of etcd.

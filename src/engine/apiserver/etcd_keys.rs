@@ -3,7 +3,7 @@
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::wire::etcd::{Key, Value};
 
-use super::{service_allocator, txn};
+use super::{service_allocator, write_txn};
 
 /// The prefix of all objects of a kind, with the last slash.
 #[must_use]
@@ -29,8 +29,9 @@ pub fn key(kind: Kind, object: &ObjectKey) -> Key {
 /// Everything that stands in etcd for an object: itself, and what it claims for itself alone.
 pub fn pairs(object: &Object) -> impl Iterator<Item = (Key, Value)> {
     let own = (key(object.kind(), &object.key()), Value::Object(object.clone()));
-    let claims =
-        service_allocator::of(object).into_iter().map(|claim| (claim, Value::from(txn::TAKEN)));
+    let claims = service_allocator::of(object)
+        .into_iter()
+        .map(|claim| (claim, Value::from(write_txn::TAKEN)));
     std::iter::once(own).chain(claims)
 }
 

@@ -11,9 +11,9 @@ use crate::setting;
 use crate::wire::Cx;
 use crate::wire::Msg;
 use crate::wire::api::ApiReply;
-use crate::wire::apiserver::ApiServerIn;
-use crate::wire::balancer::BalancerIn;
-use crate::wire::setting::Setting;
+use crate::wire::apiserver_balancer_messages::BalancerIn;
+use crate::wire::apiserver_messages::ApiServerIn;
+use crate::wire::named_setting::Setting;
 
 /// What can be changed of the balancer.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -8,27 +8,27 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `server` | the actor: state and message dispatch |
-//! | `connections` | client connections |
-//! | `in_flight` | in-flight requests, queues, notes for observers |
-//! | `handler` `reads` `writes` `txn_result` | request handling |
-//! | `auth_options` `authenticate` `authorize` `rbac_policy` | authentication, authorization, RBAC |
+//! | `actor` | the actor: state and message dispatch |
+//! | `client_connections` | client connections |
+//! | `in_flight_requests` | in-flight requests, queues, notes for observers |
+//! | `request_handler` `get_and_list` `prepare_writes` `write_txn_result` | request handling |
+//! | `auth_flags` `authenticate` `authorize` `rbac_policy` | authentication, authorization, RBAC |
 //! | `flow_control` | API Priority and Fairness |
 //! | `auth_filter` | authentication, then authorization |
-//! | `pending_authorization` `webhook_calls` | requests that wait for an authorization or admission webhook |
-//! | `external` `access_review` | writes and read-only access checks for clients outside the simulation |
+//! | `awaiting_authorization_webhook` `admission_webhook_calls` | requests that wait for an authorization or admission webhook |
+//! | `external_writes` `external_auth_queries` | writes and read-only access checks for clients outside the simulation |
 //! | `audit` | audit logging |
 //! | `admission` | mutating and validating admission plugins |
-//! | `eviction` | the Eviction API and PodDisruptionBudgets |
+//! | `eviction_api` | the Eviction API and PodDisruptionBudgets |
 //! | `registry` | the effect of each verb on an object |
-//! | `custom_resources` | defaulting and validation of custom resources |
+//! | `custom_resource_validation` | defaulting and validation of custom resources |
 //! | `pod_spec_interning` | interning of equal pod specs |
 //! | `service_allocator` | allocation of cluster IPs and node ports |
-//! | `txn` `etcd_keys` | etcd transactions and keys |
-//! | `encryption` | encryption at rest |
-//! | `etcd_client` `cache_sync` | the etcd client; keeping the caches in sync |
+//! | `write_txn` `etcd_keys` | etcd transactions and keys |
+//! | `encryption_at_rest` | encryption at rest |
+//! | `etcd_client` `watch_cache_sync` | the etcd client; keeping the caches in sync |
 //! | `watchcache` `watches` | current state, history, watchers |
-//! | `event_leases` `compaction` `bootstrap` | TTL of Events, etcd compaction, bootstrap objects |
+//! | `event_ttl_leases` `etcd_compaction` `bootstrap_objects` | TTL of Events, etcd compaction, bootstrap objects |
 //! | `endpoint_leases` | the endpoints of the Service `kubernetes` |
 //! | `status_errors` | `Status` errors with Kubernetes' messages |
 //! | `load_balancer` | the layer-4 load balancer in front of the servers, a separate actor |
@@ -36,57 +36,57 @@
 //! Imports: kernel, api, wire
 //! Layer: 3
 
-mod access_review;
+mod actor;
 mod admission;
+mod admission_webhook_calls;
 mod audit;
 mod auth_filter;
-mod auth_options;
+mod auth_flags;
 mod authenticate;
 mod authorize;
-mod bootstrap;
-mod cache_sync;
-mod compaction;
+mod awaiting_authorization_webhook;
+mod bootstrap_objects;
+mod client_connections;
 mod config;
-mod connections;
-mod custom_resources;
-mod encryption;
+mod custom_resource_validation;
+mod encryption_at_rest;
 mod endpoint_leases;
 mod etcd_client;
+mod etcd_compaction;
 pub mod etcd_keys;
-mod event_leases;
-mod eviction;
-mod external;
+mod event_ttl_leases;
+mod eviction_api;
+mod external_auth_queries;
+mod external_writes;
 mod flag_types;
 mod flow_control;
-mod handler;
-mod in_flight;
+mod get_and_list;
+mod in_flight_requests;
 mod load_balancer;
-mod pending_authorization;
 mod pod_spec_interning;
+mod prepare_writes;
 mod rbac_policy;
-mod reads;
 mod registry;
-mod server;
+mod request_handler;
 mod service_allocator;
 mod status_errors;
-mod txn;
-mod txn_result;
+mod watch_cache_sync;
 mod watchcache;
 mod watches;
-mod webhook_calls;
-mod writes;
+mod write_txn;
+mod write_txn_result;
 
 #[doc(hidden)]
 pub use crate::aliases::apiserver::*;
 
+pub use actor::ApiServer;
+pub use admission_webhook_calls::Network;
 pub use authorize::WebhookService;
-pub use bootstrap::objects as first_objects;
+pub use bootstrap_objects::objects as first_objects;
 pub use config::{Config, SETTINGS};
-pub use encryption::{Encryption, EncryptionRule};
+pub use encryption_at_rest::{Encryption, EncryptionRule};
 pub use flag_types::{Cidr, PluginNames, PortRange};
 pub use load_balancer::{BALANCER_SETTINGS, Balancer, BalancerConfig};
-pub use server::ApiServer;
-pub use webhook_calls::Network;
 
 /// The former place of these types.
 #[doc(hidden)]

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use crate::api::{Kind, Object, ObjectKey, PodSpec, Str};
 use crate::kernel::{Shared, SharedMap};
 
-use super::server::ApiServer;
+use super::actor::ApiServer;
 
 /// The spec that was stored last for each node; for pods without one, under the empty name.
 #[derive(Clone, Debug, Default)]

@@ -7,9 +7,9 @@ use crate::api::rbac::{Policy, PolicyRule, Target, uncovered};
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::wire::api::{ApiCall, Status, StatusReason};
 
+use super::actor::ApiServer;
 use super::authenticate::{Class, Identity};
-use super::in_flight::Call;
-use super::server::ApiServer;
+use super::in_flight_requests::Call;
 use super::status_errors::forbidden;
 
 /// The kinds that policies are made of.

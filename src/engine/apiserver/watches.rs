@@ -8,13 +8,13 @@ use crate::wire::etcd::{
     Event, KeyRange, PROGRESS_WATCH_ID, Revision, WatchCreate, WatchRequest, WatchResponse,
 };
 
+use super::actor::{ApiServer, WATCH_LIFE, is_cached};
 use super::auth_filter::Stopped;
 use super::authorize::Attributes;
+use super::awaiting_authorization_webhook::Waiting;
 use super::etcd_keys;
-use super::pending_authorization::Waiting;
-use super::server::{ApiServer, WATCH_LIFE, is_cached};
-use super::txn::{decode, version};
 use super::watchcache::{Change, Sync, Watcher, stamped};
+use super::write_txn::{decode, version};
 
 /// etcd is asked this often [rounds of housekeeping] how far it is, so that bookmarks move on in
 /// kinds that nobody changes.

@@ -11,16 +11,18 @@
 
 use std::sync::Arc;
 
-use crate::api::{Kind, Node, ObjectKey, ObjectReference, Str, reasons};
+use crate::api::{Kind, Node, ObjectKey, ObjectReference, Str, well_known_constants};
 use crate::client::{
     ApiClient, ClientConfig, Delta, EventRecorder, EventsConfig, Incoming, Informer, InformerId,
     Told,
 };
 use crate::kernel::{OrderedSet, SimTime, Slot, Span, Start, Timer};
 use crate::wire::api::{ApiCall, DeleteOptions};
-use crate::wire::autoscaler::AutoscalerIn;
-use crate::wire::cloud::{CloudIn, CloudTimer, GroupShown, MachineDid, MachineNote, MachineShown};
-use crate::wire::traffic::TrafficIn;
+use crate::wire::autoscaler_messages::AutoscalerIn;
+use crate::wire::cloud_provider_messages::{
+    CloudIn, CloudTimer, GroupShown, MachineDid, MachineNote, MachineShown,
+};
+use crate::wire::traffic_client_messages::TrafficIn;
 use crate::wire::{Cx, Note};
 
 use super::TO_BE_DELETED;
@@ -301,7 +303,10 @@ impl Cloud {
         if !orphans.is_empty() {
             self.look_soon(cx);
         }
-        for node in orphans.iter().filter(|node| !node.status.conditions.is_true(&reasons::READY)) {
+        for node in orphans
+            .iter()
+            .filter(|node| !node.status.conditions.is_true(&well_known_constants::READY))
+        {
             self.delete_node(cx, node);
         }
     }

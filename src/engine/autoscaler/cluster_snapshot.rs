@@ -10,7 +10,7 @@ use crate::api::{
     PodDisruptionBudget, StorageClass,
 };
 use crate::client::{ApiClient, Delta, Feed, Informer, InformerId};
-use crate::scheduler::snapshot::Snapshot;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::wire::Cx;
 
 const PODS: InformerId = InformerId(0);

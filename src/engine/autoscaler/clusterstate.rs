@@ -4,15 +4,15 @@
 
 use std::sync::Arc;
 
-use crate::api::{Node, ObjectKey, Str, reasons};
+use crate::api::{Node, ObjectKey, Str, well_known_constants};
 use crate::client::Told;
 use crate::kernel::{SimTime, Span};
-use crate::scheduler::snapshot::Snapshot;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::wire::Cx;
-use crate::wire::cloud::{CloudIn, GroupShown, MachineShown};
+use crate::wire::cloud_provider_messages::{CloudIn, GroupShown, MachineShown};
 
 use super::Autoscaler;
-use super::predicates::named;
+use super::scheduling_simulation::named;
 
 /// After so long without a failure a group's next time of rest is short again.
 /// Source: config/flags/flags.go `node-group-backoff-reset-timeout`.
@@ -187,9 +187,10 @@ impl Autoscaler {
 /// Source: utils/kubernetes/ready.go `GetNodeReadiness`.
 pub(super) fn is_ready(node: &Node) -> bool {
     let conditions = &node.status.conditions;
-    let barring = [reasons::TAINT_NOT_READY, reasons::TAINT_DISK_PRESSURE];
-    conditions.is_true(&reasons::READY)
-        && !conditions.is_true(&reasons::DISK_PRESSURE)
+    let barring =
+        [well_known_constants::TAINT_NOT_READY, well_known_constants::TAINT_DISK_PRESSURE];
+    conditions.is_true(&well_known_constants::READY)
+        && !conditions.is_true(&well_known_constants::DISK_PRESSURE)
         && !node.spec.taints.iter().any(|taint| barring.contains(&taint.key))
 }
 

@@ -4,7 +4,7 @@
 //!
 //! Source: kubernetes/autoscaler:cluster-autoscaler/simulator/drainability/rules, utils/drain/drain.go.
 
-use crate::api::{Kind, Pod, PodDisruptionBudget, Time, reasons};
+use crate::api::{Kind, Pod, PodDisruptionBudget, Time, well_known_constants};
 use crate::kernel::Span;
 
 /// Says whether a pod can be moved, whatever else is true of it.
@@ -57,7 +57,7 @@ pub(super) fn verdict<'b>(
         return Verdict::Holds("NotReplicated");
     }
     let budgets: Vec<&PodDisruptionBudget> = budgets.filter(|own| own.selects(pod)).collect();
-    if meta.namespace == reasons::NS_KUBE_SYSTEM && budgets.is_empty() {
+    if meta.namespace == well_known_constants::NS_KUBE_SYSTEM && budgets.is_empty() {
         let is_old = |since: Time| now.0 > since.0 + patience;
         let old = meta.creation_timestamp.is_some_and(is_old);
         return if old { Verdict::Moves } else { Verdict::Holds("UnmovableKubeSystemPod") };

@@ -9,10 +9,10 @@
 //! | `cloud_provider` | the cloud provider |
 //! | `cluster_snapshot` | its snapshot of the cluster |
 //! | `clusterstate` | upcoming machines, failed scale-ups, cluster health |
-//! | `predicates` `similar_pods` | simulated scheduling · cached results for equivalent pods |
+//! | `scheduling_simulation` `similar_pods_cache` | simulated scheduling · cached results for equivalent pods |
 //! | `scale_up` | choice of the node group and its increase |
 //! | `scale_down` `drainability` | unneeded nodes · pods that block a removal |
-//! | `actuation` | draining and deleting a node |
+//! | `scale_down_actuation` | draining and deleting a node |
 //!
 //! Simplified: it is a process of its own that never moves; upstream it is a Deployment in `kube-system`
 //! with a leader. Its Events about itself are about a ConfigMap that is not written.
@@ -22,33 +22,33 @@
 //! Layer: 3
 //! Imports: kernel, api, wire, client, scheduler
 
-mod actuation;
 mod cloud_provider;
 mod cluster_snapshot;
 mod clusterstate;
 mod config;
 mod drainability;
-mod predicates;
 mod scale_down;
+mod scale_down_actuation;
 mod scale_up;
-mod similar_pods;
+mod scheduling_simulation;
+mod similar_pods_cache;
 #[cfg(test)]
 mod tests;
 
 use std::sync::Arc;
 
-use crate::api::{Kind, Node, ObjectReference, Str, Uid, reasons};
+use crate::api::{Kind, Node, ObjectReference, Str, Uid, well_known_constants};
 use crate::client::{Alarm, ApiClient, ClientConfig, EventRecorder, EventsConfig, Incoming, Told};
 use crate::kernel::{OrderedMap, SimTime, Slot, Start, Timer};
 use crate::scheduler::framework::Profile;
 use crate::wire::Cx;
 use crate::wire::api::{ApiOk, Status};
-use crate::wire::autoscaler::AutoscalerIn;
-use crate::wire::cloud::{CloudIn, GroupShown};
+use crate::wire::autoscaler_messages::AutoscalerIn;
+use crate::wire::cloud_provider_messages::{CloudIn, GroupShown};
 
-use actuation::Removal;
 use cluster_snapshot::ClusterSnapshot;
 use clusterstate::BackOff;
+use scale_down_actuation::Removal;
 
 pub use cloud_provider::{Cloud, NodeGroup};
 pub use config::{Config, SETTINGS};
@@ -235,7 +235,7 @@ impl Autoscaler {
     fn log(&mut self, cx: &mut Cx<'_>, told: Told) {
         let about = ObjectReference {
             kind: Kind::ConfigMap,
-            namespace: reasons::NS_KUBE_SYSTEM,
+            namespace: well_known_constants::NS_KUBE_SYSTEM,
             name: STATUS,
             ..ObjectReference::default()
         };

@@ -7,15 +7,15 @@ use std::sync::Arc;
 
 use crate::api::{Node, ObjectKey, Pod, Time};
 use crate::kernel::SimTime;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
-use crate::scheduler::snapshot::Snapshot;
 use crate::wire::Cx;
-use crate::wire::cloud::GroupShown;
+use crate::wire::cloud_provider_messages::GroupShown;
 
-use super::actuation::{Removal, taint};
 use super::clusterstate::is_ready;
 use super::drainability::{Verdict, verdict};
-use super::predicates::{next_of, place};
+use super::scale_down_actuation::{Removal, taint};
+use super::scheduling_simulation::{next_of, place};
 use super::{Autoscaler, TO_BE_DELETED};
 
 /// Keeps a node, whatever runs there.

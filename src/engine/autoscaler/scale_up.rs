@@ -6,19 +6,21 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use crate::api::{Condition, ConditionStatus, Kind, Node, ObjectReference, Pod, Str, Uid, reasons};
+use crate::api::{
+    Condition, ConditionStatus, Kind, Node, ObjectReference, Pod, Str, Uid, well_known_constants,
+};
 use crate::client::Told;
 use crate::kernel::{OrderedMap, Purpose, SimTime, Span};
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::framework::Profile;
 use crate::scheduler::node_info::{NodeId, PodInfo};
-use crate::scheduler::snapshot::Snapshot;
 use crate::wire::Cx;
-use crate::wire::cloud::{CloudIn, GroupShown};
+use crate::wire::cloud_provider_messages::{CloudIn, GroupShown};
 
 use super::Autoscaler;
 use super::cluster_snapshot::EXPENDABLE_BELOW;
-use super::predicates::{named, place, reasons_message, with_daemons};
-use super::similar_pods::SimilarPods;
+use super::scheduling_simulation::{named, place, reasons_message, with_daemons};
+use super::similar_pods_cache::SimilarPods;
 
 /// Breaks ties between groups that waste equally little.
 const TIE: Purpose = Purpose::named("autoscaler-tie");
@@ -42,7 +44,7 @@ type Refusals = OrderedMap<Uid, Vec<String>>;
 
 /// Whether the scheduler has found no node for the pod.
 fn is_unschedulable(pod: &Pod) -> bool {
-    let told = pod.status.conditions.get(&reasons::POD_SCHEDULED);
+    let told = pod.status.conditions.get(&well_known_constants::POD_SCHEDULED);
     let is_refusal =
         |own: &Condition| own.status == ConditionStatus::False && own.reason == "Unschedulable";
     let of_set = pod.metadata.controller().is_some_and(|owner| owner.kind == Kind::DaemonSet);
@@ -252,8 +254,8 @@ impl Size {
     #[expect(clippy::cast_precision_loss, reason = "parts of a machine, not amounts")]
     fn of(node: &Node) -> Size {
         let has = |name: &Str| node.status.capacity.get(name);
-        let cpu = has(&reasons::CPU).map_or(1, |own| own.milli_value().max(1));
-        let memory = has(&reasons::MEMORY).map_or(1, |own| own.value().max(1));
+        let cpu = has(&well_known_constants::CPU).map_or(1, |own| own.milli_value().max(1));
+        let memory = has(&well_known_constants::MEMORY).map_or(1, |own| own.value().max(1));
         Size { cpu: cpu as f64, memory: memory as f64 }
     }
 

@@ -3,14 +3,14 @@
 use serde_json::json;
 
 use super::clusterstate::is_starting;
-use super::predicates::{next_of, place};
+use super::scheduling_simulation::{next_of, place};
 use super::*;
 use crate::api::{Object, ObjectKey, Pod};
 use crate::client::testing::{BALANCER, Component, Stage, write};
 use crate::kernel::Span;
-use crate::scheduler::snapshot::Snapshot;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::wire::Msg;
-use crate::wire::cloud::MachineShown;
+use crate::wire::cloud_provider_messages::MachineShown;
 
 impl Component for Cloud {
     fn start(&mut self, cx: &mut Cx<'_>, start: Start) {

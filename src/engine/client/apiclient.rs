@@ -11,21 +11,21 @@ use crate::wire::api::{
     ApiCall, ApiOk, ApiReply, ApiRequest, CallId, ClientTimer, Pace, Scope, Spelling, Status,
     StatusReason,
 };
-use crate::wire::apiserver::ApiServerIn;
+use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::credentials::Login;
 
 use super::config::{CallOptions, ClientConfig, Signer};
 use super::connection::{Connection, Turn};
 use super::deadline_timer::Alarm;
-use super::events::EventsInput;
-use super::in_flight::UnderWay;
+use super::event_recorder::EventsInput;
+use super::in_flight_table::UnderWay;
 use super::informer::{Feed, Informer, InformerId};
 use super::leader_election::LeaderInput;
 use super::ratelimit::TokenBucket;
 use super::reflector::{Numbers, Reflector};
 
+mod calls_for_other_accounts;
 mod list_watch;
-mod proxied_calls;
 mod retry;
 
 /// What came of messages and timers; a component takes them one by one from [`ApiClient::next`].

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use crate::api::Str;
-use crate::api::reasons::NS_KUBE_SYSTEM;
 use crate::api::service_account::user_name;
+use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::kernel::Span;
 use crate::wire::credentials::Login;
 

@@ -4,8 +4,8 @@ use crate::kernel::{Purpose, SimTime, Slot, Span, Ticket};
 use crate::wire::Cx;
 use crate::wire::Msg;
 use crate::wire::api::{ApiReply, ClientTimer, Tally};
-use crate::wire::apiserver::ApiServerIn;
-use crate::wire::balancer::BalancerIn;
+use crate::wire::apiserver_balancer_messages::BalancerIn;
+use crate::wire::apiserver_messages::ApiServerIn;
 
 use super::backoff::Steps;
 use super::config::ClientConfig;

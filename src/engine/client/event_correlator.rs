@@ -8,7 +8,7 @@
 use crate::api::{EventType, Kind, ObjectReference, Str};
 use crate::kernel::{Digest, Few, SimTime, Span};
 
-use super::events::Told;
+use super::event_recorder::Told;
 use super::lru::Lru;
 use super::ratelimit::TokenBucket;
 

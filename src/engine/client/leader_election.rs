@@ -10,7 +10,7 @@
 
 use std::sync::Arc;
 
-use crate::api::small_kinds::LeaseSpec;
+use crate::api::small_core_kinds::LeaseSpec;
 use crate::api::{Kind, Lease, ObjectKey, ObjectMeta, Resource, Str, Time, Uid};
 use crate::kernel::{Purpose, SimTime, Span, Ticket};
 use crate::wire::Cx;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::{ObjectKey, Resource, Str, Uid};
 use crate::kernel::OrderedSet;
 
-use super::store::Store;
+use super::type_erased_store::Store;
 
 /// Which index of a [`Lister`]: its place in the order of [`super::Informer::index`] calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -4,13 +4,13 @@
 //! |---|---|
 //! | `apiclient` | [`ApiClient`]: tagged requests, rate limit, timeouts; `watching`: list/watch |
 //! | `connection` | one connection: dialing, keepalives, counts |
-//! | `in_flight` | in-flight operations by sequence number |
+//! | `in_flight_table` | in-flight operations by sequence number |
 //! | `reflector` | the list-and-watch loop |
-//! | `informer` `lister` `store` | [`Informer`]: an indexed local cache and its deltas |
+//! | `informer` `lister` `type_erased_store` | [`Informer`]: an indexed local cache and its deltas |
 //! | `workqueue` | [`WorkQueue`]: de-duplicating, delayed, rate-limited |
 //! | `backoff` `ratelimit` `deadline_timer` | exponential backoff, token bucket, deadline timer |
 //! | `leader_election` | [`LeaderElector`]: leader election |
-//! | `events` `event_correlator` `lru` | [`EventRecorder`]: recording and correlating Events |
+//! | `event_recorder` `event_correlator` `lru` | [`EventRecorder`]: recording and correlating Events |
 //! | `config` | defaults |
 //!
 //! A component owns one [`ApiClient`] and an [`Informer`] per kind it wants to know. Whatever
@@ -80,19 +80,19 @@ mod config;
 mod connection;
 mod deadline_timer;
 mod event_correlator;
-mod events;
-mod in_flight;
+mod event_recorder;
+mod in_flight_table;
 mod informer;
 mod leader_election;
 mod lister;
 mod lru;
 mod ratelimit;
 mod reflector;
-mod store;
 #[cfg(test)]
 pub mod testing;
 #[cfg(test)]
 mod tests;
+mod type_erased_store;
 mod workqueue;
 
 pub use apiclient::{ApiClient, Incoming};
@@ -100,7 +100,7 @@ pub use backoff::{BackOff, BackOffEntry, Steps, StepsConfig, jitter};
 pub use config::{CallOptions, ClientConfig, Signer};
 pub use deadline_timer::Alarm;
 pub use event_correlator::CorrelateConfig;
-pub use events::{EventRecorder, EventsConfig, EventsInput, Told};
+pub use event_recorder::{EventRecorder, EventsConfig, EventsInput, Told};
 pub use informer::{Delta, Deltas, Feed, Informer, InformerId};
 pub use leader_election::{LeaderConfig, LeaderElector, LeaderInput, Leadership};
 pub use lister::{IndexFn, IndexId, IndexKey, Lister};

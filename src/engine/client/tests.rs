@@ -6,8 +6,8 @@ use crate::kernel::{OrderedMap, Purpose, Quiet, Sim, SimTime, Slot, Span, Start,
 use crate::wire::Cx;
 use crate::wire::Msg;
 use crate::wire::api::{ApiCall, ApiOk, ApiReply, ClientTimer, Status, StatusReason};
-use crate::wire::balancer::BalancerIn;
-use crate::wire::scheduler::SchedulerIn;
+use crate::wire::apiserver_balancer_messages::BalancerIn;
+use crate::wire::scheduler_messages::SchedulerIn;
 
 use super::testing::{BALANCER, Component, Counts, Stage, cut_off, write};
 use super::{ApiClient, ClientConfig, Delta, Incoming, IndexId, IndexKey, Informer, InformerId};

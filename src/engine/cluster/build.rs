@@ -1,6 +1,6 @@
 //! Builds a simulated cluster from its specification: network locations, slots, actors.
 
-mod nodes;
+mod node_actors;
 
 use std::fmt;
 use std::sync::Arc;
@@ -12,8 +12,8 @@ use crate::api::Str;
 use crate::api::Taint;
 use crate::api::TaintEffect;
 use crate::api::rbac;
-use crate::api::reasons;
 use crate::api::service_account::user_of_pods;
+use crate::api::well_known_constants;
 use crate::apiserver::ApiServer;
 use crate::apiserver::Balancer;
 use crate::apiserver::first_objects;
@@ -34,13 +34,13 @@ use crate::scheduler::Scheduler;
 use crate::traffic::Client;
 use crate::traffic::Origin;
 use crate::traffic::Traffic;
-use crate::wire::runtime::EntryPoint;
+use crate::wire::node_machine_messages::EntryPoint;
 
 use super::actor_directory::{Counts, Directory, Machine, Role};
-use super::cloud::Provisioning;
-use super::dispatch::Cluster;
+use super::cloud_provider_wiring::Provisioning;
 use super::kubeadm;
-use super::settings::{Configs, SettingError};
+use super::message_dispatch::Cluster;
+use super::settings_by_flag_name::{Configs, SettingError};
 use super::snapshot::Snapshot;
 use super::spec::{
     ClientPlace, ClusterSpec, DEFAULT_ZONE, HOST_LINK, NodeSpec, OUTSIDE_LINK, OUTSIDE_ZONE,
@@ -162,9 +162,9 @@ fn all_nodes(spec: &ClusterSpec) -> Vec<NodeSpec> {
         node.zone = spec.control_plane_zone(number);
         node.tells_zone =
             !spec.control_plane_zones.is_empty() || spec.nodes.iter().any(|node| node.tells_zone);
-        node.labels = node.labels.with(reasons::TAINT_CONTROL_PLANE, "");
+        node.labels = node.labels.with(well_known_constants::TAINT_CONTROL_PLANE, "");
         node.taints = vec![Taint {
-            key: reasons::TAINT_CONTROL_PLANE,
+            key: well_known_constants::TAINT_CONTROL_PLANE,
             effect: TaintEffect::NoSchedule,
             ..Taint::default()
         }];

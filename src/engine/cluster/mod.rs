@@ -8,52 +8,52 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `spec` | the cluster specification |
-//! | `settings` | all configurable defaults of all components, by name |
-//! | `versions` | Kubernetes versions and the defaults that changed with them |
+//! | `settings_by_flag_name` | all configurable defaults of all components, by name |
+//! | `kubernetes_versions` | Kubernetes versions and the defaults that changed with them |
 //! | `actor_directory` | the component and machine of each slot |
 //! | `build` | builds the actors from a specification |
-//! | `dispatch` | exhaustive message dispatch |
-//! | `dns_lookups` | the choice between simulated and direct DNS lookups |
-//! | `cloud` | cloud-provisioned machines |
+//! | `message_dispatch` | exhaustive message dispatch |
+//! | `dns_lookup_shortcut` | the choice between simulated and direct DNS lookups |
+//! | `cloud_provider_wiring` | cloud-provisioned machines |
 //! | `kubeadm` | the workloads in `kube-system` |
 //! | `snapshot` | starting from an existing cluster |
-//! | `queries` | read-only queries over the cluster |
-//! | `read_access` | what the REST layer reads: etcd's revisions, API servers, metrics |
-//! | `external` | the API servers, for clients outside the simulation |
-//! | `etcd_data` | etcd's disks: encryption, snapshots, restore |
+//! | `leader_and_object_queries` | read-only queries over the cluster |
+//! | `rest_layer_accessors` | what the REST layer reads: etcd's revisions, API servers, metrics |
+//! | `external_apiserver_access` | the API servers, for clients outside the simulation |
+//! | `etcd_inspect_and_restore` | etcd's disks: encryption, snapshots, restore |
 //!
 //! Layer: 4
 //! Imports: kernel, api, programs, raft, wire, apiserver, autoscaler, controllers, etcd, hosts, kubelet, metrics, kubectl, proxy, runtime, scheduler, traffic
 
 mod actor_directory;
 mod build;
-mod cloud;
-mod dispatch;
-mod dns_lookups;
-mod etcd_data;
-mod external;
+mod cloud_provider_wiring;
+mod dns_lookup_shortcut;
+mod etcd_inspect_and_restore;
+mod external_apiserver_access;
 mod kubeadm;
-mod queries;
-mod read_access;
-mod settings;
+mod kubernetes_versions;
+mod leader_and_object_queries;
+mod message_dispatch;
+mod rest_layer_accessors;
+mod settings_by_flag_name;
+#[cfg(test)]
+mod shared_state_tests;
 mod snapshot;
 mod spec;
-#[cfg(test)]
-mod tests;
-mod versions;
 
 pub use crate::apiserver::{Encryption, EncryptionRule};
 pub use crate::controllers::WallClock;
 pub use actor_directory::{Counts, Directory, Machine, Role};
 pub use build::{BuildError, build};
-pub use dispatch::Cluster;
-pub use etcd_data::Backup;
+pub use etcd_inspect_and_restore::Backup;
 pub use kubeadm::{SYSTEM_PODS, kube_system};
-pub use queries::Group;
-pub use settings::{Configs, SettingError, settings};
+pub use kubernetes_versions::{CHANGED, Changed, Version};
+pub use leader_and_object_queries::Group;
+pub use message_dispatch::Cluster;
+pub use settings_by_flag_name::{Configs, SettingError, settings};
 pub use snapshot::Snapshot;
 pub use spec::{
     CONTAINERD, CRI_O, ClientPlace, ClusterSpec, DEFAULT_ZONE, GroupSpec, HOST_LINK, ImageSpec,
     NodeSpec, OUTSIDE_LINK, OUTSIDE_ZONE, PODS_MAX, TrafficSpec, ZONE_LINK, ZoneLink,
 };
-pub use versions::{CHANGED, Changed, Version};

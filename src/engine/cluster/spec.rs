@@ -6,13 +6,13 @@ use crate::api::resource_claims::Offer;
 use crate::api::{Labels, Node, ObjectKey, Str, Taint};
 use crate::hosts::ByHand;
 use crate::kernel::{LinkSpec, OrderedMap, Span};
-use crate::wire::ingress::Url;
-use crate::wire::runtime::AppSaid;
-use crate::wire::traffic::RateCurve;
-use crate::wire::webhook::WebhookSaid;
+use crate::wire::admission_webhook_messages::WebhookSaid;
+use crate::wire::ingress_routing_table::Url;
+use crate::wire::node_machine_messages::AppSaid;
+use crate::wire::traffic_client_messages::RateCurve;
 
+use super::kubernetes_versions::Version;
 use super::snapshot::Snapshot;
-use super::versions::Version;
 
 /// A whole cluster, as it is before anything happens.
 #[derive(Clone, Debug)]

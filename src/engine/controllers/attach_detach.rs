@@ -15,11 +15,11 @@
 
 use std::sync::Arc;
 
-use crate::api::reasons::{READY, TAINT_OUT_OF_SERVICE};
 use crate::api::service_account::user_name;
 use crate::api::volume_attachment::{
     VolumeAttachmentSource, VolumeAttachmentSpec, VolumeAttachmentStatus, name_of,
 };
+use crate::api::well_known_constants::{READY, TAINT_OUT_OF_SERVICE};
 use crate::api::{
     Kind, Node, ObjectKey, ObjectMeta, ObjectReference, PersistentVolume, PersistentVolumeClaim,
     Pod, Resource as _, Str, Time, Uid, VolumeAttachment,
@@ -28,9 +28,9 @@ use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Patch};
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, Next, PendingEvent, Plan, Queue, View};
 use super::informers::Change;
 use super::pods_by_pvc::claims;
-use super::reconcile::{Answer, Controller, Next, PendingEvent, Plan, Queue, View};
 
 /// How long a machine that does not answer keeps its disks.
 /// Source: kubernetes/kubernetes:pkg/controller/volume/attachdetach/attach_detach_controller.go

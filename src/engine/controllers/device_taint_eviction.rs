@@ -13,15 +13,15 @@ use serde_json::Value;
 
 use crate::api::device_taint_rule::DeviceTaint;
 use crate::api::device_taints::{DeviceToleration, NO_EXECUTE, taints_of};
-use crate::api::reasons::DISRUPTION_TARGET;
 use crate::api::resource_claims::{DeviceId, allocated, reserved_for};
+use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Condition, Kind, Object, ObjectKey, Pod, Time, Uid};
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Patch};
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View, Voice, is_failure};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, View, Voice, is_failure};
 
 /// A pod that has its claim is bound a moment later; then it is looked at again.
 const UNTIL_BOUND: Span = Span::secs(1);

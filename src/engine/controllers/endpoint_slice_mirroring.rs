@@ -12,21 +12,22 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use crate::api::reasons::ANNOTATION_LAST_APPLIED;
 use crate::api::service::{Endpoint, EndpointConditions, EndpointPort, SERVICE_NAME_LABEL};
+use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::api::{
-    EndpointSlice, Kind, Object, ObjectKey, ObjectMeta, Resource as _, Service, Str, json,
+    EndpointSlice, Kind, Object, ObjectKey, ObjectMeta, Resource as _, Service, Str,
+    json_deserializer,
 };
 use crate::client::RetryLimit;
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Part};
 
 use super::config::Config;
-use super::controller_ref::owner_reference;
+use super::controller_ref_manager::owner_reference;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::endpoint_slice::reconciler::MANAGED_BY_LABEL;
 use super::expectations::Expectations;
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 const MANAGED_BY: Str = arcstr::literal!("endpointslicemirroring-controller.k8s.io");
 const SKIP_MIRROR_LABEL: &str = "endpointslice.kubernetes.io/skip-mirror";
@@ -164,7 +165,7 @@ fn slice_metadata(endpoints: &ObjectMeta) -> ObjectMeta {
 }
 
 fn port(written: &Value) -> Option<EndpointPort> {
-    let mut port: EndpointPort = json::read(written).ok()?;
+    let mut port: EndpointPort = json_deserializer::read(written).ok()?;
     if port.protocol.is_empty() {
         port.protocol = arcstr::literal!("TCP");
     }
@@ -179,7 +180,9 @@ fn endpoint(address: &Value, ready: bool) -> Option<Endpoint> {
         conditions: EndpointConditions { ready, serving: ready, terminating: false },
         hostname: text("hostname").unwrap_or_default(),
         node_name: text("nodeName").unwrap_or_default(),
-        target_ref: address.get("targetRef").and_then(|target| json::read(target).ok()),
+        target_ref: address
+            .get("targetRef")
+            .and_then(|target| json_deserializer::read(target).ok()),
         ..Endpoint::default()
     })
 }

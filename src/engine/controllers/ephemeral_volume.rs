@@ -14,9 +14,9 @@ use crate::api::{Kind, Object, ObjectKey, PersistentVolumeClaim, Pod};
 use crate::wire::api::ApiCall;
 
 use super::config::Config;
-use super::controller_ref::owner_reference;
+use super::controller_ref_manager::owner_reference;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View, Voice};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, View, Voice};
 
 /// The ephemeral volume controller.
 #[derive(Clone, Debug)]

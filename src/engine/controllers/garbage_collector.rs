@@ -26,10 +26,10 @@ use crate::kernel::OrderedSet;
 use crate::wire::api::{ApiCall, DeleteOptions, Patch, Propagation, StatusReason};
 
 use super::config::Config;
-use super::informers::Change;
-use super::reconcile::{
+use super::controller_trait::{
     Answer, Controller, PendingEvent, Plan, Queue, View, answered_object, is_failure,
 };
+use super::informers::Change;
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_garbage_collector::*;

@@ -23,11 +23,11 @@ use crate::api::gateway::{GATEWAY, GATEWAY_CLASS, HTTP_ROUTE, REFERENCE_GRANT};
 use crate::api::service_account::user_of_pods;
 use crate::api::{EndpointSlice, Kind, Namespace, Object, ObjectKey, Pod, Service, Stored, Str};
 use crate::wire::api::ApiCall;
-use crate::wire::gateway::{GatewayProgram, GatewayTable};
+use crate::wire::gateway_routing_table::{GatewayProgram, GatewayTable};
 
 use super::config::Config;
+use super::controller_trait::{Controller, Plan, Queue, View, write_status};
 use super::informers::{Caches, Change};
-use super::reconcile::{Controller, Plan, Queue, View, write_status};
 
 /// The controller of the Gateway API.
 ///

@@ -16,11 +16,11 @@ use crate::api::service_account::user_of_pods;
 use crate::api::{EndpointSlice, Kind, Object, ObjectKey, Pod, Service, Str};
 use crate::kernel::OrderedSet;
 use crate::wire::api::ApiCall;
-use crate::wire::ingress::{IngressTable, controller_of};
+use crate::wire::ingress_routing_table::{IngressTable, controller_of};
 
 use super::config::Config;
+use super::controller_trait::{Controller, Plan, Queue, View, Voice, write_status};
 use super::informers::{Caches, Change};
-use super::reconcile::{Controller, Plan, Queue, View, Voice, write_status};
 
 /// The controller of Ingresses.
 #[derive(Clone, Debug, Default)]

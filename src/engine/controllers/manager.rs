@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::api::reasons::NS_KUBE_SYSTEM;
+use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, ObjectKey, Str, Time};
 use crate::client::{
     Alarm, ApiClient, ClientConfig, EventRecorder, EventsConfig, Incoming, LeaderConfig,
@@ -13,13 +13,13 @@ use crate::wire::Cx;
 use crate::wire::Msg;
 use crate::wire::Note;
 use crate::wire::api::ClientTimer;
-use crate::wire::controllers::{ControllersIn, ControllersTimer};
-use crate::wire::metrics::{MetricsIn, Usage};
+use crate::wire::controller_manager_messages::{ControllersIn, ControllersTimer};
+use crate::wire::metrics_server_messages::{MetricsIn, Usage};
 
 use super::config::Config;
+use super::controller_trait::{Answer, CONTROLLERS, PendingEvent, Question, View};
 use super::informers::{Caches, Change};
-use super::reconcile::{Answer, CONTROLLERS, PendingEvent, Question, View};
-use super::runner::{Place, QueueStatus, Run};
+use super::work_queue_runner::{Place, QueueStatus, Run};
 
 /// The Lease that the working manager holds.
 const LEASE: Str = arcstr::literal!("kube-controller-manager");

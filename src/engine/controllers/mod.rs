@@ -9,27 +9,28 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `manager` | the process: its Lease, its caches, the identity of each controller |
-//! | `reconcile` | the controller interface and the list of controllers |
-//! | `runner` | runs one controller: work queue, workers, rate limit |
+//! | `controller_trait` | the controller interface and the list of controllers |
+//! | `work_queue_runner` | runs one controller: work queue, workers, rate limit |
 //! | `informers` `metadata_cache` `pod_counts` `pods_by_pvc` `cache_event` | shared caches and indexes |
 //! | `enqueue_causes` | the events that enqueued keys, for the observers |
 //! | `config` | the flags |
-//! | `key_display` | how their keys read |
-//! | `controller_ref` `pod_control` `expectations` `controller_revisions` | what several controllers need |
-//! | `deployment` `replicaset` `statefulset` `daemonset` `job` `cronjob` `garbage_collector` `pod_gc` `namespace` `node_lifecycle` `taint_eviction` `endpoint_slice` `endpoint_slice_mirroring` `api_service` `hpa` `service_account` `service_account_token` `root_ca_publisher` `disruption` `resource_quota` `service_lb` `ingress` `gateway` `certificates` `volume_binder` `volume_provisioner` `attach_detach` `pvc_protection` `pv_protection` `ephemeral_volume` `resource_claim` `device_taint_eviction` | controllers |
-//! | `prometheus_operator` `longhorn_manager` | programs that people install, and whose manifests alone do not tell which pods there will be |
+//! | `queue_key_display` | how their keys read |
+//! | `controller_ref_manager` `pod_control` `expectations` `controller_revisions` | what several controllers need |
+//! | `deployment` `replicaset` `statefulset` `daemonset` `job` `cronjob` `garbage_collector` `pod_gc` `namespace` `node_lifecycle` `taint_eviction` `endpoint_slice` `endpoint_slice_mirroring` `api_service_availability` `hpa` `service_account` `service_account_token` `root_ca_publisher` `disruption` `resource_quota` `service_lb` `ingress` `gateway` `csr_approver_and_signer` `volume_binder` `volume_provisioner` `attach_detach` `pvc_protection` `pv_protection` `ephemeral_volume` `resource_claim` `device_taint_eviction` | controllers |
+//! | `prometheus_operator` `longhorn_pod_labels` | programs that people install, and whose manifests alone do not tell which pods there will be |
 //!
 //! Layer: 3
 //! Imports: kernel, api, programs, wire, client
 
-mod api_service;
+mod api_service_availability;
 pub mod attach_detach;
 mod cache_event;
-pub mod certificates;
 mod config;
-pub mod controller_ref;
+pub mod controller_ref_manager;
 pub mod controller_revisions;
+pub mod controller_trait;
 pub mod cronjob;
+pub mod csr_approver_and_signer;
 pub mod daemonset;
 pub mod deployment;
 pub mod device_taint_eviction;
@@ -45,8 +46,7 @@ pub mod hpa;
 pub mod informers;
 pub mod ingress;
 pub mod job;
-mod key_display;
-pub mod longhorn_manager;
+pub mod longhorn_pod_labels;
 mod manager;
 mod metadata_cache;
 pub mod namespace;
@@ -58,12 +58,11 @@ pub mod pods_by_pvc;
 pub mod prometheus_operator;
 pub mod pv_protection;
 pub mod pvc_protection;
-pub mod reconcile;
+mod queue_key_display;
 pub mod replicaset;
 pub mod resource_claim;
 pub mod resource_quota;
 pub mod root_ca_publisher;
-pub mod runner;
 pub mod service_account;
 mod service_account_token;
 pub mod service_lb;
@@ -73,6 +72,7 @@ pub mod taint_eviction;
 mod test_harness;
 pub mod volume_binder;
 pub mod volume_provisioner;
+pub mod work_queue_runner;
 
 #[doc(hidden)]
 pub use crate::aliases::controllers::*;
@@ -80,19 +80,19 @@ pub use crate::aliases::controllers::*;
 use crate::wire::api::{ApiCall, Spelling, Status, StatusReason};
 
 pub use config::{Config, SETTINGS, SIGNING_DURATION, WallClock};
+use controller_trait::Answer;
 pub use manager::ControllerManager;
-use reconcile::Answer;
-pub use runner::QueueStatus;
+pub use work_queue_runner::QueueStatus;
 
 /// The end of a look that made an object, unless somebody else was first or its namespace goes.
-fn made_or_there<P>(answers: &[Answer]) -> reconcile::Plan<P> {
+fn made_or_there<P>(answers: &[Answer]) -> controller_trait::Plan<P> {
     let passes = |status: &Status| {
         status.reason == StatusReason::AlreadyExists
             || replicaset::is_namespace_terminating(status)
             || status.reason == StatusReason::NotFound
     };
     let failed = answers.iter().filter_map(|answer| answer.as_ref().err()).any(|it| !passes(it));
-    if failed { reconcile::Plan::retry() } else { reconcile::Plan::done() }
+    if failed { controller_trait::Plan::retry() } else { controller_trait::Plan::done() }
 }
 
 /// How a patch is spelled where the real controller reads the object and writes it whole.

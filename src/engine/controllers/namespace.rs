@@ -12,16 +12,18 @@
 //! deletion/namespaced_resources_deleter.go}.
 
 #[doc(hidden)]
-pub use crate::api::small_kinds::FINALIZER_KUBERNETES;
+pub use crate::api::small_core_kinds::FINALIZER_KUBERNETES;
 use crate::api::{Condition, Kind, Namespace, Object, ObjectKey, Str, Time};
 use crate::client::RetryLimit;
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Part, Patch, Scope, Spelling};
 
-use super::api_service;
+use super::api_service_availability;
 use super::config::Config;
+use super::controller_trait::{
+    Answer, Controller, Next, Plan, Queue, View, answered_object, is_failure,
+};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Next, Plan, Queue, View, answered_object, is_failure};
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_namespace::*;
@@ -236,7 +238,7 @@ fn count(view: &View<'_>, namespace: &Object, answers: &[Answer]) -> Plan<Phase>
         let seconds = object.meta().deletion_grace_period_seconds.unwrap_or(0);
         u64::try_from(seconds).unwrap_or(0)
     };
-    let undiscovered = api_service::unavailable(view.caches);
+    let undiscovered = api_service_availability::unavailable(view.caches);
     let next = if undiscovered.is_empty() {
         let longest = found(answers).map(grace).max();
         longest.map(|longest| Next::Done { after: Some(Span::secs(longest / 2 + 1)) })

@@ -6,14 +6,14 @@
 
 use std::sync::Arc;
 
-use crate::api::reasons::READY;
+use crate::api::well_known_constants::READY;
 use crate::api::{Kind, LabelSelector, Object, ObjectKey, ObjectMeta, Pod, Resource, Str};
 use crate::wire::api::{ApiCall, Status, StatusReason};
 
-use super::controller_ref::Claims;
+use super::controller_ref_manager::Claims;
+use super::controller_trait::{Answer, View, Voice, answered_object, is_failure};
 use super::expectations::Expectations;
 use super::informers::Cached;
-use super::reconcile::{Answer, View, Voice, answered_object, is_failure};
 use super::replicaset::is_namespace_terminating;
 use super::replicaset::status::{FAILED_CREATE, FAILED_DELETE};
 

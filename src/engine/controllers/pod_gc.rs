@@ -12,14 +12,14 @@
 
 use std::sync::Arc;
 
-use crate::api::reasons::{DISRUPTION_TARGET, READY, TAINT_OUT_OF_SERVICE};
+use crate::api::well_known_constants::{DISRUPTION_TARGET, READY, TAINT_OUT_OF_SERVICE};
 use crate::api::{Condition, Kind, Node, ObjectKey, Pod, PodPhase, Resource, Str, Time, Uid};
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Patch, StatusReason};
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_pod_gc::*;

@@ -21,8 +21,8 @@ use crate::programs::reference::repository;
 use crate::wire::api::{ApiCall, DeleteOptions, Part, StatusReason};
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 pub use stateful_set::{key as set_of, stateful_set, unknown_fields};
 

@@ -7,13 +7,13 @@
 //! Source: kubernetes/kubernetes:pkg/controller/volume/pvprotection/pv_protection_controller.go.
 
 use crate::api::persistent_volume::BOUND;
-use crate::api::reasons::FINALIZER_PV_PROTECTION;
+use crate::api::well_known_constants::FINALIZER_PV_PROTECTION;
 use crate::api::{Kind, ObjectKey, PersistentVolume};
 use crate::wire::api::{ApiCall, Patch, Spelling};
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 /// The PV protection controller.
 #[derive(Clone, Debug)]

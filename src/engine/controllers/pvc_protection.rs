@@ -8,14 +8,14 @@
 //! cache alone decides, without a look at the API server.
 //! Source: kubernetes/kubernetes:pkg/controller/volume/pvcprotection/pvc_protection_controller.go.
 
-use crate::api::reasons::FINALIZER_PVC_PROTECTION;
+use crate::api::well_known_constants::FINALIZER_PVC_PROTECTION;
 use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Pod};
 use crate::wire::api::{ApiCall, Patch, Spelling};
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::informers::Change;
 use super::pods_by_pvc::claims;
-use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 /// The PVC protection controller.
 #[derive(Clone, Debug)]

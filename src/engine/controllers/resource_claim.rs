@@ -15,9 +15,9 @@ use crate::api::{Kind, Object, ObjectKey, Pod, Uid};
 use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Part, StatusReason};
 
 use super::config::Config;
-use super::controller_ref::owner_reference;
+use super::controller_ref_manager::owner_reference;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View, Voice};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, View, Voice};
 
 /// The longest part of a name before its five random letters.
 const NAME_MAX: usize = 57;

@@ -14,8 +14,8 @@ use crate::kernel::Span;
 use crate::wire::api::{ApiCall, Part};
 
 use super::config::Config;
+use super::controller_trait::{Controller, Plan, Queue, View};
 use super::informers::Change;
-use super::reconcile::{Controller, Plan, Queue, View};
 
 /// The quota controller.
 #[derive(Clone, Debug)]

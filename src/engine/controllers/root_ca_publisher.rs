@@ -10,8 +10,8 @@ use crate::api::{ConfigMap, Kind, Labels, Namespace, ObjectKey, ObjectMeta, Str}
 use crate::wire::api::ApiCall;
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 /// The name of the ConfigMap.
 /// Source: same file, `RootCACertConfigMapName`.

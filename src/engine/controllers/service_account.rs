@@ -8,14 +8,14 @@
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/serviceaccount/serviceaccounts_controller.go.
 
-use crate::api::reasons::NS_KUBE_SYSTEM;
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
+use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, Namespace, ObjectKey, ObjectMeta, ServiceAccount, Str};
 use crate::wire::api::ApiCall;
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 /// The accounts of `kube-system`, as kubeadm leaves it.
 ///

@@ -14,8 +14,8 @@ use crate::api::{Kind, ObjectKey, Secret, ServiceAccount, Str};
 use crate::wire::api::{ApiCall, DeleteOptions, Part, StatusReason};
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View, answered_object};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, View, answered_object};
 
 /// The type of the Secrets.
 const TOKEN: &str = "kubernetes.io/service-account-token";

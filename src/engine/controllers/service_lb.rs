@@ -19,8 +19,8 @@ use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, Part, Patch, Spelling};
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View, Voice, is_failure};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, View, Voice, is_failure};
 
 /// Keeps a Service until its balancer is gone.
 /// Source: kubernetes/cloud-provider:service/helpers/helper.go `LoadBalancerCleanupFinalizer`.

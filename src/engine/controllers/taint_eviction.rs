@@ -22,7 +22,7 @@
 use std::sync::Arc;
 
 use crate::api::pod::Toleration;
-use crate::api::reasons::DISRUPTION_TARGET;
+use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{
     Condition, Kind, Node, ObjectKey, ObjectReference, Pod, Resource, Str, Taint, TaintEffect,
     Time, Uid,
@@ -32,8 +32,8 @@ use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Patch};
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, PendingEvent, Plan, Queue, View, is_failure};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, PendingEvent, Plan, Queue, View, is_failure};
 
 /// How many pods are ended at once.
 /// Source: kubernetes/kubernetes:pkg/controller/tainteviction/taint_eviction.go

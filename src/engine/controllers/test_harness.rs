@@ -1,12 +1,12 @@
 //! A test harness: controllers in their real runner, an in-memory API server, a stub kubelet, and
 //! no network. Everything is instantaneous; time advances only when all are idle.
 
-mod store;
+mod fake_api_server;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::api::reasons::READY;
+use crate::api::well_known_constants::READY;
 use crate::api::{
     Condition, Deployment, Describe, Kind, Object, ObjectKey, Pod, PodPhase, ReplicaSet, Resource,
     Str, Time,
@@ -14,15 +14,15 @@ use crate::api::{
 use crate::client::Feed;
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::wire::api::{ApiCall, ApiOk, WatchChange};
-use crate::wire::metrics::{ContainerSample, Measured, PodPlace, PodSample, Usage};
+use crate::wire::metrics_server_messages::{ContainerSample, Measured, PodPlace, PodSample, Usage};
 
 use super::config::Config;
+use super::controller_trait::{Controller, PendingEvent, Question, View};
 use super::informers::Caches;
 use super::metadata_cache::informer_of;
-use super::reconcile::{Controller, PendingEvent, Question, View};
-use super::runner::{Entry, Place, Run, Runner};
+use super::work_queue_runner::{Entry, Place, Run, Runner};
 
-use store::Store;
+use fake_api_server::Store;
 
 /// More steps than any test needs; a loop that never ends fails instead.
 const STEPS_MAX: usize = 200_000;

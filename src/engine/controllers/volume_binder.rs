@@ -29,8 +29,10 @@ use crate::kernel::Span;
 use crate::wire::api::{ApiCall, Part, Patch, Spelling};
 
 use super::config::Config;
+use super::controller_trait::{
+    Answer, Controller, Plan, Queue, View, Voice, answered_object, is_failure,
+};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, View, Voice, answered_object, is_failure};
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_volume_binder::*;

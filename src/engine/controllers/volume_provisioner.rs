@@ -20,9 +20,9 @@ use crate::api::persistent_volume::{
 };
 use crate::api::persistent_volume_claim::{PROVISIONER, SELECTED_NODE};
 use crate::api::pod::{NodeSelector, NodeSelectorTerm};
-use crate::api::reasons::{LABEL_HOSTNAME, LABEL_ZONE};
 use crate::api::storage_class::HOST_PATH;
 use crate::api::volume_source::{HostPathVolumeSource, NfsVolumeSource, csi, is_server};
+use crate::api::well_known_constants::{LABEL_HOSTNAME, LABEL_ZONE};
 use crate::api::{
     Kind, Node, ObjectKey, ObjectMeta, PersistentVolume, PersistentVolumeClaim, Requirement,
     Resource as _, StorageClass, Str, Time, Uid,
@@ -31,8 +31,8 @@ use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Part, Patch};
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View, Voice, is_failure};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, View, Voice, is_failure};
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_volume_provisioner::*;

@@ -1,12 +1,12 @@
 //! The configuration of an etcd member: each default once, with its source.
 
+use crate::etcd::request_validation::RequestLimits;
 use crate::etcd::store::StoreConfig;
-use crate::etcd::validation::RequestLimits;
 use crate::kernel::{Dist, Span};
 use crate::raft;
 use crate::raft::NodeId;
 use crate::setting;
-use crate::wire::setting::Setting;
+use crate::wire::named_setting::Setting;
 
 /// How one member behaves. All members of a cluster should have the same settings.
 #[derive(Debug, Clone, PartialEq, Eq)]

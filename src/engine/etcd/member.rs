@@ -13,14 +13,14 @@
 //!
 //! Source: etcd-io/etcd:server/etcdserver/server.go, raft.go, v3_server.go.
 
-mod apply;
+mod apply_committed_entries;
 mod defragment;
 mod lease_forwarding;
-mod maintenance;
-mod membership;
+mod linearizable_reads;
+mod maintenance_requests;
+mod membership_changes;
+mod pending_requests;
 mod raft_ready;
-mod reads;
-mod requests;
 
 use std::sync::Arc;
 
@@ -31,7 +31,7 @@ use crate::etcd::watch::{Outgoing, PROGRESS_REPORT_INTERVAL, WatchHub};
 use crate::kernel::{Dist, Purpose, SimTime, Slot, Span, Start};
 use crate::raft::{Index, Node, NodeId, Role, VoterSet};
 use crate::wire::Cx;
-use crate::wire::apiserver::ApiServerIn;
+use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::etcd::{
     Command, EtcdIn, EtcdReply, EtcdResult, EtcdTimer, Image, MemberInfo, PeerMessage,
     WatchRequest, member_number,
@@ -39,9 +39,9 @@ use crate::wire::etcd::{
 
 use defragment::Defragmentation;
 use lease_forwarding::Forwards;
-use membership::Connections;
-use reads::Reads;
-use requests::Requests;
+use linearizable_reads::Reads;
+use membership_changes::Connections;
+use pending_requests::Requests;
 
 /// The randomised election time-outs.
 const ELECTION: Purpose = Purpose::named("etcd.election");

@@ -4,12 +4,12 @@
 //! |---|---|
 //! | `config` | the settings, each default once |
 //! | `member` | the actor: Raft, disk, clients, each in a file of its own |
-//! | `members` | all members of a cluster and their shared data |
+//! | `members_with_shared_versions` | all members of a cluster and their shared data |
 //! | `disk` | durable state and write latency |
 //! | `store` | the multi-version store: revisions, ranges, transactions, compaction; pure and deterministic |
 //! | `lease` | leases and their expiry on the leader |
 //! | `watch` | this member's watchers, by key |
-//! | `validation` | request validation before the log |
+//! | `request_validation` | request validation before the log |
 //! | `request_routing` | routing of requests to the log or the local store |
 //!
 //! Imports: kernel, raft, wire
@@ -18,12 +18,12 @@
 mod config;
 mod disk;
 mod member;
-mod members;
+mod members_with_shared_versions;
 
 pub mod lease;
 pub mod request_routing;
+pub mod request_validation;
 pub mod store;
-pub mod validation;
 pub mod watch;
 
 #[doc(hidden)]
@@ -32,4 +32,4 @@ pub use crate::aliases::etcd::*;
 pub use config::{EtcdConfig, SETTINGS};
 pub use disk::Disk;
 pub use member::Member;
-pub use members::Members;
+pub use members_with_shared_versions::Members;

@@ -6,10 +6,12 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Slot, Span, Timer};
 use crate::wire::Cx;
-use crate::wire::hosts::{Address, Hand, HostsIn, HostsTimer, Listed, SET_UP_AT, Table};
+use crate::wire::manual_deployment_messages::{
+    Address, Hand, HostsIn, HostsTimer, Listed, SET_UP_AT, Table,
+};
 
+use super::administrator_activity::{Doing, Known, Watch};
 use super::config::ByHand;
-use super::observation::{Doing, Known, Watch};
 use super::{Seat, note, note_many};
 
 /// How long images are fetched before the person writes the addresses down.

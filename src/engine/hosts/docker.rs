@@ -9,8 +9,8 @@ use crate::api::{
 use crate::kernel::{OrderedMap, Slot, Span, Timer};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, RunState, RuntimeReply, SandboxId};
-use crate::wire::hosts::{Address, Hand, HostsIn, HostsTimer, Listed, Table};
-use crate::wire::runtime::{Rules, RuntimeIn, ServiceRules};
+use crate::wire::manual_deployment_messages::{Address, Hand, HostsIn, HostsTimer, Listed, Table};
+use crate::wire::node_machine_messages::{Rules, RuntimeIn, ServiceRules};
 
 use super::config::{ByHand, Script};
 use super::{Container, Seat, note};

@@ -10,15 +10,15 @@
 //! | `config` | the containers to run and the administrator's schedule |
 //! | `docker` | the Docker engine of one machine, its network, its script |
 //! | `administrator` | the administrator: inspects and repairs, sequentially and not at night |
-//! | `observation` | the administrator's activity and beliefs, for observers |
+//! | `administrator_activity` | the administrator's activity and beliefs, for observers |
 //!
 //! Layer: 3
 //! Imports: kernel, api, wire
 
 mod administrator;
+mod administrator_activity;
 mod config;
 mod docker;
-mod observation;
 
 use std::sync::Arc;
 
@@ -26,13 +26,13 @@ use crate::api::Str;
 use crate::kernel::{SimTime, Slot, Start};
 use crate::wire::Cx;
 use crate::wire::Note;
-use crate::wire::hosts::{Address, Hand, HandNote, HostsIn};
-use crate::wire::kubelet::KubeletIn;
+use crate::wire::kubelet_messages::KubeletIn;
+use crate::wire::manual_deployment_messages::{Address, Hand, HandNote, HostsIn};
 
 use administrator::Person;
+pub use administrator_activity::{Doing, Known, Line, Watch};
 pub use config::{ByHand, Container, Script};
 use docker::Docker;
-pub use observation::{Doing, Known, Line, Watch};
 
 /// Everybody of that world who has no successor in a cluster.
 #[derive(Clone, Debug)]

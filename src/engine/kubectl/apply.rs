@@ -14,12 +14,12 @@ use std::collections::VecDeque;
 use serde_json::{Map, Value};
 
 use crate::api::custom_resources::is_same_version;
-use crate::api::json::remove_nulls;
-use crate::api::reasons::ANNOTATION_LAST_APPLIED;
+use crate::api::json_deserializer::remove_nulls;
+use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::wire::api::{ApiCall, ApiOk, Patch, Status, StatusReason};
 
-use super::merge::Strategy;
+use super::three_way_merge::Strategy;
 
 /// How many times a change is tried again after a conflict.
 /// Source: kubernetes/kubectl:pkg/cmd/apply/patcher.go, `maxPatchRetry`.
@@ -177,7 +177,7 @@ fn serves(found: &ApiOk, kind: Kind) -> bool {
 fn namespaced(object: &Object) -> Object {
     let mut object = object.clone();
     if object.kind().is_namespaced() && object.meta().namespace.is_empty() {
-        object.meta_mut().namespace = crate::api::reasons::NS_DEFAULT;
+        object.meta_mut().namespace = crate::api::well_known_constants::NS_DEFAULT;
     }
     object
 }

@@ -13,9 +13,9 @@ use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::wire::api::{
     ApiCall, ApiOk, DeleteOptions, FieldSelector, Patch, Scope, Status, StatusReason,
 };
-use crate::wire::kubectl::DrainFlags;
+use crate::wire::kubectl_messages::DrainFlags;
 
-use super::commands::Next;
+use super::command_state_machines::Next;
 
 /// Between two tries to evict a pod that its budget holds.
 /// Source: pkg/cmd/drain/drain.go, `EvictErrorRetryDelay`.

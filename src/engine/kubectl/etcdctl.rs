@@ -10,7 +10,7 @@ use crate::wire::etcd::{
     AlarmMember, AlarmType, EtcdIn, EtcdReply, EtcdRequest, EtcdResponse, EtcdResult, MemberInfo,
     StatusResponse, stored_bytes,
 };
-use crate::wire::kubectl::KubectlIn;
+use crate::wire::kubectl_messages::KubectlIn;
 
 /// How long it waits for an answer.
 /// Source: etcd-io/etcd:etcdctl/ctlv3/ctl.go, `defaultCommandTimeOut`.

@@ -5,7 +5,7 @@
 use crate::api::Str;
 use crate::kernel::SimTime;
 use crate::wire::api::{ApiCall, Scope};
-use crate::wire::kubectl::Flood;
+use crate::wire::kubectl_messages::Flood;
 use crate::wire::{Cx, Note};
 
 use super::Kubectl;

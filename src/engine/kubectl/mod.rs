@@ -8,10 +8,10 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `mod` | the actor: jobs, answers, retries, what is noted |
-//! | `commands` | each command's program |
+//! | `command_state_machines` | each command's program |
 //! | `apply` `drain` | that of `kubectl apply`, and of `kubectl drain` |
-//! | `rollout` `overwrite` | what `rollout`, `taint` and `label` refuse in the wrong state |
-//! | `merge` | what an apply makes of three versions of an object |
+//! | `rollout` `label_taint_overwrite_checks` | what `rollout`, `taint` and `label` refuse in the wrong state |
+//! | `three_way_merge` | what an apply makes of three versions of an object |
 //! | `etcdctl` | questions to etcd itself |
 //! | `list_flood` | a careless program on the same machine |
 //!
@@ -19,14 +19,17 @@
 //! Imports: kernel, api, wire, client
 
 mod apply;
-mod commands;
+mod command_state_machines;
 mod drain;
 mod etcdctl;
+mod label_taint_overwrite_checks;
 mod list_flood;
-pub mod merge;
-mod overwrite;
-mod pod_template;
 mod rollout;
+mod set_image_and_restart;
+pub mod three_way_merge;
+
+#[doc(hidden)]
+pub use crate::aliases::kubectl::*;
 
 use std::sync::Arc;
 
@@ -41,9 +44,9 @@ use crate::wire::Note;
 use crate::wire::api::{ApiCall, ApiOk, Status, StatusReason};
 use crate::wire::credentials::{Credential, Login};
 use crate::wire::etcd::EtcdReply;
-use crate::wire::kubectl::{Command, KubectlIn};
+use crate::wire::kubectl_messages::{Command, KubectlIn};
 
-use commands::{Job, Next};
+use command_state_machines::{Job, Next};
 use etcdctl::Etcdctl;
 use list_flood::Running;
 
@@ -102,7 +105,7 @@ impl Kubectl {
     }
 
     /// The credentials of the current context.
-    pub(crate) fn credentials(&self) -> crate::wire::external::Credentials<'_> {
+    pub(crate) fn credentials(&self) -> crate::wire::external_writes::Credentials<'_> {
         (self.client.user(), self.client.login().map(AsRef::as_ref))
     }
 

@@ -6,7 +6,9 @@
 
 use std::sync::Arc;
 
-use crate::api::reasons::{ANNOTATION_LAST_APPLIED, ANNOTATION_REVISION, LABEL_POD_TEMPLATE_HASH};
+use crate::api::well_known_constants::{
+    ANNOTATION_LAST_APPLIED, ANNOTATION_REVISION, LABEL_POD_TEMPLATE_HASH,
+};
 use crate::api::{Deployment, Object, ReplicaSet, Resource as _, Str, Time};
 
 /// The annotation that `kubectl rollout restart` sets on the template.

@@ -7,7 +7,7 @@
 
 use crate::api::pod::{Affinity, NodeSelectorTerm};
 use crate::api::toleration::find_untolerated;
-use crate::api::{Node, Pod, PodSpec, ResourceList, Str, Taint, TaintEffect, reasons};
+use crate::api::{Node, Pod, PodSpec, ResourceList, Str, Taint, TaintEffect, well_known_constants};
 
 use super::phase::is_sidecar;
 
@@ -61,8 +61,10 @@ impl Requests {
 
     fn listed(list: &ResourceList) -> Self {
         Requests {
-            cpu_milli: list.get(&reasons::CPU).map_or(0, |amount| amount.milli_value()),
-            memory: list.get(&reasons::MEMORY).map_or(0, |amount| amount.value()),
+            cpu_milli: list
+                .get(&well_known_constants::CPU)
+                .map_or(0, |amount| amount.milli_value()),
+            memory: list.get(&well_known_constants::MEMORY).map_or(0, |amount| amount.value()),
             pods: 0,
         }
     }
@@ -161,13 +163,13 @@ pub(super) fn fits(
     used: Requests,
 ) -> Result<(), Rejection> {
     let amount = |name: &str| allocatable.get(name);
-    let cpu = amount(&reasons::CPU).map_or(0, |cpu| cpu.milli_value());
-    let memory = amount(&reasons::MEMORY).map_or(0, |memory| memory.value());
-    let pods = amount(&reasons::PODS).map_or(i64::MAX, |pods| pods.value());
+    let cpu = amount(&well_known_constants::CPU).map_or(0, |cpu| cpu.milli_value());
+    let memory = amount(&well_known_constants::MEMORY).map_or(0, |memory| memory.value());
+    let pods = amount(&well_known_constants::PODS).map_or(i64::MAX, |pods| pods.value());
     let rows = [
-        (reasons::PODS, wants.pods, used.pods, pods),
-        (reasons::CPU, wants.cpu_milli, used.cpu_milli, cpu),
-        (reasons::MEMORY, wants.memory, used.memory, memory),
+        (well_known_constants::PODS, wants.pods, used.pods, pods),
+        (well_known_constants::CPU, wants.cpu_milli, used.cpu_milli, cpu),
+        (well_known_constants::MEMORY, wants.memory, used.memory, memory),
     ];
     for (name, wanted, used, capacity) in rows {
         if wanted > 0 && wanted > capacity - used {
@@ -209,14 +211,17 @@ mod tests {
 
     fn container(cpu_milli: i64) -> Container {
         let mut container = Container::default();
-        container.resources.requests.insert(reasons::CPU, Quantity::from_milli(cpu_milli));
+        container
+            .resources
+            .requests
+            .insert(well_known_constants::CPU, Quantity::from_milli(cpu_milli));
         container
     }
 
     fn node() -> Node {
         let mut node = Node::default();
         node.metadata.labels = Labels::default().with("disk", "ssd");
-        node.status.allocatable.insert(reasons::CPU, Quantity::from_milli(1000));
+        node.status.allocatable.insert(well_known_constants::CPU, Quantity::from_milli(1000));
         node
     }
 

@@ -3,10 +3,12 @@
 use std::sync::Arc;
 
 use crate::api::resource_claims::Offer;
-use crate::api::{Labels, Node, Quantity, ResourceList, Str, Taint, quantity, reasons};
+use crate::api::{
+    Labels, Node, Quantity, ResourceList, Str, Taint, quantity, well_known_constants,
+};
 use crate::kernel::{Slot, Span};
 use crate::setting;
-use crate::wire::setting::Setting;
+use crate::wire::named_setting::Setting;
 
 use super::kube_reserved;
 
@@ -165,9 +167,9 @@ impl Config {
     pub fn allocatable(&self, capacity: &ResourceList) -> ResourceList {
         let mut allocatable = capacity.clone();
         let kept = [
-            (reasons::CPU, i128::from(self.reserved_cpu_milli) * 1_000_000),
+            (well_known_constants::CPU, i128::from(self.reserved_cpu_milli) * 1_000_000),
             (
-                reasons::MEMORY,
+                well_known_constants::MEMORY,
                 (i128::from(self.reserved_memory) + i128::from(self.eviction_hard_memory)) * NANO,
             ),
         ];
@@ -231,17 +233,20 @@ impl NodeFacts {
     #[must_use]
     pub fn new(name: Str, (cpu_milli, memory): (i64, i64), runtime: Slot, config: &Config) -> Self {
         let labels = Labels::default()
-            .with(reasons::LABEL_HOSTNAME, name.clone())
+            .with(well_known_constants::LABEL_HOSTNAME, name.clone())
             .with("kubernetes.io/os", OS)
             .with("kubernetes.io/arch", ARCH)
             // Their old names are still there, and old manifests select by them.
             .with("beta.kubernetes.io/os", OS)
             .with("beta.kubernetes.io/arch", ARCH);
         let capacity = ResourceList::from([
-            (reasons::CPU, Quantity::from_milli(cpu_milli)),
-            (reasons::MEMORY, Quantity::from_units(memory, quantity::Format::BinarySI)),
+            (well_known_constants::CPU, Quantity::from_milli(cpu_milli)),
             (
-                reasons::PODS,
+                well_known_constants::MEMORY,
+                Quantity::from_units(memory, quantity::Format::BinarySI),
+            ),
+            (
+                well_known_constants::PODS,
                 Quantity::from_units(i64::from(config.max_pods), quantity::Format::DecimalSI),
             ),
         ]);
@@ -267,8 +272,10 @@ impl NodeFacts {
     /// In a zone of a region.
     #[must_use]
     pub fn in_zone(mut self, region: impl Into<Str>, zone: impl Into<Str>) -> Self {
-        self.labels =
-            self.labels.with(reasons::LABEL_REGION, region).with(reasons::LABEL_ZONE, zone);
+        self.labels = self
+            .labels
+            .with(well_known_constants::LABEL_REGION, region)
+            .with(well_known_constants::LABEL_ZONE, zone);
         self
     }
 
@@ -474,8 +481,8 @@ mod tests {
         let config = Config { reserved_cpu_milli: 100, ..Config::default() };
         let facts = NodeFacts::new("n1".into(), (4000, 8 << 30), Slot(1), &config).numbered(3);
         let allocatable = config.allocatable(&facts.capacity);
-        assert_eq!(allocatable[&reasons::CPU].milli_value(), 3900);
-        assert_eq!(allocatable[&reasons::MEMORY].value(), (8 << 30) - (100 << 20));
+        assert_eq!(allocatable[&well_known_constants::CPU].milli_value(), 3900);
+        assert_eq!(allocatable[&well_known_constants::MEMORY].value(), (8 << 30) - (100 << 20));
         assert_eq!(facts.pod_prefix(), "10.244.3.");
     }
 }

@@ -8,7 +8,7 @@ use crate::api::{Str, Uid};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerIndex, CriCall};
 
-use super::context::Hub;
+use super::pod_worker_context::Hub;
 
 /// Who waits for an image.
 #[derive(Clone, Debug, Default)]

@@ -10,74 +10,77 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `config` `kube_reserved` | defaults; what distinguishes a node |
-//! | `context` | what all workers share: the API, the runtime, events |
-//! | `pod_worker` | what is remembered of one pod |
+//! | `pod_worker_context` | what all workers share: the API, the runtime, events |
+//! | `pod_worker_state` | what is remembered of one pod |
 //! | `pod_updates` | pods come, change and go |
-//! | `initial_state` | what a kubelet remembers that was at work before the run began |
-//! | `admission` `unsupported` | whether a pod can run here; what no machine has by itself |
+//! | `initial_state_from_dump` | what a kubelet remembers that was at work before the run began |
+//! | `admission` `os_sysctl_volume_checks` | whether a pod can run here; what no machine has by itself |
 //! | `sync_pod` | what to do next for a pod |
-//! | `volumes` `volume_refresh` | ConfigMaps and Secrets as files: FailedMount; files that follow them |
+//! | `volume_mounts` `configmap_secret_refresh` | ConfigMaps and Secrets as files: FailedMount; files that follow them |
 //! | `start_container` | the steps of starting a container |
 //! | `image_puller` | serial image pulls |
-//! | `environment` `run_as_non_root` | environment variables, `runAsNonRoot`: CreateContainerConfigError |
-//! | `config_cache` | the ConfigMaps and Secrets that pods refer to |
+//! | `container_env_vars` `run_as_non_root` | environment variables, `runAsNonRoot`: CreateContainerConfigError |
+//! | `configmap_secret_cache` | the ConfigMaps and Secrets that pods refer to |
 //! | `post_start` | postStart |
 //! | `static_pods` | static pods |
-//! | `network` | pod network readiness |
-//! | `termination` | graceful pod termination, with preStop |
-//! | `pressure` `eviction` | node-pressure eviction: the rules; the eviction manager |
+//! | `network_readiness` | pod network readiness |
+//! | `pod_termination` | graceful pod termination, with preStop |
+//! | `eviction_thresholds_and_ranking` `eviction_manager` | node-pressure eviction: the rules; the eviction manager |
 //! | `resize` | in-place pod resize |
-//! | `restart_all` | `RestartAllContainers`, triggered by a container's restart rule |
+//! | `restart_all_containers` | `RestartAllContainers`, triggered by a container's restart rule |
 //! | `node_shutdown` | graceful node shutdown |
 //! | `pleg` | the pod lifecycle event generator (PLEG) |
 //! | `probes` `probe_thresholds` | probes |
 //! | `status_manager` | the status manager |
 //! | `phase` `restart_policy` `container_status` `pod_status` | status computation, as pure functions |
-//! | `go_format` | Go's formatting of lists |
-//! | `certificate` | the client certificate and its expiry |
-//! | `node` `node_status` | the Node object and its Lease; node status updates |
+//! | `go_list_format` | Go's formatting of lists |
+//! | `client_certificate_rotation` | the client certificate and its expiry |
+//! | `node_registration_and_lease` `node_status` | the Node object and its Lease; node status updates |
 //!
 //! Layer: 3
 //! Imports: kernel, api, programs, wire, client
 
 mod admission;
-mod certificate;
+mod client_certificate_rotation;
 mod config;
-mod config_cache;
+mod configmap_secret_cache;
+mod configmap_secret_refresh;
+mod container_env_vars;
 mod container_status;
-mod context;
-mod environment;
-mod eviction;
-mod go_format;
+mod eviction_manager;
+pub mod eviction_thresholds_and_ranking;
+mod go_list_format;
 mod image_puller;
-mod initial_state;
+mod initial_state_from_dump;
 mod kube_reserved;
-mod network;
-mod node;
+mod network_readiness;
+mod node_registration_and_lease;
 mod node_shutdown;
 mod node_status;
+mod os_sysctl_volume_checks;
 mod phase;
 mod pleg;
 mod pod_status;
+mod pod_termination;
 mod pod_updates;
-mod pod_worker;
+mod pod_worker_context;
+mod pod_worker_state;
 mod post_start;
-pub mod pressure;
 mod probe_thresholds;
 mod probes;
-mod pvc_volumes;
+mod pvc_mount_checks;
 mod resize;
-mod restart_all;
+mod restart_all_containers;
 mod restart_policy;
 mod run_as_non_root;
 mod start_container;
 mod static_pods;
 mod status_manager;
 mod sync_pod;
-mod termination;
-mod unsupported;
-mod volume_refresh;
-mod volumes;
+mod volume_mounts;
+
+#[doc(hidden)]
+pub use crate::aliases::kubelet::*;
 
 use std::sync::Arc;
 
@@ -87,14 +90,14 @@ use crate::kernel::{OrderedMap, Shared, Slot, Start};
 use crate::wire::Cx;
 use crate::wire::api::{FieldSelector, Scope};
 use crate::wire::cri::{CriCall, RuntimeReply, SandboxInfo};
-use crate::wire::kubelet::{KubeletIn, KubeletTimer};
+use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 pub use admission::{Rejection, Requests, admit};
 pub use config::{Config, NodeFacts, SETTINGS};
 pub use container_status::{About, Known, container_status};
-use context::{Hub, Tag};
 pub use phase::{has_started, is_sidecar, pod_phase};
-use pod_worker::Worker;
+use pod_worker_context::{Hub, Tag};
+use pod_worker_state::Worker;
 pub use probe_thresholds::Thresholds;
 pub use restart_policy::{LastRun, should_restart};
 pub use start_container::container_name;
@@ -192,7 +195,7 @@ impl Kubelet {
     /// The machine gets an empty disk: it is new, and nobody has set up its network yet.
     pub fn wipe(&mut self) {
         self.hub.network_is_set_up = false;
-        self.hub.shown = certificate::Shown::default();
+        self.hub.shown = client_certificate_rotation::Shown::default();
         self.manifests.clear();
         if self.hub.facts.stands {
             let facts = Arc::make_mut(&mut self.hub.facts);

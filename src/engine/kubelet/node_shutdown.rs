@@ -10,12 +10,12 @@ use crate::api::{Pod, Str, Uid};
 use crate::client::Told;
 use crate::kernel::{SimTime, Span, Ticket, Timer};
 use crate::wire::Cx;
-use crate::wire::kubelet::{KubeletIn, KubeletTimer};
+use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 use super::Kubelet;
 use super::admission::Rejection;
-use super::context::Hub;
-use super::pod_worker::{CutShort, Stage, Worker};
+use super::pod_worker_context::Hub;
+use super::pod_worker_state::{CutShort, Stage, Worker};
 
 /// How often it is looked whether the pods have ended.
 /// Simplified: upstream is woken by each of them.

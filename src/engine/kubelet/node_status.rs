@@ -9,17 +9,19 @@
 //! `nodeStatusHasChanged`, pkg/kubelet/nodestatus/setters.go `ReadyCondition`.
 
 use crate::api::conditions::{Condition, Conditions};
-use crate::api::{ConditionStatus, Kind, Node, Object, ObjectMeta, Str, Time, reasons};
+use crate::api::{
+    ConditionStatus, Kind, Node, Object, ObjectMeta, Str, Time, well_known_constants,
+};
 use crate::client::{Delta, Told};
 use crate::kernel::{SimTime, Span, Ticket};
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, Patch, Status, StatusReason};
 use crate::wire::cri::CriCall;
-use crate::wire::kubelet::{KubeletIn, KubeletTimer};
+use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
-use super::context::Hub;
-use super::node::{NodeTag, TRIES};
-use super::pressure::Resource;
+use super::eviction_thresholds_and_ranking::Resource;
+use super::node_registration_and_lease::{NodeTag, TRIES};
+use super::pod_worker_context::Hub;
 
 impl Hub {
     /// Sets what this kubelet knows of its node; whether it says anything new.
@@ -30,7 +32,7 @@ impl Hub {
         } else if self.shutdown.is_on() {
             (arcstr::literal!("KubeletNotReady"), arcstr::literal!("node is shutting down"))
         } else if !self.has_network() {
-            (arcstr::literal!("KubeletNotReady"), super::network::NOT_READY)
+            (arcstr::literal!("KubeletNotReady"), super::network_readiness::NOT_READY)
         } else {
             (arcstr::literal!("KubeletNotReady"), arcstr::literal!("container runtime is down"))
         };
@@ -38,7 +40,7 @@ impl Hub {
             self.memory_row(now.0),
             self.disk_row(now.0),
             self.pid_row(now.0),
-            (reasons::READY, ready, reason, message),
+            (well_known_constants::READY, ready, reason, message),
         ];
         let mut changed = false;
         for (kind, holds, reason, message) in rows {
@@ -66,7 +68,7 @@ impl Hub {
                 arcstr::literal!("kubelet has sufficient memory available"),
             )
         };
-        (reasons::MEMORY_PRESSURE, holds, reason, message)
+        (well_known_constants::MEMORY_PRESSURE, holds, reason, message)
     }
 
     fn disk_row(&self, now: SimTime) -> (Str, bool, Str, Str) {
@@ -82,7 +84,7 @@ impl Hub {
                 arcstr::literal!("kubelet has no disk pressure"),
             )
         };
-        (reasons::DISK_PRESSURE, holds, reason, message)
+        (well_known_constants::DISK_PRESSURE, holds, reason, message)
     }
 
     fn pid_row(&self, now: SimTime) -> (Str, bool, Str, Str) {
@@ -98,7 +100,7 @@ impl Hub {
                 arcstr::literal!("kubelet has sufficient PID available"),
             )
         };
-        (reasons::PID_PRESSURE, holds, reason, message)
+        (well_known_constants::PID_PRESSURE, holds, reason, message)
     }
 
     /// Whether the node can run pods: it stays on, they have a network, and the runtime answers, or was
@@ -106,7 +108,7 @@ impl Hub {
     fn is_ready(&self, now: SimTime) -> bool {
         !self.shutdown.is_on()
             && self.has_network()
-            && self.ailment(&reasons::READY).is_none()
+            && self.ailment(&well_known_constants::READY).is_none()
             && self
                 .node
                 .runtime_silent
@@ -162,7 +164,7 @@ impl Hub {
         if self.node.was_ready.is_none() || !self.is_shown_otherwise(Time(cx.now())) {
             return;
         }
-        self.node.was_ready = Some(node.status.conditions.is_true(&reasons::READY));
+        self.node.was_ready = Some(node.status.conditions.is_true(&well_known_constants::READY));
         if !self.node.looks_soon {
             let wait = self.random_part(cx, self.config.node_status_update_frequency);
             self.arm_node_status(cx, wait);

@@ -11,11 +11,11 @@ use crate::kernel::{EventId, Span};
 use crate::wire::Cx;
 use crate::wire::Note;
 use crate::wire::cri::{ContainerId, RunState};
-use crate::wire::kubelet::{KubeletIn, KubeletTimer};
+use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 use super::Kubelet;
-use super::context::Hub;
-use super::pod_worker::{Stage, Worker};
+use super::pod_worker_context::Hub;
+use super::pod_worker_state::{Stage, Worker};
 use super::restart_policy::LastRun;
 
 /// What is to be looked at, and when.

@@ -5,9 +5,9 @@
 use crate::api::conditions::{Condition, ConditionStatus, Conditions};
 use crate::api::pod::{ContainerState, ContainerStatus, PodStatus};
 use crate::api::pod_resize::is_of_resize;
-use crate::api::{Container, Pod, PodPhase, PodSpec, Str, Time, reasons};
+use crate::api::{Container, Pod, PodPhase, PodSpec, Str, Time, well_known_constants};
 
-use super::go_format::go_list;
+use super::go_list_format::go_list;
 use super::phase::is_sidecar;
 
 /// Reason of a condition: containers are not ready.
@@ -21,11 +21,11 @@ const POD_FAILED: Str = arcstr::literal!("PodFailed");
 
 /// The conditions that the kubelet writes; all others belong to others.
 pub(super) const OWN_CONDITIONS: [Str; 5] = [
-    reasons::POD_READY_TO_START_CONTAINERS,
-    reasons::INITIALIZED,
-    reasons::READY,
-    reasons::CONTAINERS_READY,
-    reasons::POD_SCHEDULED,
+    well_known_constants::POD_READY_TO_START_CONTAINERS,
+    well_known_constants::INITIALIZED,
+    well_known_constants::READY,
+    well_known_constants::CONTAINERS_READY,
+    well_known_constants::POD_SCHEDULED,
 ];
 
 /// Sets the kubelet's conditions for the containers and the phase in `status`.
@@ -38,16 +38,17 @@ pub(super) fn set_conditions(pod: &Pod, status: &mut PodStatus, sandbox: bool, n
     }
     let (reason, message) = (Str::new(), Str::new());
     let plain = |kind, holds: bool| Condition::new(kind, holds, reason.clone(), message.clone());
-    conditions.set(plain(reasons::POD_READY_TO_START_CONTAINERS, sandbox), now);
+    conditions.set(plain(well_known_constants::POD_READY_TO_START_CONTAINERS, sandbox), now);
     conditions.set(initialized(&pod.spec, status), now);
     let ready = containers_ready(&pod.spec, status);
     let gated =
         closed_gates(&pod.spec, &conditions).filter(|_| ready.status == ConditionStatus::True);
-    let whole = gated.unwrap_or_else(|| Condition { kind: reasons::READY, ..ready.clone() });
+    let whole =
+        gated.unwrap_or_else(|| Condition { kind: well_known_constants::READY, ..ready.clone() });
     conditions.set(whole, now);
     conditions.set(ready, now);
-    if !conditions.is_true(&reasons::POD_SCHEDULED) {
-        conditions.set(plain(reasons::POD_SCHEDULED, true), now);
+    if !conditions.is_true(&well_known_constants::POD_SCHEDULED) {
+        conditions.set(plain(well_known_constants::POD_SCHEDULED, true), now);
     }
     status.conditions = conditions;
 }
@@ -72,7 +73,8 @@ fn closed_gates(spec: &PodSpec, conditions: &Conditions) -> Option<Condition> {
     let closed: Vec<String> = closed.collect();
     let message = Str::from(closed.join(", "));
     let reason = arcstr::literal!("ReadinessGatesNotReady");
-    (!closed.is_empty()).then(|| Condition::new(reasons::READY, false, reason, message))
+    (!closed.is_empty())
+        .then(|| Condition::new(well_known_constants::READY, false, reason, message))
 }
 
 /// The conditions of `status` that the kubelet writes; DisruptionTarget only when it is the one that
@@ -81,7 +83,7 @@ pub(super) fn own_conditions(conditions: &Conditions, disrupts: bool) -> Conditi
     let is_own = |known: &Condition| {
         OWN_CONDITIONS.contains(&known.kind)
             || is_of_resize(&known.kind)
-            || disrupts && known.kind == reasons::DISRUPTION_TARGET
+            || disrupts && known.kind == well_known_constants::DISRUPTION_TARGET
     };
     if conditions.0.iter().all(is_own) {
         return conditions.clone();
@@ -105,7 +107,7 @@ fn failing(kind: Str, reason: Str, unknown: &[&str], bad: (&str, &[&str])) -> Co
 }
 
 fn containers_ready(spec: &PodSpec, status: &PodStatus) -> Condition {
-    let kind = reasons::CONTAINERS_READY;
+    let kind = well_known_constants::CONTAINERS_READY;
     let (mut unknown, mut unready) = (Vec::new(), Vec::new());
     let mut look = |container: &'_ Container, found: Option<&ContainerStatus>| match found {
         None => unknown.push(container.name.clone()),
@@ -138,7 +140,7 @@ fn texts(names: &[Str]) -> Vec<&str> {
 }
 
 fn initialized(spec: &PodSpec, status: &PodStatus) -> Condition {
-    let kind = reasons::INITIALIZED;
+    let kind = well_known_constants::INITIALIZED;
     let (mut unknown, mut incomplete) = (Vec::new(), Vec::new());
     for container in &*spec.init_containers {
         match find(&status.init_container_statuses, container) {

@@ -11,11 +11,11 @@ use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, HookKind, ProbeOutcome, RunState};
 
-use super::context::Hub;
-use super::go_format::go_list;
-use super::pod_worker::{Step, Worker};
+use super::go_list_format::go_list;
+use super::pod_termination::grace;
+use super::pod_worker_context::Hub;
+use super::pod_worker_state::{Step, Worker};
 use super::sync_pod::name_of;
-use super::termination::grace;
 
 /// The kubelet waits for a postStart hook as long as it takes.
 const FOR_EVER: Span = Span::hours(24 * 365);

@@ -8,13 +8,13 @@ use crate::client::Told;
 use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, ProbeKind, ProbeOutcome, RunState};
-use crate::wire::kubelet::{KubeletIn, KubeletTimer};
+use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
-use super::context::Hub;
-use super::pod_worker::{Counters, Record, Stage, Worker};
+use super::pod_termination::grace;
+use super::pod_worker_context::Hub;
+use super::pod_worker_state::{Counters, Record, Stage, Worker};
 use super::restart_policy::LastRun;
 use super::sync_pod::name_of;
-use super::termination::grace;
 
 /// The probe of one kind, if the container has it.
 fn probe_of(container: &Container, kind: ProbeKind) -> Option<&Probe> {

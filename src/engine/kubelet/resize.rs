@@ -14,7 +14,9 @@ use serde_json::{Value, json};
 
 use crate::api::pod::{ContainerStatus, QosClass, ResourceRequirements};
 use crate::api::pod_resize::{DEFERRED, INFEASIBLE};
-use crate::api::{Condition, Conditions, Container, Pod, PodSpec, Str, Time, Uid, reasons};
+use crate::api::{
+    Condition, Conditions, Container, Pod, PodSpec, Str, Time, Uid, well_known_constants,
+};
 use crate::client::Told;
 use crate::kernel::{Shared, SimTime};
 use crate::wire::Cx;
@@ -22,11 +24,11 @@ use crate::wire::cri::{ContainerIndex, CriCall};
 
 use super::Kubelet;
 use super::admission::{Requests, fits};
-use super::context::Hub;
 use super::phase::is_sidecar;
-use super::pod_worker::{Stage, Step, Worker};
+use super::pod_termination::grace;
+use super::pod_worker_context::Hub;
+use super::pod_worker_state::{Stage, Step, Worker};
 use super::sync_pod::name_of;
-use super::termination::grace;
 
 /// What the resources of a pod are that were changed.
 #[derive(Clone, Debug)]
@@ -107,8 +109,10 @@ impl Resize {
         let pending = self.pending.as_ref().map(|(reason, why, _)| (reason.clone(), why.clone()));
         let error = |why: &Str| if why.is_empty() { Str::new() } else { arcstr::literal!("Error") };
         let progress = self.progress.as_ref().map(|why| (error(why), why.clone()));
-        let both =
-            [(reasons::POD_RESIZE_PENDING, pending), (reasons::POD_RESIZE_IN_PROGRESS, progress)];
+        let both = [
+            (well_known_constants::POD_RESIZE_PENDING, pending),
+            (well_known_constants::POD_RESIZE_IN_PROGRESS, progress),
+        ];
         for (kind, said) in both {
             if let Some((reason, message)) = said {
                 conditions.set(Condition::new(kind, true, reason, message), now);

@@ -12,8 +12,8 @@ use crate::kernel::{SimTime, fnv};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, PulledImage, RunState, SandboxId};
 
-use super::context::Hub;
-use super::pod_worker::{Step, Worker};
+use super::pod_worker_context::Hub;
+use super::pod_worker_state::{Step, Worker};
 use super::sync_pod::name_of;
 use crate::programs::reference;
 

@@ -14,7 +14,7 @@
 use std::sync::Arc;
 
 use crate::api::pod::PodStatus;
-use crate::api::reasons::NS_DEFAULT;
+use crate::api::well_known_constants::NS_DEFAULT;
 use crate::api::{
     Kind, Object, ObjectKey, ObjectMeta, OwnerReference, Pod, PodPhase, Str, TaintEffect,
     Toleration, Uid,
@@ -25,8 +25,8 @@ use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Status};
 
 use super::Kubelet;
-use super::context::{Hub, Tag};
-use super::pod_worker::{Patch, Stage, Worker};
+use super::pod_worker_context::{Hub, Tag};
+use super::pod_worker_state::{Patch, Stage, Worker};
 
 /// The annotation of a mirror: which version of the file it shows.
 const MIRROR: Str = arcstr::literal!("kubernetes.io/config.mirror");

@@ -5,22 +5,22 @@
 use std::sync::Arc;
 
 use crate::api::pod::PodStatus;
-use crate::api::reasons::DISRUPTION_TARGET;
+use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Condition, Kind, Object, ObjectMeta, Pod, PodPhase, Time};
 use crate::kernel::Ticket;
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Patch as ApiPatch, Status, StatusReason};
 use crate::wire::cri::ContainerIndex;
-use crate::wire::kubelet::{KubeletIn, KubeletTimer};
+use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 use super::Kubelet;
 use super::admission::Rejection;
 use super::container_status::{About, container_status, ended_unseen};
-use super::context::{Hub, Tag};
 use super::phase::{has_started, pod_phase};
 use super::pod_status::{ended_well, own_conditions, set_conditions};
 use super::pod_updates::is_final;
-use super::pod_worker::{Patch, Stage, Worker};
+use super::pod_worker_context::{Hub, Tag};
+use super::pod_worker_state::{Patch, Stage, Worker};
 
 impl Hub {
     /// Makes the pod's status and writes it if it is another one. Returns the phase.

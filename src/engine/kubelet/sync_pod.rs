@@ -9,11 +9,11 @@ use crate::client::Told;
 use crate::kernel::SimTime;
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerIndex, CriCall};
-use crate::wire::kubelet::{KubeletIn, KubeletTimer};
+use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
-use super::context::Hub;
 use super::pod_updates::is_final;
-use super::pod_worker::{Stage, Step, Worker};
+use super::pod_worker_context::Hub;
+use super::pod_worker_state::{Stage, Step, Worker};
 use super::resize::Resize;
 use super::restart_policy::{policy_after, should_restart};
 

@@ -2,7 +2,7 @@
 
 use crate::kernel::Span;
 use crate::setting;
-use crate::wire::setting::Setting;
+use crate::wire::named_setting::Setting;
 
 /// The configuration of the metrics server.
 #[derive(Clone, Debug, PartialEq, Eq)]

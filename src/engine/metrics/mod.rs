@@ -17,19 +17,21 @@
 //! Imports: kernel, api, wire
 
 mod config;
-mod workload_load;
+mod shared_workload_cpu;
 
 use std::sync::Arc;
 
 use crate::api::{Str, Time};
 use crate::kernel::{OrderedMap, SimTime, Slot, Start, Timer};
 use crate::wire::Cx;
-use crate::wire::controllers::ControllersIn;
-use crate::wire::kubelet::KubeletIn;
-use crate::wire::metrics::{Measured, MetricsIn, MetricsTimer, PodPlace, PodSample, Usage};
+use crate::wire::controller_manager_messages::ControllersIn;
+use crate::wire::kubelet_messages::KubeletIn;
+use crate::wire::metrics_server_messages::{
+    Measured, MetricsIn, MetricsTimer, PodPlace, PodSample, Usage,
+};
 
 pub use config::{Config, SETTINGS};
-pub(crate) use workload_load::{ContainerLoad, WorkloadLoad};
+pub(crate) use shared_workload_cpu::{ContainerLoad, WorkloadLoad};
 
 /// The metrics server's process.
 #[derive(Clone, Debug)]
@@ -145,7 +147,7 @@ impl MetricsServer {
             }
         }
         if let Some(loads) = pods.first().and_then(|place| self.loads.get(&place.pod.namespace)) {
-            workload_load::add_shares(loads, &mut samples);
+            shared_workload_cpu::add_shares(loads, &mut samples);
         }
         Usage { id, samples: samples.into(), served: Arc::clone(&self.served) }
     }

@@ -10,21 +10,21 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `service_cache` | a proxy's cache and the rules derived from it |
-//! | `shared_updates` | recent cache updates, shared with proxies that get the same events |
-//! | `network_agent` `untyped_cache` | the network agent beside the proxy: network policies |
-//! | `pod_api_calls` | API requests of programs in the node's pods |
-//! | `ingresses` `gateways` | caches of the node's ingress and Gateway controllers |
+//! | `memoized_cache_updates` | recent cache updates, shared with proxies that get the same events |
+//! | `network_policy_cache` `untyped_cache` | the network agent beside the proxy: network policies |
+//! | `pod_api_relay` | API requests of programs in the node's pods |
+//! | `ingress_controller_cache` `gateway_controller_cache` | caches of the node's ingress and Gateway controllers |
 //!
 //! Layer: 3
 //! Imports: kernel, api, wire, client
 
 mod config;
-mod gateways;
-mod ingresses;
-mod network_agent;
-mod pod_api_calls;
+mod gateway_controller_cache;
+mod ingress_controller_cache;
+mod memoized_cache_updates;
+mod network_policy_cache;
+mod pod_api_relay;
 mod service_cache;
-mod shared_updates;
 mod untyped_cache;
 
 use std::sync::Arc;
@@ -33,16 +33,16 @@ use crate::api::{Kind, ObjectKey, Str};
 use crate::client::{ApiClient, ClientConfig, Incoming};
 use crate::kernel::{OrderedSet, Purpose, SimTime, Slot, Span, Start, Ticket, Timer};
 use crate::wire::api::Pace;
+use crate::wire::kube_proxy_messages::ProxyIn;
+use crate::wire::node_machine_messages::RuntimeIn;
 use crate::wire::observer_notes::Note;
-use crate::wire::proxy::ProxyIn;
-use crate::wire::runtime::RuntimeIn;
 use crate::wire::{Cx, Msg};
 
 pub use config::{Config, NetworkPlugin, SETTINGS};
-pub use shared_updates::Learned;
+pub use memoized_cache_updates::Learned;
 
-use ingresses::{CLASSES, INGRESSES};
-use network_agent::POLICIES;
+use ingress_controller_cache::{CLASSES, INGRESSES};
+use network_policy_cache::POLICIES;
 use service_cache::{Changed, Known};
 
 /// Its account in `kube-system`.
@@ -63,7 +63,7 @@ pub struct Proxy {
     node: Str,
     machine: Slot,
     /// Its own calls are lists and watches; those with a tag it carries for pods.
-    client: ApiClient<pod_api_calls::Carried>,
+    client: ApiClient<pod_api_relay::Carried>,
     known: Arc<Known>,
     /// What changed and is not written yet.
     changed: Vec<Arc<Changed>>,
@@ -234,7 +234,7 @@ impl Proxy {
     /// Hears of the objects of the Gateway API and of namespaces, if anybody uses it.
     fn follow_gateways(&mut self, cx: &mut Cx<'_>) {
         if self.gateways && self.begun {
-            for (informer, kind) in gateways::KINDS {
+            for (informer, kind) in gateway_controller_cache::KINDS {
                 self.client.follow(cx, informer, kind);
             }
             self.client.inform(cx, &self.known.gateways.namespaces);

@@ -6,11 +6,11 @@ use crate::api::service::{EndpointSlice, SERVICE_NAME_LABEL, Service};
 use crate::api::{ObjectKey, Resource};
 use crate::client::{Feed, Informer, InformerId};
 use crate::kernel::{OrderedSet, Shared, SortedMap};
-use crate::wire::runtime::{Rules, ServiceRules};
+use crate::wire::node_machine_messages::{Rules, ServiceRules};
 
-use super::gateways::{self, KnownGateways};
-use super::ingresses::{CLASSES, INGRESSES, KnownIngresses};
-use super::network_agent::{Agent, version};
+use super::gateway_controller_cache::{self, KnownGateways};
+use super::ingress_controller_cache::{CLASSES, INGRESSES, KnownIngresses};
+use super::network_policy_cache::{Agent, version};
 use super::untyped_cache::Mark;
 
 pub(super) const SERVICES: InformerId = InformerId(0);
@@ -114,7 +114,7 @@ impl Known {
                 }
             }
             INGRESSES | CLASSES => ingress_rules = self.ingresses.learn(informer, feed, &mut mark),
-            informer if gateways::is_own(informer) => {
+            informer if gateway_controller_cache::is_own(informer) => {
                 gateways = self.gateways.learn(informer, feed, &mut mark);
             }
             InformerId(_) => policies = self.agent.learn(informer, feed, &mut mark),

@@ -3,7 +3,7 @@
 //! All times are ticks: the node has no clock. etcd calls `tick` every 100 ms, so that ten ticks
 //! are its election time-out of one second.
 
-use super::entry::{Bytes, NodeId};
+use super::log_value_types::{Bytes, NodeId};
 
 /// Ticks without a word of the leader before a follower stands for election.
 ///

@@ -16,7 +16,9 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::entry::{Bytes, Data, Entries, Entry, Index, Payload, Position, Snapshot, Term};
+use super::log_value_types::{
+    Bytes, Data, Entries, Entry, Index, Payload, Position, Snapshot, Term,
+};
 use super::quorum::VoterSet;
 
 /// The log of one member.

@@ -4,7 +4,7 @@
 //! leader (`Propose`, `ReadIndex`) carry no meaning in their term: a follower that lags may still
 //! forward them.
 
-use super::entry::{Entries, Index, NodeId, Position, Snapshot, Term};
+use super::log_value_types::{Entries, Index, NodeId, Position, Snapshot, Term};
 
 /// The name a caller gives to a read request; in heartbeats, the leader's count of requests.
 ///

@@ -39,25 +39,25 @@
 //! Layer: 0
 
 mod config;
-mod entry;
+mod follower_progress;
 mod log;
+mod log_value_types;
 mod message;
 mod node;
-mod progress;
+mod persistent_state;
 mod quorum;
 mod ready;
-mod storage;
 
 pub use config::{
     Config, ELECTION_TICK, HEARTBEAT_TICK, MAX_INFLIGHT_MSGS, MAX_SIZE_PER_MSG,
     MAX_UNCOMMITTED_SIZE,
 };
-pub use entry::{
+pub use follower_progress::{Progress, ProgressState};
+pub use log_value_types::{
     Bytes, Data, Entries, Entry, HardState, Index, NodeId, Payload, Position, Snapshot, Term,
 };
 pub use message::{Body, Message, ReadContext, VoteKind};
 pub use node::{Node, ProposalDropped, Proposed};
-pub use progress::{Progress, ProgressState};
+pub use persistent_state::Storage;
 pub use quorum::{Tally, VoterSet, Votes};
 pub use ready::{Fact, ReadState, Ready, Role, Write, WriteNumber};
-pub use storage::Storage;

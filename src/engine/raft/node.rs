@@ -7,22 +7,22 @@ mod candidate;
 mod follower;
 mod leader;
 mod leader_transfer;
-mod membership;
-mod output;
+mod log_replication;
+mod membership_changes;
 mod read_index;
-mod replicate;
-mod status;
+mod ready_output;
+mod state_accessors;
 
 use super::config::Config;
-use super::entry::{Data, Index, NodeId, Payload, Term};
 use super::log::Log;
+use super::log_value_types::{Data, Index, NodeId, Payload, Term};
 use super::message::{Body, Message, VoteKind};
+use super::persistent_state::Storage;
 use super::quorum::{VoterSet, Votes};
 use super::ready::{Fact, ReadState, Role};
-use super::storage::Storage;
 
 use leader::Leadership;
-use output::Writes;
+use ready_output::Writes;
 
 /// One member, as a pure state machine.
 ///

@@ -4,7 +4,7 @@
 //! [`VoterSet`]; then `committed` becomes the minimum of both lists and `tally` needs both, and
 //! nothing outside this file changes.
 
-use super::entry::{Index, NodeId};
+use super::log_value_types::{Index, NodeId};
 
 /// The members whose votes and acknowledgements count, in ascending order.
 ///

@@ -1,6 +1,6 @@
 //! The node's output: messages, writes, committed entries, read states, and facts for observers.
 
-use super::entry::{Entry, HardState, Index, NodeId, Snapshot, Term};
+use super::log_value_types::{Entry, HardState, Index, NodeId, Snapshot, Term};
 use super::message::{Message, ReadContext};
 
 /// The number of a write, rising by one each time a [`Ready`] carries a [`Write`].

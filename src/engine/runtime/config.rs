@@ -7,9 +7,9 @@ use crate::kernel::{OrderedMap, Span, fnv};
 use crate::programs::Catalog;
 use crate::programs::shell::TERMINATED;
 use crate::setting;
-use crate::wire::proxy::Balancing;
-use crate::wire::runtime::{AppModel, AppSaid};
-use crate::wire::setting::Setting;
+use crate::wire::kube_proxy_messages::Balancing;
+use crate::wire::named_setting::Setting;
+use crate::wire::node_machine_messages::{AppModel, AppSaid};
 
 /// The configuration of all machines.
 ///

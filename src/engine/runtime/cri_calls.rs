@@ -9,13 +9,13 @@ use crate::wire::cri::{
     ContainerId, ContainerIndex, ContainerInfo, CriCall, RunState, RuntimeReply, SandboxId,
     SandboxInfo,
 };
-use crate::wire::metrics::{ContainerSample, PodSample};
+use crate::wire::metrics_server_messages::{ContainerSample, PodSample};
+use crate::wire::node_machine_messages::{RuntimeIn, RuntimeTimer};
 use crate::wire::observer_notes::RequestLost;
-use crate::wire::runtime::{RuntimeIn, RuntimeTimer};
-use crate::wire::traffic::TrafficIn;
+use crate::wire::traffic_client_messages::TrafficIn;
 
 use super::Runtime;
-use super::process::{End, Process};
+use super::container_process::{End, Process};
 use crate::programs::shell;
 
 /// Exit code of a process that SIGKILL ended: 128 + 9.
@@ -115,12 +115,13 @@ impl Runtime {
         let Some(pod) = self.sandboxes.get(&id).map(|sandbox| sandbox.pod.clone()) else { return };
         let Some(spec) = index.of(&pod.spec) else { return };
         let is_proven = self.proven.has(&pod, index);
-        let (model, played) =
-            if is_proven && super::proven::is_guessed_to_fail(&self.config.catalog, &pod, index) {
-                (self.plain_model(&pod, index), None)
-            } else {
-                self.model_of(&pod, index, &spec.image)
-            };
+        let (model, played) = if is_proven
+            && super::ready_in_dump::is_guessed_to_fail(&self.config.catalog, &pod, index)
+        {
+            (self.plain_model(&pod, index), None)
+        } else {
+            self.model_of(&pod, index, &spec.image)
+        };
         let container = ContainerId(self.next_id());
         let place = (pod.metadata.uid, id, index);
         let bounded = spec.bounded_by(&pod.spec);

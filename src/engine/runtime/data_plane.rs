@@ -5,18 +5,18 @@ use std::sync::Arc;
 use crate::api::ObjectKey;
 use crate::kernel::{Slot, Ticket};
 use crate::wire::cri::ContainerId;
-use crate::wire::dns::Lookup;
+use crate::wire::dns_records_and_queries::Lookup;
+use crate::wire::node_machine_messages::{Dial, Rules, RuntimeIn, RuntimeTimer, Serve, Target};
 use crate::wire::observer_notes::RequestLost;
 use crate::wire::request_hop::{Choice, Hop};
-use crate::wire::runtime::{Dial, Rules, RuntimeIn, RuntimeTimer, Serve, Target};
-use crate::wire::traffic::TrafficIn;
+use crate::wire::traffic_client_messages::TrafficIn;
 use crate::wire::{Cx, Note};
 
-use super::ingress::Lead;
-use super::probe_specs;
-use super::process::Process;
-use super::routing::{self, Way};
+use super::container_process::Process;
+use super::ingress_forwarding::Lead;
+use super::probe_and_hook_specs;
 use super::sandbox::Sandbox;
+use super::service_routing::{self, Way};
 use super::{Lookups, Runtime};
 
 impl Runtime {
@@ -55,7 +55,7 @@ impl Runtime {
                 }
             };
         }
-        if !routing::calls_name(&rules, dial) {
+        if !service_routing::calls_name(&rules, dial) {
             return self.connect(cx, dial, None);
         }
         let cached = self.cached(cx.now(), &dial.service);
@@ -72,7 +72,8 @@ impl Runtime {
         let answer = lookup.as_ref().map(|own| &own.answer);
         let way = self.way(cx, (&rules, dial), answer);
         cx.note_in_detail(|| {
-            let service = routing::called(&rules, dial, answer).map(|own| own.service.clone());
+            let service =
+                service_routing::called(&rules, dial, answer).map(|own| own.service.clone());
             let choice = if let Way::To(choice) = &way { Some(choice.clone()) } else { None };
             Note::Hop(Arc::new(Hop { lookup: lookup.clone(), service, choice, ..self.hop(dial) }))
         });
@@ -175,7 +176,7 @@ impl Runtime {
         };
         let named = running().find(|(_, process)| opens(process));
         let first = || {
-            let silent = probe_specs::names_no_ports(spec);
+            let silent = probe_and_hook_specs::names_no_ports(spec);
             let mut silent = running().filter(|(_, own)| silent && own.model.ports.is_none());
             silent.find(|(_, process)| !process.index.is_init(spec))
         };

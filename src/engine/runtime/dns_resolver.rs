@@ -12,16 +12,16 @@
 use std::sync::Arc;
 
 use crate::api::service::dns_service;
-use crate::api::{ObjectKey, Pod, reasons};
+use crate::api::{ObjectKey, Pod, well_known_constants};
 use crate::kernel::{OrderedMap, Purpose, SimTime, Slot, Span};
 use crate::wire::Cx;
-use crate::wire::dns::{Answer, Lookup, Query};
-use crate::wire::runtime::{Dial, Rules, RuntimeIn, ServiceRules, Target};
-use crate::wire::traffic::TrafficIn;
+use crate::wire::dns_records_and_queries::{Answer, Lookup, Query};
+use crate::wire::node_machine_messages::{Dial, Rules, RuntimeIn, ServiceRules, Target};
+use crate::wire::traffic_client_messages::TrafficIn;
 
 use super::Runtime;
-use super::endpoints::Ends;
-use super::routing::calls_name;
+use super::endpoint_selection::Ends;
+use super::service_routing::calls_name;
 
 /// Which pod of DNS is asked.
 const SERVER: Purpose = Purpose::named("name server");
@@ -172,7 +172,7 @@ impl Runtime {
 
 /// Whether a pod is one of the cluster's DNS.
 pub(super) fn is_cluster_dns(pod: &Pod) -> bool {
-    pod.metadata.namespace == reasons::NS_KUBE_SYSTEM
+    pod.metadata.namespace == well_known_constants::NS_KUBE_SYSTEM
         && pod.metadata.labels.get("k8s-app").is_some_and(|own| own == "kube-dns")
 }
 

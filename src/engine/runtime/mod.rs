@@ -12,59 +12,59 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `inspect` | the machine's actual state, for observers |
+//! | `actual_container_state` | the machine's actual state, for observers |
 //! | `read_access` | containers and the network, for `logs` and `exec` |
 //! | `config` | latencies, images, behaviour of applications |
-//! | `images` | the image store and pulls |
-//! | `process` | one container: lifecycle, work, CPU, queue |
-//! | `probe_specs` | a container's probes and hooks, as its manifest states them |
-//! | `program_model` | a program's behavior, by its command, its catalogue entry and its role |
+//! | `image_store_and_pulls` | the image store and pulls |
+//! | `container_process` | one container: lifecycle, work, CPU, queue |
+//! | `probe_and_hook_specs` | a container's probes and hooks, as its manifest states them |
+//! | `derive_program_model` | a program's behavior, by its command, its catalogue entry and its role |
 //! | `sandbox` | one pod's sandbox, addresses |
-//! | `initial_state` `proven` | pods that ran here before the run began; containers like theirs |
-//! | `usage` `oom_score` `tmpfs` | memory and disk that run short |
-//! | `cri_calls` `probes` | CRI, call by call; probes and hooks |
+//! | `running_pods_from_dump` `ready_in_dump` | pods that ran here before the run began; containers like theirs |
+//! | `node_usage_and_oom` `oom_score` `tmpfs_size` | memory and disk that run short |
+//! | `cri_calls` `run_probes_and_hooks` | CRI, call by call; probes and hooks |
 //! | `data_plane` | rules, connections, requests |
 //! | `resize` | changing the limits of running containers |
 //! | `dns_resolver` | DNS: the resolver's cache, queries to the cluster's DNS |
-//! | `routing` `endpoints` | connection routing: entry points, policies, proxy modes |
-//! | `informers` `required_watches` | programs that list and watch as their pod; the resources each needs |
-//! | `ingress` | request routing in an ingress controller |
-//! | `webhook` | calls of an API server to a pod |
-//! | `kube_proxy` | its container, and the process that writes the rules |
-//! | `network_policy` | NetworkPolicy enforcement |
-//! | `faults` | faults |
+//! | `service_routing` `endpoint_selection` | connection routing: entry points, policies, proxy modes |
+//! | `in_pod_informers` `watches_required_by_image` | programs that list and watch as their pod; the resources each needs |
+//! | `ingress_forwarding` | request routing in an ingress controller |
+//! | `admission_webhook_serving` | calls of an API server to a pod |
+//! | `kube_proxy_lifetime` | its container, and the process that writes the rules |
+//! | `network_policy_enforcement` | NetworkPolicy enforcement |
+//! | `in_machine_faults` | faults |
 //!
 //! Layer: 3
 //! Imports: kernel, api, programs, wire
 
+mod actual_container_state;
+mod admission_webhook_serving;
 mod config;
+mod container_process;
 mod cri_calls;
 mod data_plane;
+mod derive_program_model;
 mod dns_resolver;
-mod endpoints;
-mod faults;
-mod images;
-mod informers;
-mod ingress;
-mod initial_state;
-mod inspect;
-mod kube_proxy;
-mod model_cache;
-mod network_policy;
+mod endpoint_selection;
+mod image_store_and_pulls;
+mod in_machine_faults;
+mod in_pod_informers;
+mod ingress_forwarding;
+mod kube_proxy_lifetime;
+mod network_policy_enforcement;
+mod node_usage_and_oom;
 mod oom_score;
-mod probe_specs;
-mod probes;
-mod process;
-mod program_model;
-mod proven;
+mod probe_and_hook_specs;
+mod program_model_cache;
 mod read_access;
-mod required_watches;
+mod ready_in_dump;
 mod resize;
-mod routing;
+mod run_probes_and_hooks;
+mod running_pods_from_dump;
 mod sandbox;
-mod tmpfs;
-mod usage;
-mod webhook;
+mod service_routing;
+mod tmpfs_size;
+mod watches_required_by_image;
 
 use std::sync::Arc;
 
@@ -72,23 +72,23 @@ use crate::api::{ObjectKey, Str};
 use crate::kernel::{OrderedMap, OrderedSet, Shared, Slot, Start};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, RuntimeReply, SandboxId};
-use crate::wire::kubelet::KubeletIn;
-use crate::wire::runtime::{AppModel, Rules, RuntimeIn, RuntimeTimer, ServiceRules};
+use crate::wire::kubelet_messages::KubeletIn;
+use crate::wire::node_machine_messages::{AppModel, Rules, RuntimeIn, RuntimeTimer, ServiceRules};
 
-pub use crate::wire::pod_routes::Routes;
+pub use crate::wire::pod_network_routes::Routes;
+pub use actual_container_state::Life;
 pub use config::{AppModels, Config, ImageModel, ImageSpec, SETTINGS};
+use container_process::Process;
 pub use dns_resolver::Lookups;
-use images::Images;
+use image_store_and_pulls::Images;
 #[doc(hidden)]
-pub use images::matches_image;
-pub use inspect::Life;
-pub use kube_proxy::is_kube_proxy;
-use process::Process;
-pub(crate) use proven::Proven;
+pub use image_store_and_pulls::matches_image;
+pub use kube_proxy_lifetime::is_kube_proxy;
+pub use node_usage_and_oom::NodeUsage;
 #[doc(hidden)]
 pub use read_access::{Arrival, ContainerRun};
+pub(crate) use ready_in_dump::Proven;
 use sandbox::Sandbox;
-pub use usage::NodeUsage;
 
 #[doc(hidden)]
 pub use crate::aliases::runtime::*;
@@ -131,7 +131,7 @@ pub struct Runtime {
     last_id: u32,
     /// Behaviour set by faults, over that of the configuration.
     models: OrderedMap<Str, Arc<AppModel>>,
-    plain: model_cache::PlainPrograms,
+    plain: program_model_cache::PlainPrograms,
     proven: Proven,
     sandboxes: OrderedMap<SandboxId, Shared<Sandbox>>,
     containers: OrderedMap<ContainerId, Shared<Process>>,
@@ -139,7 +139,7 @@ pub struct Runtime {
     asking: OrderedSet<ContainerId>,
     last_host: u8,
     rules: Arc<Rules>,
-    memory: routing::Memory,
+    memory: service_routing::Memory,
     names: dns_resolver::Cache,
     daemon_up: bool,
     /// The kubelet was told that something runs short, and has not looked since.
@@ -158,14 +158,14 @@ impl Runtime {
             images: Images::default(),
             last_id: 0,
             models: OrderedMap::new(),
-            plain: model_cache::PlainPrograms::default(),
+            plain: program_model_cache::PlainPrograms::default(),
             proven: Proven::default(),
             sandboxes: OrderedMap::new(),
             containers: OrderedMap::new(),
             asking: OrderedSet::new(),
             last_host: 1,
             rules: Arc::default(),
-            memory: routing::Memory::default(),
+            memory: service_routing::Memory::default(),
             names: dns_resolver::Cache::default(),
             daemon_up: true,
             told_scarce: false,
@@ -219,7 +219,7 @@ impl Runtime {
         self.containers.clear();
         self.asking.clear();
         self.rules = Arc::default();
-        self.memory = routing::Memory::default();
+        self.memory = service_routing::Memory::default();
         self.names = dns_resolver::Cache::default();
         self.untold.clear();
         self.images.crash();

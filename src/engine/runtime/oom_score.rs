@@ -2,7 +2,7 @@
 
 use crate::api::pod::RestartPolicy;
 use crate::api::pod_status::QosClass;
-use crate::api::{Container, Pod, reasons};
+use crate::api::{Container, Pod, well_known_constants};
 use crate::wire::cri::ContainerIndex;
 
 /// What the kernel adds to a process's score for its pod's class, so that the least protected ends
@@ -28,8 +28,9 @@ pub(super) fn oom_score_adj(pod: &Pod, container: ContainerIndex, memory: u64) -
 /// as the container that it serves, and what only the pod as a whole asks for is shared equally.
 fn counted(pod: &Pod, container: &Container) -> u64 {
     let spec = &pod.spec;
-    let own =
-        |it: &Container| it.resources.requests.get(&reasons::MEMORY).map_or(0, |it| it.value());
+    let own = |it: &Container| {
+        it.resources.requests.get(&well_known_constants::MEMORY).map_or(0, |it| it.value())
+    };
     let mut asked = own(container);
     let is_init = spec.init_containers.iter().any(|it| it.name == container.name);
     if is_init && container.restart_policy == Some(RestartPolicy::Always) {

@@ -6,11 +6,11 @@ use crate::kernel::{SimTime, Span};
 use crate::programs::Catalog;
 use crate::programs::shell::{self, Behavior, Need};
 use crate::wire::cri::{ContainerId, ContainerIndex, RunState};
-use crate::wire::network_policies::Caller;
-use crate::wire::runtime::{Rules, ServiceRules, Target};
+use crate::wire::network_policy_table::Caller;
+use crate::wire::node_machine_messages::{Rules, ServiceRules, Target};
 
 use super::Runtime;
-use super::endpoints::{Ends, Here};
+use super::endpoint_selection::{Ends, Here};
 
 /// One run of a container.
 #[doc(hidden)]

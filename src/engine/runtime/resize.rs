@@ -12,10 +12,10 @@ use std::sync::Arc;
 use crate::api::{Pod, PodSpec, Str};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ContainerIndex, RuntimeReply, SandboxId};
-use crate::wire::runtime::{RuntimeIn, RuntimeTimer};
+use crate::wire::node_machine_messages::{RuntimeIn, RuntimeTimer};
 
 use super::Runtime;
-use super::process::Process;
+use super::container_process::Process;
 
 impl Runtime {
     /// Gives the containers `now` the resources of `spec`; the others get them when they start anew.

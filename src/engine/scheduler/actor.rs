@@ -17,20 +17,20 @@ use crate::kernel::{Purpose, Slot, Start, Timer};
 use crate::wire::Cx;
 use crate::wire::Msg;
 use crate::wire::api::{ApiOk, Status};
-use crate::wire::scheduler::SchedulerIn;
+use crate::wire::scheduler_messages::SchedulerIn;
 
+use super::cluster_snapshot::Snapshot;
 use super::config::{Config, NAME};
-use super::cycle::{Algorithm, Outcome};
 use super::framework::Profile;
 use super::node_info::PodInfo;
 use super::nominator::Nominated;
-use super::owner_selectors::Owners;
+use super::owner_informers::Owners;
 use super::pods_awaiting_volumes::HeldPods;
 use super::prebind_devices::{DEVICES, ReservingPods};
 use super::preemption_executor::{Attempt, Preemptions};
 use super::profiles::{Idle, others};
 use super::queue::Queue;
-use super::snapshot::Snapshot;
+use super::scheduling_cycle::{Algorithm, Outcome};
 
 const PODS: InformerId = InformerId(0);
 const NODES: InformerId = InformerId(1);

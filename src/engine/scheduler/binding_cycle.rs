@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use crate::api::conditions::{Condition, ConditionStatus};
-use crate::api::reasons::POD_SCHEDULED;
+use crate::api::well_known_constants::POD_SCHEDULED;
 use crate::api::{Kind, ObjectReference, Str, Time};
 use crate::client::Told;
 use crate::wire::Cx;
@@ -13,10 +13,10 @@ use crate::wire::api::{ApiCall, Patch, Status};
 use crate::wire::observer_notes::{DecisionNote, NodeScore, Note};
 
 use super::actor::{Scheduler, Tag};
-use super::cycle::{NO_NODES, Outcome};
 use super::framework::PluginSet;
 use super::node_info::{NodeId, PodInfo};
 use super::plugins::default_binder::binding;
+use super::scheduling_cycle::{NO_NODES, Outcome};
 
 /// Reason of the condition when no node suits.
 const UNSCHEDULABLE: Str = arcstr::literal!("Unschedulable");

@@ -1,17 +1,17 @@
 //! The scheduler's configuration and its upstream defaults.
 
-use crate::api::{ObjectKey, Str, reasons};
+use crate::api::{ObjectKey, Str, well_known_constants};
 use crate::client::{ClientConfig, LeaderConfig};
 use crate::kernel::Span;
 use crate::setting;
-use crate::wire::setting::{Setting, SettingValue, read};
+use crate::wire::named_setting::{Setting, SettingValue, read};
 
-use super::cycle::Work;
 use super::framework::{Profile, Weights};
 use super::plugins::inter_pod_affinity::InterPodAffinity;
 use super::plugins::node_resources_fit::{NodeResourcesFit, Strategy};
 use super::profiles::Profiles;
 use super::queue::{MAX_IN_UNSCHEDULABLE, QueueConfig};
+use super::scheduling_cycle::Work;
 
 /// As whom the scheduler calls.
 pub const USER: Str = arcstr::literal!("system:kube-scheduler");
@@ -143,7 +143,7 @@ impl Config {
     #[must_use]
     pub fn leader(&self, identity: Str) -> LeaderConfig {
         LeaderConfig {
-            lease: ObjectKey { namespace: reasons::NS_KUBE_SYSTEM, name: LEASE },
+            lease: ObjectKey { namespace: well_known_constants::NS_KUBE_SYSTEM, name: LEASE },
             identity,
             lease_duration: self.leader_elect_lease_duration,
             renew_deadline: self.leader_elect_renew_deadline,

@@ -8,9 +8,11 @@
 //! `plugin_list`), a line at each extension point below.
 
 use super::cluster_events::ClusterEvent;
+use super::cluster_snapshot::Snapshot;
 use super::fit_error::{Reason, Rejection};
 use super::node_info::{NodeId, NodeInfo, PodInfo};
 pub use super::plugin_list::{PLUGINS, PluginEntry, PluginId, PluginSet, Point};
+use super::plugin_result_cache::Memory;
 use super::plugins::dynamic_resources::DynamicResources;
 use super::plugins::image_locality::ImageLocality;
 use super::plugins::inter_pod_affinity::InterPodAffinity;
@@ -27,8 +29,6 @@ use super::plugins::taint_toleration::TaintToleration;
 use super::plugins::volume_binding::VolumeBinding;
 use super::plugins::volume_restrictions::VolumeRestrictions;
 use super::plugins::volume_zone::VolumeZone;
-use super::result_cache::Memory;
-use super::snapshot::Snapshot;
 
 /// The highest score of a node after normalising.
 pub const MAX_NODE_SCORE: i64 = 100;

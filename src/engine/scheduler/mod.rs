@@ -2,9 +2,9 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `resource` | pod requests and node resources |
-//! | `snapshot` `node_info` `node_order` | the cluster snapshot |
-//! | `topology` `spread_index` `image_index` `default_selectors` `owner_selectors` `volume_binder` | indexes for plugins |
+//! | `resource_amounts` | pod requests and node resources |
+//! | `cluster_snapshot` `node_info` `zone_round_robin` | the cluster snapshot |
+//! | `topology_interning` `spread_count_index` `image_index` `default_spread_selectors` `owner_informers` `volume_binder` | indexes for plugins |
 //! | `framework` `plugin_list` | the extension points and the closed list of plugins |
 //! | `plugins/` | one file per plugin |
 //! | `fit_error` | filter failure reasons, with Kubernetes' messages |
@@ -15,8 +15,8 @@
 //! | `devices` `prebind_devices` | devices and their allocation · Reserve and PreBind for them |
 //! | `preemption` `preemption_executor` `nominator` | victim selection · victim deletion · nominated pods |
 //! | `config` `profiles` | defaults and settings · scheduler profiles |
-//! | `cycle` | one scheduling cycle: from a pod to a node |
-//! | `result_cache` | cached per-node results for pods of the same shape |
+//! | `scheduling_cycle` | one scheduling cycle: from a pod to a node |
+//! | `plugin_result_cache` | cached per-node results for pods of the same shape |
 //!
 //! Layer: 3
 //! Imports: kernel, api, wire, client
@@ -24,20 +24,20 @@
 mod actor;
 mod binding_cycle;
 pub mod cluster_events;
+pub mod cluster_snapshot;
 pub mod config;
-pub mod cycle;
-pub mod default_selectors;
+pub mod default_spread_selectors;
 pub mod devices;
 mod event_handlers;
 pub mod fit_error;
 pub mod framework;
 pub mod image_index;
-pub mod lazy_cache;
+pub mod lazy_watch_cache;
 pub mod node_info;
-pub mod node_order;
 pub mod nominator;
-mod owner_selectors;
+mod owner_informers;
 pub mod plugin_list;
+mod plugin_result_cache;
 pub mod plugins;
 mod pods_awaiting_volumes;
 mod prebind_devices;
@@ -46,14 +46,14 @@ pub mod preemption;
 mod preemption_executor;
 mod profiles;
 pub mod queue;
-pub mod resource;
-mod result_cache;
-pub mod snapshot;
-pub mod spread_index;
+pub mod resource_amounts;
+pub mod scheduling_cycle;
+pub mod spread_count_index;
 #[cfg(test)]
 mod tests;
-pub mod topology;
+pub mod topology_interning;
 pub mod volume_binder;
+pub mod zone_round_robin;
 
 #[doc(hidden)]
 pub use crate::aliases::scheduler::*;

@@ -8,8 +8,8 @@ use std::sync::Arc;
 use crate::api::pod::{PodSpec, RestartPolicy};
 use crate::api::{Container, Labels, Node, Pod, Str, Taint, Uid};
 
-use super::resource::{PodRequests, Resources};
-use super::topology::{KeyId, ValueId};
+use super::resource_amounts::{PodRequests, Resources};
+use super::topology_interning::{KeyId, ValueId};
 use super::volume_binder::claimed;
 
 /// The place of a node in the snapshot; reused after the node and all its pods are gone.

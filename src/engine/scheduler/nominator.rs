@@ -8,9 +8,9 @@ use std::sync::Arc;
 use crate::api::Uid;
 use crate::kernel::OrderedMap;
 
+use super::cluster_snapshot::Snapshot;
 use super::node_info::{NodeId, PodInfo};
 use super::plugins::inter_pod_affinity::{has_likings, keeps_others_away};
-use super::snapshot::Snapshot;
 
 /// The pods with a nominated node.
 #[derive(Clone, Debug, Default)]

@@ -11,9 +11,9 @@ use std::sync::Arc;
 
 use crate::api::{Pod, PodDisruptionBudget, Time};
 
+use super::cluster_snapshot::Snapshot;
 use super::framework::{FilterStates, Profile};
 use super::node_info::{NodeId, NodeInfo, PodInfo};
-use super::snapshot::Snapshot;
 
 /// At least this part of the nodes is tried out [%].
 /// Source: pkg/scheduler/apis/config/v1/defaults.go, `MinCandidateNodesPercentage`.

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use crate::api::conditions::ConditionStatus;
-use crate::api::reasons::DISRUPTION_TARGET;
+use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Condition, Kind, ObjectReference, Pod, PodDisruptionBudget, Str, Time, Uid};
 use crate::client::Told;
 use crate::kernel::{OrderedMap, OrderedSet, Purpose, SimTime};
@@ -14,7 +14,6 @@ use crate::wire::Cx;
 use crate::wire::api::{ApiCall, DeleteOptions, Patch};
 
 use super::actor::{Scheduler, Tag};
-use super::cycle::Outcome;
 use super::fit_error::Rejection;
 use super::framework::PluginSet;
 use super::node_info::{NodeId, PodInfo};
@@ -22,6 +21,7 @@ use super::preemption::{
     Candidate, MIN_CANDIDATE_NODES_ABSOLUTE, MIN_CANDIDATE_NODES_PERCENTAGE, Rules, best,
     by_importance, candidates, candidates_to_find,
 };
+use super::scheduling_cycle::Outcome;
 
 /// Reason of the condition of a victim.
 const PREEMPTION: Str = arcstr::literal!("PreemptionByScheduler");

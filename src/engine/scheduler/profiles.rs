@@ -9,14 +9,14 @@
 //! Source: kubernetes/kubernetes:pkg/scheduler/profile/profile.go,
 //! pkg/scheduler/apis/config/types.go `KubeSchedulerProfile`.
 
-use crate::api::names::is_dns1123_subdomain;
+use crate::api::name_syntax::is_dns1123_subdomain;
 use crate::api::{Pod, Str};
-use crate::wire::setting::SettingValue;
+use crate::wire::named_setting::SettingValue;
 
 use super::actor::Scheduler;
 use super::config::{Config, NAME, SETTINGS};
-use super::cycle::Algorithm;
 use super::framework::{PLUGINS, PluginId, PluginSet, Profile};
+use super::scheduling_cycle::Algorithm;
 
 /// The word that takes a plugin out of a profile.
 const DISABLED: &str = "disabled";

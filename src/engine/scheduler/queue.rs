@@ -21,7 +21,7 @@ use super::framework::{PluginSet, Profile};
 use super::node_info::PodInfo;
 use super::plugins::priority_sort::{SortKey, sort_key};
 
-mod gating;
+mod preemption_gate;
 
 /// First back-off. Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/defaults.go.
 pub const POD_INITIAL_BACKOFF: Span = Span::secs(1);

@@ -3,7 +3,7 @@
 
 use crate::api::persistent_volume_claim::SELECTED_NODE;
 use crate::api::pod::{Container, ResourceRequirements};
-use crate::api::reasons::{LABEL_ZONE, POD_SCHEDULED, TAINT_UNREACHABLE};
+use crate::api::well_known_constants::{LABEL_ZONE, POD_SCHEDULED, TAINT_UNREACHABLE};
 use crate::api::{
     Event, Kind, Node, Object, ObjectKey, ObjectMeta, PersistentVolumeClaim, Pod, Quantity,
     ResourceList, Str, Taint, TaintEffect,
@@ -13,7 +13,7 @@ use crate::kernel::{Sim, Slot, Span, Start};
 use crate::scheduler::{Config, Scheduler};
 use crate::wire::Cx;
 use crate::wire::Msg;
-use crate::wire::scheduler::SchedulerIn;
+use crate::wire::scheduler_messages::SchedulerIn;
 use serde_json::{Value, json};
 
 impl Component for Scheduler {

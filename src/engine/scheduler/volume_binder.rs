@@ -13,7 +13,7 @@ use crate::api::{
 };
 use crate::kernel::OrderedMap;
 
-use super::lazy_cache::Followed;
+use super::lazy_watch_cache::Followed;
 
 /// The kinds that say how much room drivers have.
 pub(super) const CAPACITY_KINDS: [Kind; 2] = [Kind::CSIDriver, Kind::CSIStorageCapacity];

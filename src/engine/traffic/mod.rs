@@ -8,8 +8,8 @@
 //! Imports: kernel, api, wire
 
 mod config;
-mod load_balancer;
-mod stats;
+mod node_load_balancer;
+mod request_stats;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -17,15 +17,15 @@ use std::sync::Arc;
 use crate::api::{ObjectKey, Str};
 use crate::kernel::{Dist, Purpose, SimTime, Slot, Span, Start, Ticket, Timer};
 use crate::wire::Cx;
-use crate::wire::ingress::{Led, Url};
-use crate::wire::network_policies::Barred;
+use crate::wire::ingress_routing_table::{Led, Url};
+use crate::wire::network_policy_table::Barred;
+use crate::wire::node_machine_messages::{Dial, EntryPoint, RuntimeIn};
 use crate::wire::observer_notes::{Note, RequestLost, RequestNote};
-use crate::wire::runtime::{Dial, EntryPoint, RuntimeIn};
-use crate::wire::traffic::{RateCurve, TrafficIn, TrafficTimer};
+use crate::wire::traffic_client_messages::{RateCurve, TrafficIn, TrafficTimer};
 
 pub use config::{Config, SETTINGS};
-use load_balancer::Balancer;
-pub use stats::Stats;
+use node_load_balancer::Balancer;
+pub use request_stats::Stats;
 
 /// When requests come.
 const ARRIVALS: Purpose = Purpose::named("arrivals");

@@ -19,7 +19,7 @@ use crate::kernel::{Digest, Span, Ticket};
 use super::credentials::{Login, TokenRequest};
 
 pub use super::api_reply::{ApiOk, ApiReply, ApiResponse, Retry, Tally, WatchChange, WatchEvent};
-pub use super::status::{Status, StatusReason};
+pub use super::status_errors::{Status, StatusReason};
 
 /// A call's number, chosen by the client; unique per client.
 pub type CallId = u64;

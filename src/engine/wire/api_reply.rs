@@ -5,7 +5,7 @@ use crate::kernel::{Digest, Slot, Span};
 
 use super::api::{ApiRequest, CallId, WatchId};
 use super::credentials::Claims;
-use super::status::Status;
+use super::status_errors::Status;
 
 /// What a client gets on its connection.
 #[derive(Clone, Debug)]
@@ -14,9 +14,9 @@ pub enum ApiReply {
     Response(Box<ApiResponse>),
     /// A change on a watch.
     Watch(WatchEvent),
-    /// The answer to [`super::apiserver::ApiServerIn::Open`]: the connection stands.
+    /// The answer to [`super::apiserver_messages::ApiServerIn::Open`]: the connection stands.
     Opened,
-    /// The answer to [`super::apiserver::ApiServerIn::Ping`]: the connection lives, and this is
+    /// The answer to [`super::apiserver_messages::ApiServerIn::Ping`]: the connection lives, and this is
     /// what passed over it.
     Pong(Tally),
     /// From the balancer: this API server will serve you; none when none is healthy.

@@ -1,18 +1,18 @@
 //! The Container Runtime Interface (CRI): messages between a kubelet and its container runtime.
 //!
-//! Calls go with [`super::runtime::RuntimeIn::Cri`], answers with `KubeletIn::Runtime`.
+//! Calls go with [`super::node_machine_messages::RuntimeIn::Cri`], answers with `KubeletIn::Runtime`.
 //!
 //! Source: kubernetes/cri-api `RuntimeService` and `ImageService`.
 
-mod digest;
+mod trace_labels_and_digest;
 
 use std::sync::Arc;
 
 use crate::api::{Container, Pod, PodSpec, Str, Uid};
 use crate::kernel::{Shared, SimTime, Span};
-pub use crate::programs::container::{ContainerIndex, ProbeOutcome};
+pub use crate::programs::container_index_probe_outcome::{ContainerIndex, ProbeOutcome};
 
-use super::metrics::PodSample;
+use super::metrics_server_messages::PodSample;
 use super::stats_summary::NodeUse;
 
 /// A pod's sandbox on one node: the network namespace that its containers share.

@@ -7,68 +7,68 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `api` `api_reply` `status` | the API server's protocol: requests · responses and events · errors |
-//! | `apiserver` `etcd` `scheduler` `controllers` `kubelet` `runtime` `proxy` `traffic` `metrics` `kubectl` | inboxes |
-//! | `audit` | audit events |
-//! | `authorizer` | inbox: the external authorization webhook |
-//! | `autoscaler` `cloud` | inboxes: the cluster autoscaler and the cloud provider |
+//! | `api` `api_reply` `status_errors` | the API server's protocol: requests · responses and events · errors |
+//! | `apiserver_messages` `etcd` `scheduler_messages` `controller_manager_messages` `kubelet_messages` `node_machine_messages` `kube_proxy_messages` `traffic_client_messages` `metrics_server_messages` `kubectl_messages` | inboxes |
+//! | `audit_event` | audit events |
+//! | `authorization_webhook_messages` | inbox: the external authorization webhook |
+//! | `autoscaler_messages` `cloud_provider_messages` | inboxes: the cluster autoscaler and the cloud provider |
 //! | `cri` | messages between kubelet and runtime |
-//! | `dns` | DNS records, queries and answers for Services |
-//! | `etcdctl` | `etcdctl` commands |
-//! | `gateway` | Gateway API routing |
+//! | `dns_records_and_queries` | DNS records, queries and answers for Services |
+//! | `etcdctl_commands` | `etcdctl` commands |
+//! | `gateway_routing_table` | Gateway API routing |
 //! | `request_hop` | one machine's routing of a connection: name, rule, pod |
-//! | `hosts` | inboxes without Kubernetes: an administrator, and Docker on each machine |
-//! | `ingress` | Ingress routing |
+//! | `manual_deployment_messages` | inboxes without Kubernetes: an administrator, and Docker on each machine |
+//! | `ingress_routing_table` | Ingress routing |
 //! | `credentials` | credentials and impersonation |
 //! | `stats_summary` | the stats summary of a node and its pods |
 //! | `observer_notes` | facts for the observers |
-//! | `network_policies` | a node's NetworkPolicy table |
-//! | `etcd_restore` | the changes lost in an etcd restore |
-//! | `pod_routes` | the machine of each node name |
-//! | `setting` | named settings that override defaults |
-//! | `webhook` | admission webhook calls and responses |
+//! | `network_policy_table` | a node's NetworkPolicy table |
+//! | `etcd_restore_losses` | the changes lost in an etcd restore |
+//! | `pod_network_routes` | the machine of each node name |
+//! | `named_setting` | named settings that override defaults |
+//! | `admission_webhook_messages` | admission webhook calls and responses |
 //!
 //! Layer: 1
 //! Imports: kernel, raft, api, programs
 
+pub mod admission_webhook_messages;
 pub mod api;
-pub mod apiserver;
-pub mod audit;
-pub mod authorizer;
-pub mod autoscaler;
-pub mod balancer;
-pub mod cloud;
-pub mod controllers;
+pub mod apiserver_balancer_messages;
+pub mod apiserver_messages;
+pub mod audit_event;
+pub mod authorization_webhook_messages;
+pub mod autoscaler_messages;
+pub mod cloud_provider_messages;
+pub mod controller_manager_messages;
 pub mod credentials;
 pub mod cri;
-pub mod dns;
+pub mod dns_records_and_queries;
 pub mod etcd;
-pub mod etcd_restore;
-pub mod etcdctl;
+pub mod etcd_restore_losses;
+pub mod etcdctl_commands;
 #[doc(hidden)]
-pub mod external;
-pub mod gateway;
-pub mod hosts;
-pub mod ingress;
-pub mod kubectl;
-pub mod kubelet;
-pub mod metrics;
-pub mod network_policies;
+pub mod external_writes;
+pub mod gateway_routing_table;
+pub mod ingress_routing_table;
+pub mod kube_proxy_messages;
+pub mod kubectl_messages;
+pub mod kubelet_messages;
+pub mod manual_deployment_messages;
+pub mod metrics_server_messages;
+pub mod named_setting;
+pub mod network_policy_table;
+pub mod node_machine_messages;
 pub mod observer_notes;
 pub mod pod_api_calls;
-pub mod pod_routes;
-pub mod proxy;
+pub mod pod_network_routes;
 pub mod request_hop;
-pub mod runtime;
-pub mod scheduler;
-pub mod setting;
+pub mod scheduler_messages;
 pub mod stats_summary;
-pub mod traffic;
-pub mod webhook;
+pub mod traffic_client_messages;
 
 mod api_reply;
 mod msg;
-mod status;
+mod status_errors;
 mod subresource;
 
 #[doc(hidden)]
@@ -80,8 +80,8 @@ pub use observer_notes::{FaultEffect, Note};
 /// The hands of a handler, over this vocabulary.
 pub type Cx<'a> = crate::kernel::Cx<'a, Msg, Note>;
 
-/// The former name of [`kubectl`].
+/// The former name of [`kubectl_messages`].
 #[doc(hidden)]
 pub mod operator {
-    pub use super::kubectl::{Command, KubectlIn as OperatorIn};
+    pub use super::kubectl_messages::{Command, KubectlIn as OperatorIn};
 }

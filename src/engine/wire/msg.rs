@@ -4,21 +4,21 @@ use crate::kernel::Digest;
 use crate::kernel::Message;
 
 use super::api::ApiReply;
-use super::apiserver::ApiServerIn;
-use super::authorizer::AuthorizerIn;
-use super::autoscaler::AutoscalerIn;
-use super::balancer::BalancerIn;
-use super::cloud::CloudIn;
-use super::controllers::ControllersIn;
+use super::apiserver_balancer_messages::BalancerIn;
+use super::apiserver_messages::ApiServerIn;
+use super::authorization_webhook_messages::AuthorizerIn;
+use super::autoscaler_messages::AutoscalerIn;
+use super::cloud_provider_messages::CloudIn;
+use super::controller_manager_messages::ControllersIn;
 use super::etcd::EtcdIn;
-use super::hosts::HostsIn;
-use super::kubectl::KubectlIn;
-use super::kubelet::KubeletIn;
-use super::metrics::MetricsIn;
-use super::proxy::ProxyIn;
-use super::runtime::RuntimeIn;
-use super::scheduler::SchedulerIn;
-use super::traffic::TrafficIn;
+use super::kube_proxy_messages::ProxyIn;
+use super::kubectl_messages::KubectlIn;
+use super::kubelet_messages::KubeletIn;
+use super::manual_deployment_messages::HostsIn;
+use super::metrics_server_messages::MetricsIn;
+use super::node_machine_messages::RuntimeIn;
+use super::scheduler_messages::SchedulerIn;
+use super::traffic_client_messages::TrafficIn;
 
 macro_rules! inboxes {
     ($($(#[$doc:meta])* $name:ident($inbox:ty),)*) => {

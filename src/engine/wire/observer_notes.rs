@@ -7,13 +7,13 @@ use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::kernel::{EventId, KernelNote, Slot, Span};
 
 use super::api::StatusReason;
-use super::audit::AuditEvent;
-use super::cloud::MachineNote;
+use super::audit_event::AuditEvent;
+use super::cloud_provider_messages::MachineNote;
 use super::etcd::{Key, Revision, Value};
-use super::etcd_restore::Restored;
-use super::hosts::HandNote;
-use super::ingress::Led;
-use super::network_policies::Barred;
+use super::etcd_restore_losses::Restored;
+use super::ingress_routing_table::Led;
+use super::manual_deployment_messages::HandNote;
+use super::network_policy_table::Barred;
 use super::request_hop::Hop;
 
 /// One fact.

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use crate::api::{ObjectKey, Service, Str};
 use crate::kernel::Slot;
 
-use super::dns::Lookup;
-use super::proxy::Balancing;
-use super::runtime::{EntryPoint, Target};
+use super::dns_records_and_queries::Lookup;
+use super::kube_proxy_messages::Balancing;
+use super::node_machine_messages::{EntryPoint, Target};
 
 /// What one machine did with a connection.
 #[derive(Clone, Debug)]

@@ -8,31 +8,31 @@
 
 mod admission;
 pub(super) mod client_requests;
-pub(super) mod commands;
+pub(super) mod container_commands;
+mod external_pod_prerequisites;
 pub(super) mod generated_secrets;
 mod host_volumes;
-pub(super) mod ingress;
-pub(super) mod left_out;
+mod impossible_mounts;
 mod missing_files;
-mod mounts;
+pub(super) mod missing_ingress_controller;
+mod missing_rbac_permissions;
 pub(super) mod network_policies;
-mod nginx;
+mod nginx_config;
 pub(super) mod object_index;
 pub(super) mod operators;
-mod peer_dns;
-mod ports;
-mod prerequisites;
 mod probes;
 mod program_requirements;
-mod rbac;
 pub(super) mod service_accounts;
 mod service_selectors;
+mod service_target_ports;
+mod stateful_set_peer_dns;
+pub(super) mod unreadable_dump_objects;
 
 use super::expect::Expectation;
-use super::expect::event::EventFilter;
+use super::expect::event_filter::EventFilter;
 use super::expect::predicate::Predicate;
-use super::file::Traffic;
-use super::values::ObjectRef;
+use super::scalar_types::ObjectRef;
+use super::schema::Traffic;
 use crate::api::persistent_volume_claim::class_of_template;
 use crate::api::service::ServiceType;
 use crate::api::storage_capacity::{Capacity, is_tracked};
@@ -108,22 +108,22 @@ pub(super) fn find(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Caveat> {
     for object in objects() {
         let mut doubt = |field: &str, turn: Turn| doubts.push(Caveat::new(object, field, turn));
         if let Some(spec) = object.pod_spec() {
-            for (field, turn) in prerequisites::undecided(spec, &all) {
+            for (field, turn) in external_pod_prerequisites::undecided(spec, &all) {
                 doubt(field, turn);
             }
-            if prerequisites::has_unknown_user(catalog, spec) {
+            if external_pod_prerequisites::has_unknown_user(catalog, spec) {
                 doubt("spec.containers[].securityContext.runAsNonRoot", Turn::Waits);
             }
         }
         doubts.extend(drivers(object, (&all, &bound)));
         if let Some(spec) = object.pod_spec() {
             doubts.extend(host_volumes::volumes(object, spec, (&all, &bound)));
-            doubts.extend(commands::ends(object, spec, &all));
+            doubts.extend(container_commands::ends(object, spec, &all));
             doubts.extend(program_requirements::lacks(catalog, object, spec));
-            doubts.extend(ports::closed(object, spec, &all));
+            doubts.extend(service_target_ports::closed(object, spec, &all));
             doubts.extend(probes::failing(object, spec, &all));
-            doubts.extend(peer_dns::unknown(object, spec, &all));
-            doubts.extend(nginx::mistakes(object, spec, &all));
+            doubts.extend(stateful_set_peer_dns::unknown(object, spec, &all));
+            doubts.extend(nginx_config::mistakes(object, spec, &all));
         }
         if let Object::Service(service) = object
             && service.spec.kind == ServiceType::ExternalName
@@ -133,10 +133,10 @@ pub(super) fn find(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Caveat> {
         }
     }
     doubts.extend(admission::vetoes(&all));
-    doubts.extend(rbac::missing(&all));
-    doubts.extend(rbac::astray(&all));
+    doubts.extend(missing_rbac_permissions::missing(&all));
+    doubts.extend(missing_rbac_permissions::astray(&all));
     doubts.extend(service_accounts::without_token(&all));
-    doubts.extend(prerequisites::held_back(manifests));
+    doubts.extend(external_pod_prerequisites::held_back(manifests));
     doubts.extend(brought(manifests, &all));
     doubts.extend(operators::hindrances(&all));
     doubts.extend(service_selectors::services(manifests, &all));

@@ -1,11 +1,11 @@
 //! The entry point of loading: takes file names and returns a plan and all diagnostics.
 
-mod advice;
-mod arguments;
-mod catalog;
+mod common_mistake_hints;
 mod from_dump;
-mod inline;
-mod texts;
+mod manifests_by_argument;
+mod program_catalog_entries;
+mod read_source_files;
+mod single_step_or_predicate;
 
 use crate::kernel::OrderedMap;
 use crate::programs::Catalog;
@@ -14,18 +14,20 @@ use crate::scenario::check::{self, Check, World};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::dump::Standing;
 use crate::scenario::expect::Expectation;
-use crate::scenario::file::{Apply, LANGUAGE_VERSION, Scenario, Step};
-use crate::scenario::format::LaterVersion;
+use crate::scenario::format_version::LaterVersion;
 use crate::scenario::manifest::{self, Manifest};
 use crate::scenario::plan::{Plan, applied};
+use crate::scenario::schema::{Apply, LANGUAGE_VERSION, Scenario, Step};
 use crate::scenario::source::{FileId, Files, Place, ReadError, Sources, Span, join};
 use crate::scenario::steps::Action;
-use crate::scenario::syntax_tree::de::{self, Cx};
+use crate::scenario::syntax_tree::deserializer::{self, Cx};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::{caveats, implicit, limits, ron};
-use crate::texts::diagnostics::{files as file_texts, input, names, timeline};
+use crate::scenario::{caveats, default_scenario_and_overrides, limits, ron};
+use crate::texts::diagnostics::{
+    encoding_and_limits, times_and_contradictions, unknown_names, unreadable_files as file_texts,
+};
 
-pub use inline::{action, action_now, action_with_objects, predicate};
+pub use single_step_or_predicate::{action, action_now, action_with_objects, predicate};
 
 /// What a load brought: the value, if the texts were good enough, and all findings.
 #[derive(Clone, Debug)]
@@ -226,9 +228,11 @@ impl<'s> Loading<'s> {
         let others = self.dump(names);
         let manifests = self.manifests(&others, overrides);
         let catalog = self.catalog(None);
-        let mut scenario = implicit::scenario(&catalog, names, &manifests);
+        let mut scenario = default_scenario_and_overrides::scenario(&catalog, names, &manifests);
         if let Some((standing, _)) = &self.standing {
-            scenario.expect.extend(implicit::stays(&catalog, standing, &manifests));
+            scenario
+                .expect
+                .extend(default_scenario_and_overrides::stays(&catalog, standing, &manifests));
         }
         self.stand(&mut scenario.cluster);
         let file = self.overrides(&mut scenario, overrides);
@@ -255,7 +259,9 @@ impl<'s> Loading<'s> {
             let text = made.manifest();
             let manifest = self.read_manifest(made.name.clone(), text.clone());
             later.insert(scenario.steps.len(), vec![manifest]);
-            scenario.steps.push(implicit::brought((text, &made.namespace), manifests));
+            scenario
+                .steps
+                .push(default_scenario_and_overrides::brought((text, &made.namespace), manifests));
         }
         later
     }
@@ -266,14 +272,14 @@ impl<'s> Loading<'s> {
         let file = self.files.get(id)?.clone();
         let root = ron::read(&file, id, &mut self.found)?;
         let mut cx = Cx::new(&file, id);
-        let scenario: Option<Scenario> = de::read(&root, "scenario", &mut cx);
+        let scenario: Option<Scenario> = deserializer::read(&root, "scenario", &mut cx);
         // What this version does not understand of a later one is no mistake of the file.
         let later = LaterVersion::of_tree(&root, LANGUAGE_VERSION);
         if let Some(later) = later.filter(|_| cx.found.has_errors()) {
-            self.found.push(later.error(&names::LANGUAGE_VERSION, id));
+            self.found.push(later.error(&unknown_names::LANGUAGE_VERSION, id));
             return None;
         }
-        self.found.extend(advice::of_scenario(std::mem::take(&mut cx.found)));
+        self.found.extend(common_mistake_hints::of_scenario(std::mem::take(&mut cx.found)));
         self.name_invisible(id);
         let mut scenario = scenario?;
         scenario.steps.extend(self.besides.steps.iter().cloned());
@@ -308,13 +314,13 @@ impl<'s> Loading<'s> {
         self.check(&scenario, &manifests, &later, id);
         self.name_invisible(id);
         let is_bare = scenario.expect.is_empty();
-        implicit::leave_out_what_never_comes(&mut scenario);
+        default_scenario_and_overrides::leave_out_what_never_comes(&mut scenario);
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
         manifest::note_stored_only(&all, &mut self.found);
         let mut doubts = caveats::find(&catalog, &all);
         let objects: Vec<_> =
             all.iter().flat_map(|manifest| &manifest.objects).map(|it| &it.object).collect();
-        doubts.extend(caveats::ingress::beside(&objects, &scenario.traffic));
+        doubts.extend(caveats::missing_ingress_controller::beside(&objects, &scenario.traffic));
         doubts.extend(caveats::network_policies::strangers(&objects, &scenario.traffic));
         doubts.extend(caveats::client_requests::hindered(&objects, &scenario.traffic));
         let steps: Vec<_> = scenario.steps.iter().map(|step| &step.action.value).collect();
@@ -346,12 +352,17 @@ impl<'s> Loading<'s> {
             (copies.fold(1, u64::saturating_mul), Place { file: from.1, span: apply.span });
         if copies > limits::COPIES {
             let most = limits::COPIES.to_string();
-            self.found.push(Diagnostic::error(&timeline::TOO_MANY_COPIES, place).arg("most", most));
+            self.found.push(
+                Diagnostic::error(&times_and_contradictions::TOO_MANY_COPIES, place)
+                    .arg("most", most),
+            );
             return Vec::new();
         }
         if copies.saturating_mul(text.len() as u64) > limits::COPIES_BYTES as u64 {
             let most = limits::mebibytes(limits::COPIES_BYTES);
-            self.found.push(Diagnostic::error(&input::COPIES_TOO_LARGE, place).arg("most", most));
+            self.found.push(
+                Diagnostic::error(&encoding_and_limits::COPIES_TOO_LARGE, place).arg("most", most),
+            );
             return Vec::new();
         }
         let mut texts = vec![(name, text)];
@@ -408,7 +419,7 @@ impl<'s> Loading<'s> {
                 }
             }
             Apply::Many(_) => {
-                self.found.push(Diagnostic::error(&timeline::MANY_IN_MANY, place));
+                self.found.push(Diagnostic::error(&times_and_contradictions::MANY_IN_MANY, place));
                 None
             }
         }
@@ -416,7 +427,11 @@ impl<'s> Loading<'s> {
 
     /// Puts the command line's words in place of the file's; slips are shown as a text of their own.
     fn overrides(&mut self, scenario: &mut Scenario, overrides: &Overrides) -> Option<FileId> {
-        implicit::apply_overrides(scenario, overrides, (&mut self.files, &mut self.found))
+        default_scenario_and_overrides::apply_overrides(
+            scenario,
+            overrides,
+            (&mut self.files, &mut self.found),
+        )
     }
 
     fn check(

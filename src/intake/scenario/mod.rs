@@ -9,21 +9,21 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `load` | the entry point: from file names to a plan and diagnostics |
-//! | `file` `target` `values` | the scenario language |
+//! | `schema` `target` `scalar_types` | the scenario language |
 //! | `faults` `steps` `expect` | its words, one file each |
-//! | `format` | recognizes a file of a later format version |
+//! | `format_version` | recognizes a file of a later format version |
 //! | `context` | what a step can do to a running cluster |
 //! | `check` | names, moments, contradictions |
-//! | `plan` `implicit` | what the laboratory gets; a scenario for manifests that come alone |
+//! | `plan` `default_scenario_and_overrides` | what the laboratory gets; a scenario for manifests that come alone |
 //! | `dump` | a cluster that was there before, as `kubectl get` prints it |
 //! | `settings` | a name from a scenario finds its constant |
 //! | `manifest` | Kubernetes YAML, strictly |
 //! | `yaml` `ron` `syntax_tree` | texts become trees with places, trees become values |
-//! | `encoding` `lookalike` `limits` | bytes become text; characters that look like others; all limits on input |
-//! | `insert_entry` `remove_entry` | one more entry in a text, and one less |
-//! | `generate` | the text of a scenario that plays what the command line named |
-//! | `file_names` | file names of Windows |
-//! | `source` `diagnostic` `suggest` `render_diagnostics` | places, findings, did-you-mean, how they are shown |
+//! | `text_encoding` `lookalike_characters` `limits` | bytes become text; characters that look like others; all limits on input |
+//! | `insert_source_entry` `remove_source_entry` | one more entry in a text, and one less |
+//! | `source_from_arguments` | the text of a scenario that plays what the command line named |
+//! | `windows_paths` | file names of Windows |
+//! | `source` `diagnostic` `did_you_mean` `render_diagnostics` | places, findings, did-you-mean, how they are shown |
 //!
 //! Imports: api, programs, cluster, controllers, hosts, kernel, runtime, texts, wire
 //! Layer: 5
@@ -31,36 +31,36 @@
 pub mod caveats;
 pub mod check;
 pub mod context;
+pub mod default_scenario_and_overrides;
 pub mod diagnostic;
+pub mod did_you_mean;
 pub mod dump;
-#[doc(hidden)]
-pub mod encoding;
 pub mod expect;
 pub mod faults;
-pub mod file;
 #[doc(hidden)]
-pub mod file_names;
-#[doc(hidden)]
-pub mod format;
-pub mod generate;
-pub mod implicit;
-pub mod insert_entry;
+pub mod format_version;
+pub mod insert_source_entry;
 #[doc(hidden)]
 pub mod limits;
 pub mod load;
-mod lookalike;
+mod lookalike_characters;
 pub mod manifest;
 pub mod plan;
-pub mod remove_entry;
+pub mod remove_source_entry;
 pub mod render_diagnostics;
 pub mod ron;
+pub mod scalar_types;
+pub mod schema;
 pub mod settings;
 pub mod source;
+pub mod source_from_arguments;
 pub mod steps;
-pub mod suggest;
 pub mod syntax_tree;
 pub mod target;
-pub mod values;
+#[doc(hidden)]
+pub mod text_encoding;
+#[doc(hidden)]
+pub mod windows_paths;
 pub mod yaml;
 
 #[doc(hidden)]

@@ -3,7 +3,7 @@
 //! The laboratory builds the cluster from it, carries the steps out at their moments and holds the
 //! run against the expectations. Nothing in a plan can fail for being misspelt.
 
-mod entry_point;
+mod external_entry_point;
 
 use std::sync::Arc;
 
@@ -17,16 +17,16 @@ use crate::scenario::caveats::{Caveat, Turn};
 use crate::scenario::check::{machine_names, spare_names, split_service};
 use crate::scenario::dump::Standing;
 use crate::scenario::expect::Expectation;
-use crate::scenario::file::{
+use crate::scenario::manifest::{Definitions, Manifest, further_applies};
+use crate::scenario::schema::{
     Addon, Apply, Autoscale, Bookmark, Cluster, Image, Link, RuntimeName, Scenario, Traffic,
     Webhook, offers,
 };
-use crate::scenario::manifest::{Definitions, Manifest, further_applies};
 use crate::scenario::settings;
 use crate::scenario::steps::Action;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
-pub use entry_point::Entry;
+pub use external_entry_point::Entry;
 
 /// When the plan's manifests are applied: the cluster has its leaders and nodes by then. A command
 /// before that finds nothing.

@@ -12,7 +12,7 @@ use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::limits;
 use crate::scenario::source::{Files, Place, Position, SourceFile, Span};
 use crate::texts::diagnostics::Frame;
-use crate::texts::diagnostics::input::Input;
+use crate::texts::diagnostics::encoding_and_limits::Input;
 use crate::texts::{Key as _, Lang};
 
 /// A tab in an excerpt reaches to the next multiple of this many columns.
@@ -256,14 +256,14 @@ fn one_line(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::texts::diagnostics::{Label, schema};
+    use crate::texts::diagnostics::{Label, schema_mismatch};
 
     fn sample(text: &str, word: &str) -> (Diagnostic, Files) {
         let mut files = Files::new();
         let file = files.add("a.yaml", text);
         let start = text.find(word).unwrap_or(0);
         let place = Place { file, span: Span::new(start, start + word.len()) };
-        let found = Diagnostic::error(&schema::UNKNOWN_FIELD, place)
+        let found = Diagnostic::error(&schema_mismatch::UNKNOWN_FIELD, place)
             .arg("field", word)
             .arg("owner", "Pod.spec");
         (found, files)

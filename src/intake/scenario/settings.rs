@@ -7,37 +7,39 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `upstream` | every name that the real components accept |
-//! | `spelling` | values as the real components spell them, and their upper limits |
-//! | `resolve` | a written name and value become assignments, or a diagnostic |
-//! | `lists` | flags that hold several settings: `feature-gates`, `eviction-hard` |
+//! | `upstream_flags` | every name that the real components accept |
+//! | `value_conversion` | values as the real components spell them, and their upper limits |
+//! | `resolve_assignments` | a written name and value become assignments, or a diagnostic |
+//! | `list_valued_flags` | flags that hold several settings: `feature-gates`, `eviction-hard` |
 //! | `conflicts` | combinations with which a real component does not start |
-//! | `catalog` | what `prova settings` lists |
+//! | `printed_catalog` | what `prova settings` lists |
 
-#[doc(hidden)]
-pub mod catalog;
 mod conflicts;
-mod lists;
-mod resolve;
-mod spelling;
-mod upstream;
+mod list_valued_flags;
+#[doc(hidden)]
+pub mod printed_catalog;
+mod resolve_assignments;
+mod upstream_flags;
+mod value_conversion;
 
 use std::sync::LazyLock;
 
 use crate::cluster::{Configs, SettingError as Refused, settings};
 use crate::scenario::diagnostic::Diagnostics;
+use crate::scenario::did_you_mean::nearest;
 use crate::scenario::source::Files;
-use crate::scenario::suggest::nearest;
 use crate::scenario::yaml;
 use crate::texts::diagnostics::settings::{Form, Kind as Expected};
 use crate::texts::{Key as _, Lang, Pair};
-use crate::wire::setting::AT_LEAST;
+use crate::wire::named_setting::AT_LEAST;
 
 pub(crate) use conflicts::{Conflict, conflicts};
-pub(crate) use resolve::{Entry, Written, effective, is_known, overlay, resolve, split, values};
+pub(crate) use resolve_assignments::{
+    Entry, Written, effective, is_known, overlay, resolve, split, values,
+};
 #[doc(hidden)]
-pub use resolve::{assign, refusal};
-use spelling::AT_MOST;
+pub use resolve_assignments::{assign, refusal};
+use value_conversion::AT_MOST;
 
 /// One constant that may be changed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -106,7 +108,8 @@ impl Setting {
     pub fn as_read(&self, text: &str) -> String {
         if !FILES.contains(&self.flag) {
             // Invariant: a text that the engine reads as it stands keeps its meaning.
-            let translated = self.read(text).err().and_then(|_| spelling::translate(self, text));
+            let translated =
+                self.read(text).err().and_then(|_| value_conversion::translate(self, text));
             return translated.unwrap_or_else(|| text.to_owned());
         }
         if text.trim().is_empty() || text.trim_start().starts_with('{') {
@@ -128,8 +131,8 @@ impl Setting {
     /// Errors: what was expected instead.
     pub fn accepts(&self, text: &str) -> Result<(), &'static str> {
         let value = self.as_read(text);
-        self.read(&value).map_err(|expected| spelling::expected(self, expected))?;
-        spelling::check_limit(self, &value)
+        self.read(&value).map_err(|expected| value_conversion::expected(self, expected))?;
+        value_conversion::check_limit(self, &value)
     }
 
     /// Whether the engine reads this very text.
@@ -236,7 +239,7 @@ fn near(name: &str) -> Vec<String> {
     }
     let mut known = Vec::new();
     for one in ALL.iter() {
-        for flag in catalog::names(one) {
+        for flag in printed_catalog::names(one) {
             known.extend([flag.to_owned(), format!("{}.{flag}", one.component)]);
         }
     }

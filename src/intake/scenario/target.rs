@@ -4,8 +4,8 @@ use std::fmt;
 
 use serde::Deserialize;
 
+use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::ObjectRef;
 
 /// A place or a program of the cluster.
 ///

@@ -12,17 +12,17 @@
 //! Imports: nothing
 //! Layer: 0
 
-#[doc(hidden)]
-pub mod compatibility;
 pub mod course;
 pub mod diagnostics;
-#[doc(hidden)]
-pub mod escape;
+mod english_plurals;
 pub mod learner_program;
 pub mod narration;
-mod plural;
-pub mod request_path;
+pub mod request_path_and_dns;
+#[doc(hidden)]
+pub mod terminal_and_shell_escaping;
 pub mod verdict;
+#[doc(hidden)]
+pub mod version_compatibility;
 
 #[doc(hidden)]
 pub use crate::aliases::texts::*;
@@ -98,7 +98,7 @@ impl Pair {
 pub fn fill<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> String {
     let mut out = String::with_capacity(template.len() + 32);
     let mut rest = template;
-    let mut number = plural::Number::Unknown;
+    let mut number = english_plurals::Number::Unknown;
     while let Some(open) = rest.find('{') {
         number.push_agreeing(&rest[..open], &mut out);
         let tail = &rest[open + 1..];
@@ -113,7 +113,9 @@ pub fn fill<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> String {
         let value = found.map(|(_, value)| value.as_ref());
         number = number.after(value.unwrap_or_default());
         match value {
-            Some(value) if word.is_some() => out.push_str(&escape::shell_word(value)),
+            Some(value) if word.is_some() => {
+                out.push_str(&terminal_and_shell_escaping::shell_word(value))
+            }
             Some(value) => out.push_str(value),
             None => {
                 // Writing to a String cannot fail.

@@ -2,8 +2,8 @@
 
 use crate::api::Kind;
 use crate::api::network_policy::Direction;
-use crate::wire::ingress::Led;
-use crate::wire::network_policies::Barred;
+use crate::wire::ingress_routing_table::Led;
+use crate::wire::network_policy_table::Barred;
 
 use super::FactFields;
 

@@ -2,14 +2,14 @@
 //!
 //! The rules that decide how a command ends are applied in [`crate::shell`].
 
-pub(crate) mod memory;
-pub(crate) mod options;
-mod ports;
-mod settings;
+mod default_image_user;
+mod listening_ports;
+pub(crate) mod memory_and_startup_time;
+mod rejected_settings;
 #[cfg(test)]
 mod tests;
-mod user;
+pub(crate) mod unknown_options;
 
-pub use memory::{heap, memory, warms_up};
-pub use ports::{listens, probe_port};
-pub use user::user_of;
+pub use default_image_user::user_of;
+pub use listening_ports::{listens, probe_port};
+pub use memory_and_startup_time::{heap, memory, warms_up};

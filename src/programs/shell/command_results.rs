@@ -3,18 +3,18 @@
 use crate::kernel::Span;
 
 use super::Need;
-use super::arguments::{self, Told};
 use super::builtins::DEPTH_MAX;
-use super::daemons::{Server, leaves, listens};
-use super::filesystem::{Inside, is_no_name};
+use super::contacted_hosts;
+use super::container_filesystem::{Inside, is_no_name};
+use super::daemonizing_servers::{Server, leaves, listens};
 use super::interpreter::{Flow, Options, Place, Play, Way};
 use super::known_commands::{Argument, Ran, brings, is_in, run};
 use super::lexer::is_name;
-use super::output::plain;
 use super::parser::read;
-use super::required_files;
+use super::program_argument_checks::{self, Told};
 use super::required_privileges;
-use super::service_dependencies;
+use super::required_startup_files;
+use super::script_stdout::plain;
 
 /// How long a program takes that only its image knows, and that others follow.
 const PREPARES: Span = Span::secs(1);
@@ -57,8 +57,7 @@ impl Play<'_> {
             self.status = Some(1);
             return self.checked(place);
         }
-        let at_home =
-            service_dependencies::at_home(name, arguments).filter(|_| self.asks_at_home());
+        let at_home = contacted_hosts::at_home(name, arguments).filter(|_| self.asks_at_home());
         let mut ran = at_home.map_or_else(|| run(name, arguments, self.stdin), Ran::Asks);
         if let Ran::Done { code: code @ None, .. } = &mut ran
             && name.contains("python")
@@ -110,7 +109,7 @@ impl Play<'_> {
         let told = |own: Inside<'_>| {
             let mut env = own.container.env.iter();
             !own.container.env_from.is_empty()
-                || env.any(|own| service_dependencies::ELSEWHERE.contains(&own.name.as_str()))
+                || env.any(|own| contacted_hosts::ELSEWHERE.contains(&own.name.as_str()))
         };
         self.is_beside && self.inside.is_some_and(|own| !told(own))
     }
@@ -122,11 +121,11 @@ impl Play<'_> {
         let own = Some(name.rsplit('/').next().unwrap_or(name));
         let (variables, has_more) = (&self.variables, self.has_more);
         let told = Told { name: own, words: arguments, variables, has_more };
-        if let Some((code, true)) = arguments::refused(inside, told) {
+        if let Some((code, true)) = program_argument_checks::refused(inside, told) {
             return Some(code);
         }
         let words: Vec<Option<&str>> = arguments.iter().map(Option::as_deref).collect();
-        let (file, code) = required_files::missed(inside, name, &words)?;
+        let (file, code) = required_startup_files::missed(inside, name, &words)?;
         (!self.files.others && self.files.is_there(file) != Some(true)).then_some(code)
     }
 

@@ -4,8 +4,8 @@ use super::endless_loops::Loop;
 use super::interpreter::{Flow, Place, Play, STEPS_MAX, Way};
 use super::known_commands::Argument;
 use super::lexer::Word;
-use super::output::plain;
 use super::parser::{Node, is_constant, leaves};
+use super::script_stdout::plain;
 use super::transcript::Effect;
 
 /// Longer words and patterns are not compared \[letters\].

@@ -5,14 +5,14 @@
 use crate::kernel::OrderedMap;
 
 use super::command_results::NOT_FOUND;
-use super::environment::{Environment, host_name};
-use super::filesystem::Inside;
+use super::container_env_and_command::{Environment, host_name};
+use super::container_filesystem::Inside;
 use super::interpreter::Play;
 use super::known_commands::{Argument, is_in};
-use super::output::{echoed, plain};
 use super::parser::{Command, Node, read};
+use super::script_stdout::{echoed, plain};
 use super::transcript::{Subject, printf};
-use super::{Files, Links, Need, service_links};
+use super::{Files, Links, Need, service_env_vars};
 
 /// The most parts of a script that are run, counting each iteration.
 const STEPS_MAX: u32 = 500;
@@ -99,7 +99,7 @@ pub fn execute(
         environment.insert("HOME".to_owned(), (!inside.is_not_root()).then(|| "/root".to_owned()));
     }
     environment.insert("HOSTNAME".to_owned(), Some(host_name.clone()));
-    for (name, value) in services.iter().flat_map(|own| service_links::variables(own)) {
+    for (name, value) in services.iter().flat_map(|own| service_env_vars::variables(own)) {
         environment.insert(name, Some(value));
     }
     for (name, value) in given.variables.iter() {

@@ -4,9 +4,9 @@ use super::control_flow::fits_pattern;
 use super::interpreter::{Play, STEPS_MAX};
 use super::known_commands::{Argument, Ran, is_in, run};
 use super::lexer::{Fallback, Part, Word, is_name};
-use super::output::{SOME_WORD, plain};
 use super::parser::{Node, read};
-use super::service_links::may_be_one;
+use super::script_stdout::{SOME_WORD, plain};
+use super::service_env_vars::may_be_one;
 
 /// A longer text is not known \[bytes\]: a script may double one without end.
 pub(super) const TEXT_MAX: usize = 64 << 10;

@@ -5,7 +5,7 @@
 //! (packages.debian.org).
 
 use super::known_commands::is_in;
-use crate::entry_rules::{Base, Contents};
+use crate::catalog_rule_types::{Base, Contents};
 
 /// The entry point of official images.
 pub(super) const ENTRY: &str = "docker-entrypoint.sh";

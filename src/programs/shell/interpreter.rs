@@ -10,12 +10,12 @@ use crate::api::Str;
 use crate::kernel::{OrderedMap, Span};
 
 use super::builtins::DEPTH_MAX;
-use super::filesystem::Inside;
+use super::container_filesystem::Inside;
 use super::known_commands::Argument;
 use super::known_commands::is_in;
-use super::load_generators::Load;
-use super::output::Output;
 use super::parser::{Command, Node};
+use super::script_stdout::Output;
+use super::stress_resource_usage::Load;
 use super::transcript::Recorder;
 use super::{Files, NOT_STARTED, Need, ServiceLookup};
 
@@ -455,7 +455,7 @@ impl<'s> Play<'s> {
             return Flow::Next;
         }
         if has_last_word {
-            self.last_words = Some(super::termination_log::printed(&words));
+            self.last_words = Some(super::termination_message::printed(&words));
         }
         if self.is_heard(command) {
             return self.heard(command.joins_errors, |play| play.program(&words, place));

@@ -8,8 +8,8 @@ use crate::kernel::Span;
 pub(super) use crate::reference::is_in;
 
 use super::Need;
-use super::load_generators::{self, Load};
-use super::service_dependencies::Asked;
+use super::contacted_hosts::Asked;
+use super::stress_resource_usage::{self, Load};
 
 /// What a command does.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -177,7 +177,7 @@ pub(super) fn run(name: &str, arguments: &[Argument], stdin: bool) -> Ran {
         }
         // Simplified: it goes on after the first connection, too.
         "nc" | "ncat" | "netcat" if letter('l') || has(&["--listen"]) => Ran::Stays,
-        "stress" | "stress-ng" => Ran::Takes(load_generators::of(arguments)),
+        "stress" | "stress-ng" => Ran::Takes(stress_resource_usage::of(arguments)),
         "nginx" if has(&["-t", "-T", "-v", "-V", "-h", "-s"]) => done(0),
         "timeout" => {
             let time = arguments.iter().flatten().find_map(|own| duration(own).flatten());
@@ -195,7 +195,7 @@ fn by_table(name: &str, arguments: &[Argument], stdin: bool) -> Ran {
     if let Some((_, own)) = WRAPPERS.iter().find(|(wrapper, _)| *wrapper == name) {
         return wrapped(arguments, *own);
     }
-    match super::service_dependencies::asked(name, arguments) {
+    match super::contacted_hosts::asked(name, arguments) {
         Some(Asked::Known(need)) => return Ran::Asks(need),
         Some(Asked::Other) => return Ran::Hopes,
         None => {}

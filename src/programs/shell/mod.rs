@@ -8,84 +8,84 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `lexer` `parser` `arithmetic` | lexer, parser, arithmetic |
-//! | `environment` `service_links` | a program's environment; Service environment variables |
+//! | `container_env_and_command` `service_env_vars` | a program's environment; Service environment variables |
 //! | `interpreter` `control_flow` `subshell` `builtins` `expansion` | the interpreter: time, results, exits |
 //! | `known_commands` `command_results` | models of well-known commands, and their outcomes |
-//! | `load_generators` | resource usage of load generators |
-//! | `service_dependencies` | commands that wait for a Service |
-//! | `image_defaults` `default_exits` | the default commands of images |
-//! | `required_privileges` `volume_ownership` | required privileges; new volumes owned by root |
-//! | `required_files` | required files |
-//! | `arguments` `service_env_conflicts` | invalid, required and conflicting settings |
-//! | `filesystem` `image_contents` | a container's executables and files |
-//! | `runtime_failures` | programs that start but fail at their work |
-//! | `probe_responses` `health_ports` | probe responses and health ports of well-known servers |
-//! | `output` `termination_log` | a script's output; the termination message |
+//! | `stress_resource_usage` | resource usage of load generators |
+//! | `contacted_hosts` | commands that wait for a Service |
+//! | `default_command_and_ports` `exits_without_command` | the default commands of images |
+//! | `required_privileges` `new_volume_failures` | required privileges; new volumes owned by root |
+//! | `required_startup_files` | required files |
+//! | `program_argument_checks` `service_env_conflicts` | invalid, required and conflicting settings |
+//! | `container_filesystem` `image_contents` | a container's executables and files |
+//! | `failures_after_startup` | programs that start but fail at their work |
+//! | `probe_responses` `known_health_ports` | probe responses and health ports of well-known servers |
+//! | `script_stdout` `termination_message` | a script's output; the termination message |
 //! | `transcript` `endless_loops` `exec` | what a command printed and wrote, for `logs`; the command of `exec` |
-//! | `python` | small programs whose exit code follows from their environment |
-//! | `daemons` | servers that daemonize |
-//! | `entrypoint_override` | servers without the entry point of their image |
+//! | `python_exit_codes` | small programs whose exit code follows from their environment |
+//! | `daemonizing_servers` | servers that daemonize |
+//! | `skipped_entrypoint_failures` | servers without the entry point of their image |
 //!
 //! Simplified: no files but those that a script makes and removes by name.
 
-mod arguments;
 mod arithmetic;
 mod builtins;
 mod command_results;
+mod contacted_hosts;
+mod container_env_and_command;
+mod container_filesystem;
 mod control_flow;
-mod daemons;
-mod default_exits;
+mod daemonizing_servers;
+mod default_command_and_ports;
 mod endless_loops;
-mod entrypoint_override;
-mod environment;
 mod exec;
+mod exits_without_command;
 mod expansion;
-mod filesystem;
-mod health_ports;
+mod failures_after_startup;
 mod image_contents;
-mod image_defaults;
 mod interpreter;
 mod known_commands;
+mod known_health_ports;
 mod lexer;
-mod load_generators;
-mod loopback;
-mod output;
+mod localhost_bound_servers;
+mod new_volume_failures;
 mod parser;
 mod probe_responses;
-mod python;
-mod required_files;
+mod program_argument_checks;
+mod python_exit_codes;
 mod required_privileges;
-mod runtime_failures;
-mod service_dependencies;
+mod required_startup_files;
+mod script_stdout;
 mod service_env_conflicts;
-mod service_links;
+mod service_env_vars;
+mod skipped_entrypoint_failures;
+mod stress_resource_usage;
 mod subshell;
-mod termination_log;
+mod termination_message;
 #[cfg(test)]
 mod tests;
 mod transcript;
-mod volume_ownership;
 
 use crate::Catalog;
 use crate::api::{ObjectMeta, PodSpec, Str};
-use crate::container::ContainerIndex;
+use crate::container_index_probe_outcome::ContainerIndex;
 use crate::kernel::Span;
 
-use environment::Environment;
+use container_env_and_command::Environment;
+use container_filesystem::Inside;
+pub use default_command_and_ports::{is_namesake, is_server, is_set, is_told_file, ports, serves};
 #[doc(hidden)]
 pub use exec::{Finished, Host, execute};
-use filesystem::Inside;
-pub use health_ports::{answers as answers_health, opens_by_options};
-pub use image_defaults::{is_namesake, is_server, is_set, is_told_file, ports, serves};
+pub use failures_after_startup::falters;
 use interpreter::{Play, Reached, Trap, Way};
 use known_commands::Argument;
-pub use load_generators::Load;
-pub use loopback::is_local;
+pub use known_health_ports::{answers as answers_health, opens_by_options};
+pub use localhost_bound_servers::is_local;
 #[doc(hidden)]
 pub use parser::DEPTH_MAX as NESTING_MAX;
 pub use probe_responses::refuses;
-pub use runtime_failures::falters;
-pub use service_links::Links;
+pub use service_env_vars::Links;
+pub use stress_resource_usage::Load;
 #[doc(hidden)]
 pub use transcript::{Effect, Subject, Transcript, transcript};
 
@@ -258,41 +258,42 @@ fn interpret(
     let is_log = recorder.is_some();
     let inside = Inside::of(catalog, spec, index).map(|own| own.with_log_read(is_log));
     let refused = required_privileges::refused(catalog, spec, index);
-    let misled = || default_exits::misled(inside?, &environment);
-    let fails = || entrypoint_override::fails(inside?);
-    let denied = || volume_ownership::fails(inside?);
+    let misled = || exits_without_command::misled(inside?, &environment);
+    let fails = || skipped_entrypoint_failures::fails(inside?);
+    let denied = || new_volume_failures::fails(inside?);
     if let Some(course) = refused.or_else(misled).or_else(denied).or_else(fails) {
         return Some(course);
     }
     let told = environment.command(&container.args);
-    let unread = inside.and_then(|inside| required_files::unread(inside, &told));
+    let unread = inside.and_then(|inside| required_startup_files::unread(inside, &told));
     if unread.is_some() {
         return unread;
     }
-    let Some(words) = image_defaults::command(catalog, container) else {
-        let ends = default_exits::ends(inside?, &environment);
-        return ends.or_else(|| runtime_failures::gives_up(catalog, container, sight));
+    let Some(words) = default_command_and_ports::command(catalog, container) else {
+        let ends = exits_without_command::ends(inside?, &environment);
+        return ends.or_else(|| failures_after_startup::gives_up(catalog, container, sight));
     };
-    let mut play = Play::new(sight, image_defaults::has_stdin(spec, index));
+    let mut play = Play::new(sight, default_command_and_ports::has_stdin(spec, index));
     play.inside = inside;
     if let Some(recorder) = recorder {
         recorder.has_command.set(true);
         play.recorder = Some(recorder);
     }
-    let log = output::Output { has_errors: true, is_log, ..output::Output::default() };
-    play.output = termination_log::falls_back(inside).then_some(log);
+    let log =
+        script_stdout::Output { has_errors: true, is_log, ..script_stdout::Output::default() };
+    play.output = termination_message::falls_back(inside).then_some(log);
     let words = environment.command(&words);
     (play.variables, play.has_more) = (environment.variables, environment.has_more);
     play.has_links = environment.has_links;
-    if let Some(host) = environment::host_name(meta, spec) {
+    if let Some(host) = container_env_and_command::host_name(meta, spec) {
         play.variables.entry("HOSTNAME".to_owned()).or_insert(Some(host));
     }
     play.namespace = meta.namespace.to_string();
-    let stays = image_defaults::is_to_stay(spec, index);
+    let stays = default_command_and_ports::is_to_stay(spec, index);
     let mut way = play.whole(&words);
     if way == Way::Exits(NOT_STARTED)
         && container.command.is_empty()
-        && image_defaults::has_entry(catalog, container)
+        && default_command_and_ports::has_entry(catalog, container)
     {
         // The image's own script has started, and does not find it.
         way = Way::Exits(command_results::NOT_FOUND);
@@ -381,8 +382,8 @@ fn finish(play: Play<'_>, way: Way, (stays, first): (bool, bool)) -> Behavior {
     let ports = ports.filter(|ports| !ports.is_empty());
     let Play { starts, serves, load, in_vain, asks, files, last_words, output, .. } = play;
     let log = output.filter(|_| way == last.way && !matches!(way, Way::Exits(0)));
-    let last_words = last_words.or_else(|| Some(termination_log::end_of(&log?.text)));
-    let last_words = last_words.and_then(|own| termination_log::shown(&own));
+    let last_words = last_words.or_else(|| Some(termination_message::end_of(&log?.text)));
+    let last_words = last_words.and_then(|own| termination_message::shown(&own));
     Behavior {
         starts,
         ports,

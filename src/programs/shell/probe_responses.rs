@@ -3,12 +3,12 @@
 use crate::Catalog;
 use crate::api::pod_probes::Probe;
 use crate::api::{Container, PodSpec};
-use crate::container::{ContainerIndex, ProbeOutcome};
-use crate::values::Names as _;
+use crate::container_index_probe_outcome::{ContainerIndex, ProbeOutcome};
+use crate::version_ranges_word_lists::Names as _;
 
-use super::filesystem::Inside;
-use super::health_ports;
-use super::image_defaults::{is_server, is_set};
+use super::container_filesystem::Inside;
+use super::default_command_and_ports::{is_server, is_set};
+use super::known_health_ports;
 
 /// The bad answer that a probe surely gets; none when it is good, or nobody can tell.
 #[must_use]
@@ -19,7 +19,7 @@ pub fn refuses(
 ) -> Option<ProbeOutcome> {
     let container: &Container = index.of(spec)?;
     let own = probe.http_get.as_ref().filter(|own| own.host.is_empty());
-    if own.is_some_and(|get| health_ports::is_astray(catalog, container, get)) {
+    if own.is_some_and(|get| known_health_ports::is_astray(catalog, container, get)) {
         return Some(ProbeOutcome::NotFound);
     }
     let program = catalog.mirrored(&container.image);

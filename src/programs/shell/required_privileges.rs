@@ -7,14 +7,14 @@ use serde_json::Value;
 use crate::Catalog;
 use crate::Model;
 use crate::api::{Container, PodSpec};
-use crate::container::ContainerIndex;
-use crate::entry_rules::Writes;
+use crate::catalog_rule_types::Writes;
+use crate::container_index_probe_outcome::ContainerIndex;
 use crate::kernel::Span;
 use crate::reference::{tag, version};
 
-use super::filesystem::Inside;
+use super::container_filesystem::Inside;
 use super::known_commands::Argument;
-use super::{Behavior, End, Files, default_exits, image_defaults};
+use super::{Behavior, End, Files, default_command_and_ports, exits_without_command};
 
 /// How long they try.
 const TRIES: Span = Span::millis(500);
@@ -52,10 +52,10 @@ pub(super) fn refused(
     let binds =
         catalog.program(image).needs_net_bind_service.is_some_and(|own| own.has_tag_of(image));
     if binds && container.command.is_empty() && lacks(capabilities, "NET_BIND_SERVICE") {
-        return Some(default_exits::course(End::Exits(Span::ZERO, 1), true));
+        return Some(exits_without_command::course(End::Exits(Span::ZERO, 1), true));
     }
     if user == 0 && !is_frozen && capabilities.is_none()
-        || !image_defaults::is_server(catalog, container)
+        || !default_command_and_ports::is_server(catalog, container)
     {
         return None;
     }
@@ -78,7 +78,7 @@ pub(super) fn refused(
     let cannot_own =
         program.is(Model::PostgresImage) && user != 0 && is_anothers(container, inside);
     (cannot_write || cannot_change || cannot_own)
-        .then(|| default_exits::course(End::Exits(TRIES, 1), true))
+        .then(|| exits_without_command::course(End::Exits(TRIES, 1), true))
 }
 
 /// Whether volumes cover all that a program writes, or a mounted file may name other places.

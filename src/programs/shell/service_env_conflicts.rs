@@ -5,12 +5,12 @@
 use std::sync::LazyLock;
 
 use crate::Program;
-use crate::entry_rules::ServiceConflict;
-use crate::values::Names as _;
+use crate::catalog_rule_types::ServiceConflict;
+use crate::version_ranges_word_lists::Names as _;
 
-use super::arguments::Told;
-use super::filesystem::Inside;
-use super::service_links;
+use super::container_filesystem::Inside;
+use super::program_argument_checks::Told;
+use super::service_env_vars;
 
 /// The conflict of `celery flower`, which people put into their own images.
 /// Source: mher/flower issues 738, 948.
@@ -30,7 +30,7 @@ fn conflicts(program: &Program) -> impl Iterator<Item = &ServiceConflict> {
 /// The variables of Services that decide how a program ends.
 pub(super) fn variables(program: &Program) -> impl Iterator<Item = &str> {
     let conditions = program.requires.iter().flat_map(|own| &own.when);
-    let conditions = conditions.filter(|own| service_links::may_be_one(own));
+    let conditions = conditions.filter(|own| service_env_vars::may_be_one(own));
     conflicts(program).map(|own| &own.variable).chain(conditions).map(String::as_str)
 }
 
@@ -70,7 +70,7 @@ mod tests {
 
     use crate::aliases::shell::{End, course_among};
     use crate::api::{ObjectMeta, PodSpec, Service};
-    use crate::container::ContainerIndex;
+    use crate::container_index_probe_outcome::ContainerIndex;
     use crate::shell::tests::ends;
 
     /// How a container ends beside a Service.

@@ -3,8 +3,8 @@
 use super::interpreter::{Flow, Job, Place, Play, Reached, Way};
 use super::known_commands::{Argument, is_in};
 use super::lexer::Word;
-use super::output::Output;
 use super::parser::Node;
+use super::script_stdout::Output;
 
 /// Exit codes of what a signal ended: 128 and its number.
 const KILLED: i32 = 137;

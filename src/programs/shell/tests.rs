@@ -3,9 +3,9 @@
 use super::*;
 use crate::api::{Kind, Object};
 
-mod images;
-mod output;
-mod values;
+mod image_contents_and_ports;
+mod script_stdout;
+mod value_dependent_exits;
 
 const MINUTE: Span = Span::secs(60);
 

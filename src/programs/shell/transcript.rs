@@ -11,13 +11,13 @@ use std::sync::Arc;
 
 use crate::Catalog;
 use crate::api::{ObjectMeta, PodSpec, Service};
-use crate::container::ContainerIndex;
+use crate::container_index_probe_outcome::ContainerIndex;
 use crate::kernel::Span;
 
 use super::interpreter::{Flow, Place, Play};
 use super::known_commands::{Argument, is_in};
-use super::output::{Output, SOME_WORD, UNKNOWN};
 use super::parser::Command;
+use super::script_stdout::{Output, SOME_WORD, UNKNOWN};
 use super::{End, Links, Need};
 
 /// The most text that a transcript holds. Unit: bytes.

@@ -9,7 +9,7 @@ use std::cmp::Ordering;
 
 use serde_json::Value;
 
-use crate::go;
+use crate::go_formatting;
 use parse::Step;
 
 /// The work that one evaluation may do, in values visited and bytes printed. Unions and recursive
@@ -55,7 +55,11 @@ pub fn find<'a>(path: &str, object: &'a Value) -> Result<Vec<&'a Value>, String>
 /// One result as a template prints it: a string without quotes, a collection as JSON.
 #[must_use]
 pub fn to_text(value: &Value) -> String {
-    if value.is_string() || value.is_number() { go::print(value) } else { go::json(value) }
+    if value.is_string() || value.is_number() {
+        go_formatting::print(value)
+    } else {
+        go_formatting::json(value)
+    }
 }
 
 struct Walk {
@@ -164,7 +168,10 @@ impl Walk {
                 }
                 Step::Filter(left, operator, right) => {
                     let not_list = || {
-                        format!("{} is not array or slice and cannot be filtered", go::print(value))
+                        format!(
+                            "{} is not array or slice and cannot be filtered",
+                            go_formatting::print(value)
+                        )
                     };
                     for item in value.as_array().ok_or_else(not_list)? {
                         if self.passes(item, left, operator, right)? {
@@ -253,7 +260,7 @@ fn slice(
     if value.is_null() {
         return Ok(Vec::new());
     }
-    let not_list = || format!("{} is not array or slice", go::type_name(value));
+    let not_list = || format!("{} is not array or slice", go_formatting::type_name(value));
     let items = value.as_array().ok_or_else(not_list)?;
     let length = i64::try_from(items.len()).unwrap_or(i64::MAX);
     let absolute = |index: i64| if index < 0 { index + length } else { index };

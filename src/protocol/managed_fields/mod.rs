@@ -6,16 +6,16 @@
 
 mod entries;
 mod set;
-mod typed;
-mod validate;
+mod typed_value_operations;
+mod validate_applied_config;
 
 use serde_json::{Value, json};
 
-use crate::go;
+use crate::go_formatting;
 use crate::schema::{Schema, Shape};
 use entries::{Entries, Entry, Owner};
 use set::Set;
-use typed::{Comparison, field_set, without};
+use typed_value_operations::{Comparison, field_set, without};
 
 /// The annotation in which client-side apply keeps its configuration.
 pub const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
@@ -91,7 +91,7 @@ pub fn apply(
     entries.values().for_each(|entry| owned.add(&entry.fields));
     strip_unowned(&mut fields);
     let merge = |live, drops_emptied| {
-        let merged = typed::merge(shape, live, applied);
+        let merged = typed_value_operations::merge(shape, live, applied);
         if last.fields.is_empty() {
             return merged;
         }
@@ -174,7 +174,7 @@ fn check(
     if !metadata["managedFields"].is_null() {
         return Err(ApplyError::BadRequest("metadata.managedFields must be nil".to_owned()));
     }
-    validate::validate(schema.root(), applied).map_err(|error| {
+    validate_applied_config::validate(schema.root(), applied).map_err(|error| {
         let object =
             format!("{}/{}; {kind}", text(&metadata["namespace"]), text(&metadata["name"]));
         ApplyError::Undeclared(format!("failed to create typed patch object ({object}): {error}"))
@@ -194,7 +194,7 @@ fn compare(schema: &Schema, old: &Value, new: &Value, manager: &Manager) -> Comp
 }
 
 fn compare_held(schema: &Schema, old: &Value, new: &Value, manager: &Manager) -> Comparison {
-    let mut comparison = typed::compare(schema.root(), Some(old), Some(new));
+    let mut comparison = typed_value_operations::compare(schema.root(), Some(old), Some(new));
     for set in [&mut comparison.changed, &mut comparison.removed] {
         strip_ignored(set, schema, new, manager);
         strip_unowned(set);
@@ -296,7 +296,11 @@ fn applied_by_client(schema: &Schema, live: &Value, manager: &Manager) -> Set {
         return Set::new(false);
     }
     let mut fields = field_set(schema.root(), &last);
-    let comparison = typed::compare(schema.root(), Some(&last), Some(&normalized(schema, live)));
+    let comparison = typed_value_operations::compare(
+        schema.root(),
+        Some(&last),
+        Some(&normalized(schema, live)),
+    );
     fields.subtract(&comparison.changed);
     fields.subtract(&comparison.removed);
     fields
@@ -310,5 +314,5 @@ fn refresh_last_applied(merged: &mut Value, applied: &Value) {
     if let Some(Value::Object(own)) = applied.pointer_mut("/metadata/annotations") {
         own.remove(LAST_APPLIED);
     }
-    *annotation = format!("{}\n", go::json(&applied)).into();
+    *annotation = format!("{}\n", go_formatting::json(&applied)).into();
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
 
-use crate::go;
+use crate::go_formatting;
 use crate::schema::Shape;
 
 /// A tree of path elements as FieldsV1 spells them: `f:name`, `k:{"name":"a"}`, `v:"a"`, `i:0`.
@@ -123,7 +123,7 @@ impl Set {
             let element = match element.split_once(':')? {
                 ("f", _) => element.clone(),
                 (kind @ ("k" | "v" | "i"), text) => {
-                    format!("{kind}:{}", go::json(&serde_json::from_str(text).ok()?))
+                    format!("{kind}:{}", go_formatting::json(&serde_json::from_str(text).ok()?))
                 }
                 _ => continue,
             };

@@ -1,16 +1,16 @@
 //! The schemas of built-in and custom kinds: unknown fields, types, timestamps and empty values.
 
-mod check;
-mod normalize;
-mod shape;
-pub mod table;
+pub mod builtin_type_table;
+mod omitempty;
+mod schema_cursor;
+mod type_check;
 
 use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-pub(crate) use shape::{ListType, Shape};
-use table::Type;
+use builtin_type_table::Type;
+pub(crate) use schema_cursor::{ListType, Shape};
 
 static DELETE_OPTIONS: Type = Type::Struct("meta.v1.DeleteOptions");
 
@@ -63,9 +63,9 @@ impl Schema {
     /// The decoder's message for the first value that has the wrong type or format.
     pub fn check_types(&self, object: &Value) -> Result<(), String> {
         match self.0 {
-            Root::BuiltIn(own) => check::check(own, object),
+            Root::BuiltIn(own) => type_check::check(own, object),
             Root::Custom(_) => match self.root().under("metadata") {
-                Shape::BuiltIn(own, _) => check::check(own, &object["metadata"]),
+                Shape::BuiltIn(own, _) => type_check::check(own, &object["metadata"]),
                 Shape::Custom(..) | Shape::Unknown => Ok(()),
             },
         }
@@ -81,12 +81,12 @@ impl Schema {
     /// `labels: {}` go, while `resources: {}` and `lastProbeTime: null` appear.
     pub fn normalize(&self, object: &mut Value) {
         match (self.root(), self.root().under("metadata")) {
-            (Shape::BuiltIn(own, _), _) => normalize::normalize(own, object),
+            (Shape::BuiltIn(own, _), _) => omitempty::normalize(own, object),
             (_, Shape::BuiltIn(own, _)) => {
                 object
                     .get_mut("metadata")
                     .into_iter()
-                    .for_each(|meta| normalize::normalize(own, meta));
+                    .for_each(|meta| omitempty::normalize(own, meta));
             }
             _ => {}
         }
@@ -105,7 +105,9 @@ pub(crate) fn built_in_type(api_version: &str, kind: &str) -> Option<&'static Ty
     if kind == "DeleteOptions" {
         return Some(&DELETE_OPTIONS);
     }
-    let row = table::kinds().iter().find(|own| own.kind == kind && own.api_version == api_version);
+    let row = builtin_type_table::kinds()
+        .iter()
+        .find(|own| own.kind == kind && own.api_version == api_version);
     row.map(|own| &own.shape)
 }
 

@@ -2,15 +2,15 @@
 //!
 //! Source: kubernetes/apimachinery:pkg/util/strategicpatch/patch.go.
 
-mod diff;
-mod merge;
-mod order;
+mod apply_patch;
+mod create_patch;
+mod list_order;
 
 use serde_json::{Map, Value};
 
 use crate::schema::Schema;
-use diff::Diff;
-use merge::Merge;
+use apply_patch::Merge;
+use create_patch::Diff;
 
 const PATCH: &str = "$patch";
 const RETAIN_KEYS: &str = "$retainKeys";

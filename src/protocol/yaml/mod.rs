@@ -2,14 +2,14 @@
 //!
 //! Source: yaml/go-yaml (v2):emitterc.go for the layout, sorter.go for the order of keys.
 
-mod style;
+mod string_quoting;
 
 use std::cmp::Ordering;
 
 use serde_json::Value;
 
-use crate::go;
-use style::{Style, is_break, is_printable};
+use crate::go_formatting;
+use string_quoting::{Style, is_break, is_printable};
 
 /// Past this column a scalar is folded at its next space.
 const WIDTH: usize = 80;
@@ -80,7 +80,9 @@ impl Writer {
                 self.write(space);
                 self.scalar(text, column.max(2), true);
             }
-            Value::Number(number) => self.write(&format!("{space}{}", go::number(number))),
+            Value::Number(number) => {
+                self.write(&format!("{space}{}", go_formatting::number(number)))
+            }
             Value::Null | Value::Bool(_) | Value::Array(_) | Value::Object(_) => {
                 self.write(&format!("{space}{value}"));
             }

@@ -2,24 +2,26 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `required_fields` | fields that clients expect and the simulation does not store |
-//! | `versions` | `autoscaling/v1` and `events.k8s.io/v1` |
+//! | `derived_fields` | fields that clients expect and the simulation does not store |
+//! | `api_versions` | `autoscaling/v1` and `events.k8s.io/v1` |
 //!
 //! Simplified: the versions of a custom kind differ only in `apiVersion`, as with the conversion
 //! strategy `None`.
 
-mod required_fields;
-mod versions;
+mod api_versions;
+mod derived_fields;
 
 use std::ops::Range;
 
-use prova_engine::api::{CustomKind, Kind, LabelSelector, Object, columns, json};
+use prova_engine::api::{
+    CustomKind, Kind, LabelSelector, Object, json_deserializer, printer_columns,
+};
 use prova_protocol::schema::Schema;
 use prova_protocol::time;
 use serde_json::{Value, json};
 
-use self::required_fields::Direction;
-use crate::resources::Resource;
+use self::derived_fields::Direction;
+use crate::served_resources::Resource;
 
 /// The times that are shifted, from 1971 to the year 9000. Others stand for "never" or "always".
 /// Unit: Unix seconds.
@@ -63,8 +65,8 @@ fn normalize_status(schema: &Schema, json: &mut Value) {
 /// microseconds, so that [`from_served`] restores them.
 pub(crate) fn to_served(resource: &Resource, object: &Object, time_offset: i64) -> Value {
     let mut json = object.to_json();
-    required_fields::apply(resource.kind, Direction::Fill, &mut json);
-    versions::to_served(resource, &mut json);
+    derived_fields::apply(resource.kind, Direction::Fill, &mut json);
+    api_versions::to_served(resource, &mut json);
     json["apiVersion"] = resource.api_version().into();
     shift_times(&resource.schema, &mut json, time_offset);
     json
@@ -82,12 +84,12 @@ pub(crate) fn from_served(resource: &Resource, mut json: Value) -> Result<Object
     }
     // In a custom resource and in its schema, a null can be a value.
     if !matches!(resource.kind, Kind::Custom(_) | Kind::CustomResourceDefinition) {
-        json::remove_nulls(&mut json);
+        json_deserializer::remove_nulls(&mut json);
     } else if let Some(metadata) = json.get_mut("metadata") {
-        json::remove_nulls(metadata);
+        json_deserializer::remove_nulls(metadata);
     }
-    versions::from_served(resource, &mut json)?;
-    required_fields::apply(resource.kind, Direction::Strip, &mut json);
+    api_versions::from_served(resource, &mut json)?;
+    derived_fields::apply(resource.kind, Direction::Strip, &mut json);
     check_referenced_kinds(resource.kind, &json)?;
     Object::from_json(resource.kind, json).map_err(|error| error.to_string())
 }
@@ -177,10 +179,10 @@ fn selector_text(kind: Kind, selector: &Value) -> Option<String> {
         return selector.as_str().map(str::to_owned);
     }
     let selector = match kind == Kind::ReplicationController {
-        true => LabelSelector::of(json::read(selector).ok()?),
-        false => json::read(selector).ok()?,
+        true => LabelSelector::of(json_deserializer::read(selector).ok()?),
+        false => json_deserializer::read(selector).ok()?,
     };
-    (!selector.is_empty()).then(|| columns::selector(&selector))
+    (!selector.is_empty()).then(|| printer_columns::selector(&selector))
 }
 
 #[cfg(test)]

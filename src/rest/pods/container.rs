@@ -8,9 +8,9 @@ use prova_engine::wire::cri::ContainerIndex;
 use prova_protocol::message::Response;
 use serde_json::Value;
 
-use crate::route::Query;
-use crate::storage::Storage;
-use crate::{Env, availability, status};
+use crate::etcd_reads::Storage;
+use crate::resource_routing::Query;
+use crate::{Env, api_server_reachability, status_responses};
 
 /// The container of the parameter `container`, or the only one.
 ///
@@ -24,7 +24,7 @@ pub(super) fn named<'p>(
     let wanted = match (query.get("container").unwrap_or_default(), &*pod.spec.containers) {
         ("", [only]) => only.name.as_str(),
         ("", _) => {
-            return Err(status::bad_request(&format!(
+            return Err(status_responses::bad_request(&format!(
                 "a container name must be specified for pod {}, choose one of: [{}]",
                 pod.metadata.name,
                 names.join(" ")
@@ -35,7 +35,7 @@ pub(super) fn named<'p>(
     let found = (0..=u16::MAX).map(ContainerIndex).zip(names).find(|(_, name)| *name == wanted);
     found.ok_or_else(|| {
         let pod = &pod.metadata.name;
-        status::bad_request(&format!("container {wanted} is not valid for pod {pod}"))
+        status_responses::bad_request(&format!("container {wanted} is not valid for pod {pod}"))
     })
 }
 
@@ -63,7 +63,7 @@ pub(super) fn connect<'a>(env: Env<'a>, pod: &Pod) -> Result<&'a Runtime, Unreac
     let kubelet = cluster.directory().slot(Role::Kubelet(number));
     if env.sim.state(kubelet) == ActorState::Crashed {
         Err(Unreachable::KubeletDown)
-    } else if availability::is_reached_by_server(env, kubelet) {
+    } else if api_server_reachability::is_reached_by_server(env, kubelet) {
         Ok(runtime)
     } else {
         Err(Unreachable::TimedOut)
@@ -88,7 +88,7 @@ impl Unreachable {
 pub(super) fn kubelet_endpoint(env: Env<'_>, pod: &Pod) -> Result<String, Response> {
     let name = pod.spec.node_name.as_str();
     let node = Storage::of(env).get(Kind::Node, &ObjectKey::new("", name));
-    let node = node.ok_or_else(|| status::not_found("nodes", name))?.to_json();
+    let node = node.ok_or_else(|| status_responses::not_found("nodes", name))?.to_json();
     let mut addresses = node["status"]["addresses"].as_array().into_iter().flatten();
     let internal = addresses.find(|own| own["type"] == "InternalIP");
     Ok(format!("{}:10250", internal.and_then(|own| own["address"].as_str()).unwrap_or(name)))
@@ -96,7 +96,7 @@ pub(super) fn kubelet_endpoint(env: Env<'_>, pod: &Pod) -> Result<String, Respon
 
 /// The 500 for an error between the API server and a container.
 pub(super) fn backend_error(message: &str) -> Response {
-    status::failure(500, "", message, Value::Null)
+    status_responses::failure(500, "", message, Value::Null)
 }
 
 /// The runs of one container, newest first.

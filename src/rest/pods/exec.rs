@@ -12,8 +12,8 @@ use serde_json::json;
 use super::files::FileSystem;
 use super::inputs::Inputs;
 use super::{container, dns, http_clients};
-use crate::route::Query;
-use crate::{Env, status};
+use crate::resource_routing::Query;
+use crate::{Env, status_responses};
 
 /// The container that a command runs in.
 pub(super) struct Context<'a> {
@@ -31,11 +31,15 @@ pub(super) fn handle(env: Env<'_>, pod: &Pod, query: &Query) -> Result<Response,
     let (index, name) = container::named(pod, query)?;
     if pod.spec.node_name.is_empty() {
         let name = &pod.metadata.name;
-        return Err(status::bad_request(&format!("pod {name} does not have a host assigned")));
+        return Err(status_responses::bad_request(&format!(
+            "pod {name} does not have a host assigned"
+        )));
     }
     let command: Vec<&str> = query.all("command").collect();
     if command.is_empty() {
-        return Err(status::bad_request("you must specify at least one command for the container"));
+        return Err(status_responses::bad_request(
+            "you must specify at least one command for the container",
+        ));
     }
     if query.flag("tty") == Some(true) || query.flag("stdin") == Some(true) {
         return Err(not_simulated("a session with a terminal or standard input (-t, -i)"));
@@ -62,7 +66,7 @@ pub(super) fn handle(env: Env<'_>, pod: &Pod, query: &Query) -> Result<Response,
 }
 
 fn not_simulated(part: &str) -> Response {
-    status::bad_request(&format!(
+    status_responses::bad_request(&format!(
         "{part} is not simulated: Prova runs no real containers. exec can run env, printenv, \
          hostname, echo, printf, cat and ls of mounted files, nslookup, wget and curl, also \
          within sh -c, without -i and -t"

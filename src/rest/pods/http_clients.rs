@@ -4,7 +4,7 @@
 //! Source: busybox.net/downloads/BusyBox.html, `wget`; curl(1), "Exit codes".
 
 use prova_engine::programs::shell::Finished;
-use prova_engine::wire::runtime::Target;
+use prova_engine::wire::node_machine_messages::Target;
 
 use super::exec::Context;
 use super::network::{self, Outcome};

@@ -11,8 +11,8 @@ use prova_protocol::time;
 use super::container::{self, Unreachable};
 use super::inputs::{Inputs, unix_seconds};
 use super::log_lines::{Line, Log};
-use crate::route::Query;
-use crate::{Chunk, Env, Handled, Source, Stream, status};
+use crate::resource_routing::Query;
+use crate::{Chunk, Env, Handled, Source, Stream, status_responses};
 
 /// The most lines in one response or chunk.
 const LINES_MAX: usize = 50_000;
@@ -44,7 +44,7 @@ pub(super) fn handle(env: Env<'_>, pod: &Arc<Pod>, query: &Query) -> Result<Hand
     let (mut format, tail) = options(env, query)?;
     let (index, name) = container::named(pod, query)?;
     if pod.spec.node_name.is_empty() {
-        return Ok(Handled::Response(status::text(200, "")));
+        return Ok(Handled::Response(status_responses::text(200, "")));
     }
     let endpoint = container::kubelet_endpoint(env, pod)?;
     let runtime = container::connect(env, pod).map_err(|why| {
@@ -58,13 +58,13 @@ pub(super) fn handle(env: Env<'_>, pod: &Arc<Pod>, query: &Query) -> Result<Hand
     let mut runs = runs.filter(|run| i64::from(run.attempt) <= attempt && runtime.daemon_up());
     let Some(inputs) = runs.find_map(|run| Inputs::of(env, pod, run)) else {
         let message = format!("unable to retrieve container logs for {id}");
-        return Ok(Handled::Response(status::text(200, message)));
+        return Ok(Handled::Response(status_responses::text(200, message)));
     };
     let Log { mut lines, closing, next, .. } = Log::of(env, &inputs);
     let has_ended = !closing.is_empty();
     lines.extend(closing);
     let bytes = format.write(env, &lines, tail);
-    let head = status::text(200, "");
+    let head = status_responses::text(200, "");
     if query.flag("follow") != Some(true) {
         return Ok(Handled::Response(Response { body: bytes, ..head }));
     }
@@ -79,12 +79,17 @@ pub(super) fn handle(env: Env<'_>, pod: &Arc<Pod>, query: &Query) -> Result<Hand
 /// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidatePodLogOptions`.
 fn options(env: Env<'_>, query: &Query) -> Result<(Format, usize), Response> {
     let invalid = |reason: &str, field: &str, message: &str| {
-        status::invalid("PodLogOptions", &[status::cause(reason, field, message)])
+        status_responses::invalid(
+            "PodLogOptions",
+            &[status_responses::cause(reason, field, message)],
+        )
     };
     let number = |name: &str, least: i64| -> Result<Option<u64>, Response> {
         let Some(text) = query.get(name).filter(|text| !text.is_empty()) else { return Ok(None) };
         let value = text.parse::<i64>().map_err(|_| {
-            status::bad_request(&format!("strconv.ParseInt: parsing {text:?}: invalid syntax"))
+            status_responses::bad_request(&format!(
+                "strconv.ParseInt: parsing {text:?}: invalid syntax"
+            ))
         })?;
         if value >= least {
             return Ok(Some(value.unsigned_abs()));
@@ -103,7 +108,7 @@ fn options(env: Env<'_>, query: &Query) -> Result<(Format, usize), Response> {
             Some(moment(env, env.sim.now().saturating_sub(span)))
         }
         (None, text) => Some(time::parse(text).ok_or_else(|| {
-            status::bad_request(&format!("sinceTime {text:?} is not a time in RFC 3339"))
+            status_responses::bad_request(&format!("sinceTime {text:?} is not a time in RFC 3339"))
         })?),
         (Some(_), _) => {
             let message =
@@ -120,7 +125,7 @@ fn options(env: Env<'_>, query: &Query) -> Result<(Format, usize), Response> {
 fn attempt<'p>(pod: &'p Pod, name: &str, previous: bool) -> Result<(i64, &'p str), Response> {
     let refuse = |before: &str, after: &str| {
         let pod = pod.metadata.name.as_str();
-        status::bad_request(&format!("{before}container {name:?} in pod {pod:?} {after}"))
+        status_responses::bad_request(&format!("{before}container {name:?} in pod {pod:?} {after}"))
     };
     let mut all =
         pod.status.container_statuses.iter().chain(pod.status.init_container_statuses.iter());

@@ -26,9 +26,9 @@ mod written_files;
 use prova_engine::api::{Kind, Pod};
 use prova_protocol::message::Response;
 
-use crate::route::Route;
-use crate::storage::Storage;
-use crate::{Env, Handled, status};
+use crate::etcd_reads::Storage;
+use crate::resource_routing::Route;
+use crate::{Env, Handled, status_responses};
 
 pub(crate) use log::Follow;
 
@@ -36,7 +36,7 @@ pub(crate) use log::Follow;
 pub(crate) fn handle(env: Env<'_>, route: &Route) -> Result<Handled, Response> {
     let object = Storage::of(env).get(Kind::Pod, &route.key());
     let pod = object.as_ref().and_then(|object| object.as_kind::<Pod>());
-    let pod = pod.ok_or_else(|| status::not_found("pods", &route.name))?;
+    let pod = pod.ok_or_else(|| status_responses::not_found("pods", &route.name))?;
     if route.subresource == "log" {
         log::handle(env, pod, &route.query)
     } else {

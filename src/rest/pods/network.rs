@@ -6,13 +6,13 @@
 use prova_engine::api::{Kind, Pod, Str};
 use prova_engine::kernel::fnv;
 use prova_engine::runtime::Arrival;
-use prova_engine::wire::network_policies::Caller;
-use prova_engine::wire::runtime::{ServiceRules, Target};
+use prova_engine::wire::network_policy_table::Caller;
+use prova_engine::wire::node_machine_messages::{ServiceRules, Target};
 
 use super::dns::{self, Resolution};
 use super::exec::Context;
 use super::inputs;
-use crate::availability;
+use crate::api_server_reachability;
 
 /// What becomes of a connection.
 pub(super) enum Outcome {
@@ -130,5 +130,5 @@ fn deliver(
 pub(super) fn reaches(context: &Context<'_>, node: &str) -> bool {
     let cluster = context.env.sim.world();
     let machines = cluster.runtime_of(&context.pod.spec.node_name).zip(cluster.runtime_of(node));
-    machines.is_some_and(|(here, there)| availability::reaches(context.env, here, there))
+    machines.is_some_and(|(here, there)| api_server_reachability::reaches(context.env, here, there))
 }

@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::exec::Context;
 use super::files::Contents;
 use super::inputs;
-use crate::storage::{self, Storage};
+use crate::etcd_reads::{self, Storage};
 
 /// Source: kubernetes/kubernetes:plugin/pkg/admission/serviceaccount/admission.go.
 pub(super) const SERVICE_ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -100,7 +100,7 @@ fn shown(
         let is_known = context.inputs.run.attempt == 0 || pair.mod_revision < created;
         pair = store.pair_at(kind, &key, created).filter(|_| is_known)?;
     }
-    storage::object_of(pair).map(Some)
+    etcd_reads::object_of(pair).map(Some)
 }
 
 /// Source: kubernetes/kubernetes:pkg/fieldpath/fieldpath.go `ExtractFieldPathAsString`.

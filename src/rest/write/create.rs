@@ -8,19 +8,19 @@ use prova_protocol::message::Response;
 use prova_protocol::time;
 use serde_json::{Map, Value};
 
-use super::{Call, Write, body, response};
-use crate::identity::token::unix_seconds;
-use crate::route::Route;
+use super::{Call, Write, request_body, response};
+use crate::authn_and_authz::service_account_jwt::unix_seconds;
+use crate::resource_routing::Route;
 use crate::{Env, convert};
 
 /// `POST`, or `PUT` of a kind that allows creation on update.
 pub(super) fn create(env: Env<'_>, route: &Route, mut json: Value) -> Result<Write, Response> {
     let refuse = |status: Status| response::failure(&status, route);
-    body::match_url(route, &mut json).map_err(refuse)?;
-    let warnings = body::validate_fields(route, &mut json).map_err(|why| {
-        refuse(Status::new(StatusReason::BadRequest, body::cannot_handle(route, &why)))
+    request_body::match_url(route, &mut json).map_err(refuse)?;
+    let warnings = request_body::validate_fields(route, &mut json).map_err(|why| {
+        refuse(Status::new(StatusReason::BadRequest, request_body::cannot_handle(route, &why)))
     })?;
-    let mut object = body::to_object(route, json).map_err(refuse)?;
+    let mut object = request_body::to_object(route, json).map_err(refuse)?;
     let mut defaulted = with_defaults(route, &object);
     managed_fields::update(
         &route.resource.schema,

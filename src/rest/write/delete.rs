@@ -7,13 +7,13 @@ use std::sync::Arc;
 use prova_engine::api::{Kind, Object};
 use prova_engine::kernel::SimTime;
 use prova_engine::wire::api::{ApiCall, DeleteOptions, Propagation, Status, StatusReason};
-use prova_engine::wire::external::UpdatedObject;
+use prova_engine::wire::external_writes::UpdatedObject;
 use prova_protocol::message::{Request, Response};
 use serde_json::Value;
 
 use super::{Call, Write, bad_request};
-use crate::route::Route;
-use crate::{Env, identity, list};
+use crate::resource_routing::Route;
+use crate::{Env, authn_and_authz, get_and_list};
 
 /// A longer grace period, a century, is cut to this so that the deadline fits the virtual clock.
 const GRACE_SECONDS_MAX: i64 = 100 * 365 * 86_400;
@@ -61,9 +61,9 @@ pub(super) fn delete(
     } else if kind == Kind::Namespace {
         return Err(super::method_not_allowed());
     } else {
-        let user = identity::authenticate(env, &request.caller)?;
-        identity::authorize(env, &user, &super::access(route, &request.method))?;
-        let objects = list::select(env, route)?;
+        let user = authn_and_authz::authenticate(env, &request.caller)?;
+        authn_and_authz::authorize(env, &user, &super::access(route, &request.method))?;
+        let objects = get_and_list::select(env, route)?;
         objects.iter().map(|object| call(object.key(), Some(("deletecollection", "")))).collect()
     };
     Ok(Write { calls, dry_run, warnings: Vec::new() })

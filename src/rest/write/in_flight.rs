@@ -7,15 +7,15 @@ use prova_engine::api::{Kind, Object, Str};
 use prova_engine::cluster::{Cluster, Role};
 use prova_engine::kernel::{ActorState, Digest, EventId, Sim, SimTime, Slot, Span};
 use prova_engine::wire::api::{ApiCall, ApiOk, ApiRequest, Status, StatusReason};
-use prova_engine::wire::apiserver::ApiServerIn;
+use prova_engine::wire::apiserver_messages::ApiServerIn;
 use prova_engine::wire::credentials::Login;
-use prova_engine::wire::external::{ExternalResult, ExternalWrite};
+use prova_engine::wire::external_writes::{ExternalResult, ExternalWrite};
 use prova_protocol::message::{Request, Response};
 
 use super::response::{Answered, Outcome};
 use super::{Call, Write};
-use crate::route::{self, Route};
-use crate::{Env, identity};
+use crate::resource_routing::{self, Route};
+use crate::{Env, authn_and_authz};
 
 /// How long a client waits for one call: a little longer than the API server's `request-timeout`.
 const TIMEOUT: Span = Span::secs(65);
@@ -53,8 +53,8 @@ pub fn prepare(env: Env<'_>, request: &Request) -> Result<Prepared, Answered> {
         return Err(Answered::connection_refused());
     }
     let prepared = || -> Result<Prepared, Response> {
-        let route = route::resolve(env, request)?;
-        let caller = identity::credentials(env, &request.caller)?;
+        let route = resource_routing::resolve(env, request)?;
+        let caller = authn_and_authz::credentials(env, &request.caller)?;
         let write = super::translate(env, &route, request)?;
         let mut fingerprint = Digest::default();
         fingerprint.fold_content(&(&request.method, &request.target, &caller.0));

@@ -6,34 +6,34 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `body` | request bodies: media types, YAML, field validation |
-//! | `create` `update` `delete` | the API calls for each verb |
-//! | `subresources` | eviction, binding and token |
+//! | `request_body` | request bodies: media types, YAML, field validation |
+//! | `create` `update_and_patch` `delete` | the API calls for each verb |
+//! | `eviction_binding_token` | eviction, binding and token |
 //! | `in_flight` | a submitted write, until it is answered |
 //! | `response` | the HTTP response to an answered write |
 
-mod body;
 mod create;
 mod delete;
+mod eviction_binding_token;
 mod in_flight;
+mod request_body;
 mod response;
-mod subresources;
-mod update;
+mod update_and_patch;
 
 use std::sync::Arc;
 
 use prova_engine::wire::api::{ApiCall, Spelling};
-use prova_engine::wire::external::UpdatedObject;
+use prova_engine::wire::external_writes::UpdatedObject;
 use prova_protocol::message::{Request, Response};
 use serde_json::Value;
 
-use crate::identity::{self, ANONYMOUS, Access};
-use crate::route::Route;
-use crate::status::{bad_request, method_not_allowed};
+use crate::authn_and_authz::{self, ANONYMOUS, Access};
+use crate::resource_routing::Route;
+use crate::status_responses::{bad_request, method_not_allowed};
 use crate::{Env, convert};
 
-pub use body::documents;
 pub use in_flight::{InFlight, Prepared, prepare};
+pub use request_body::documents;
 pub use response::Answered;
 
 /// One API call of a write request.
@@ -69,27 +69,28 @@ pub(crate) fn normalize(
     route: Route,
     request: &Request,
 ) -> Result<Request, Response> {
-    let user = identity::authenticate(env, &request.caller)?;
-    let allowed = identity::authorize(env, &user, &access(&route, &request.method));
+    let user = authn_and_authz::authenticate(env, &request.caller)?;
+    let allowed = authn_and_authz::authorize(env, &user, &access(&route, &request.method));
     if user.name == ANONYMOUS {
         allowed.clone()?;
     }
     let normalized = with_json_body(env, &route, request).and_then(|normalized| {
-        let route = crate::route::resolve(env, &normalized)?;
+        let route = crate::resource_routing::resolve(env, &normalized)?;
         translate(env, &route, &normalized).map(|_| normalized)
     });
     normalized.map_err(|malformed| allowed.err().unwrap_or(malformed))
 }
 
 fn with_json_body(env: Env<'_>, route: &Route, request: &Request) -> Result<Request, Response> {
-    let (content_type, mut json) = body::decode(request)?;
-    let is_the_object = request.method != "DELETE" && subresources::named(route).is_none();
+    let (content_type, mut json) = request_body::decode(request)?;
+    let is_the_object =
+        request.method != "DELETE" && eviction_binding_token::named(route).is_none();
     if let Some(json) = json.as_mut().filter(|json| is_the_object && json.is_object()) {
         convert::shift_times(&route.resource.schema, json, env.time_offset.saturating_neg());
     }
     let mut target = request.target.clone();
     let names_manager = route.query.get("fieldManager").is_some_and(|name| !name.is_empty());
-    if is_the_object && !names_manager && content_type != body::APPLY_PATCH {
+    if is_the_object && !names_manager && content_type != request_body::APPLY_PATCH {
         target.push(if target.contains('?') { '&' } else { '?' });
         target.push_str("fieldManager=");
         target.push_str(&manager_of(&request.user_agent));
@@ -135,15 +136,15 @@ fn access<'a>(route: &'a Route, method: &str) -> Access<'a> {
 
 /// The API calls for a request with a JSON body.
 fn translate(env: Env<'_>, route: &Route, request: &Request) -> Result<Write, Response> {
-    let (content_type, json) = body::decode(request)?;
+    let (content_type, json) = request_body::decode(request)?;
     let lacks_namespace = route.resource.namespaced && route.namespace.is_empty();
     let (is_named, is_main) = (!route.name.is_empty(), route.subresource.is_empty());
-    let mut write = match (request.method.as_str(), subresources::named(route)) {
+    let mut write = match (request.method.as_str(), eviction_binding_token::named(route)) {
         _ if lacks_namespace => return Err(method_not_allowed()),
         ("POST", Some(subresource)) => subresource(route, &json.unwrap_or_default())?,
         ("POST", None) if !is_named => create::create(env, route, required(json)?)?,
         ("PUT" | "PATCH", None) if is_named => {
-            update::update(env, route, request, (content_type, required(json)?))?
+            update_and_patch::update(env, route, request, (content_type, required(json)?))?
         }
         ("DELETE", None) if is_main => delete::delete(env, route, request, json.as_ref())?,
         _ => return Err(method_not_allowed()),

@@ -11,9 +11,9 @@ use prova_protocol::message::Response;
 use prova_protocol::time;
 use serde_json::{Value, json};
 
-use crate::identity::token;
-use crate::route::Route;
-use crate::{convert, status};
+use crate::authn_and_authz::service_account_jwt;
+use crate::resource_routing::Route;
+use crate::{convert, status_responses};
 
 /// Resources whose deletion returns the object; the others return a `Status`.
 /// Source: kubernetes/kubernetes:pkg/registry/*/*/storage/storage.go `ReturnDeletedObject`.
@@ -187,14 +187,14 @@ fn render(route: &Route, outcome: &Outcome, at: SimTime, time_offset: i64) -> Re
 }
 
 fn token_request(route: &Route, claims: &Claims, at: SimTime, time_offset: i64) -> Value {
-    let timestamp = |at| time::format(token::unix_seconds(at, time_offset), None);
+    let timestamp = |at| time::format(service_account_jwt::unix_seconds(at, time_offset), None);
     let seconds = claims.expires.as_secs().saturating_sub(at.as_secs());
     json!({
         "kind": "TokenRequest", "apiVersion": "authentication.k8s.io/v1",
         "metadata": {"name": route.name, "namespace": route.namespace, "creationTimestamp": timestamp(at)},
         "spec": {"audiences": claims.audiences, "expirationSeconds": seconds, "boundObjectRef": null},
         "status": {
-            "token": token::encode(claims, at, time_offset),
+            "token": service_account_jwt::encode(claims, at, time_offset),
             "expirationTimestamp": timestamp(claims.expires),
         },
     })
@@ -202,7 +202,7 @@ fn token_request(route: &Route, claims: &Claims, at: SimTime, time_offset: i64) 
 
 /// The `Status` of a failed write. A conflict between field managers lists its causes.
 pub(super) fn failure(failure: &Status, route: &Route) -> Response {
-    let response = status::response(failure, route);
+    let response = status_responses::response(failure, route);
     let causes = serde_json::from_str::<Value>(&failure.cause).ok();
     let Some(causes) = causes.filter(|_| failure.reason == StatusReason::Conflict) else {
         return response;

@@ -8,9 +8,9 @@ use crate::scenario::source::{Place, Span};
 use crate::texts::Lang;
 use crate::texts::diagnostics::course as codes;
 
-use super::assets;
-use super::deserialize::Reading;
-use super::markdown::{self, Block};
+use super::embedded_assets;
+use super::markdown_to_blocks::{self, Block};
+use super::ron_loader::Reading;
 
 /// What opens the head of a chapter.
 const OPEN: &str = "<!-- ders";
@@ -78,7 +78,7 @@ pub struct Chapter {
     pub passages: Vec<Passage>,
 }
 
-pub use super::markdown::Block as ProseBlock;
+pub use super::markdown_to_blocks::Block as ProseBlock;
 
 /// Reads a chapter; every error stands at its line and column.
 #[must_use]
@@ -120,7 +120,7 @@ fn passages(body: &str, offset: usize) -> (Vec<Passage>, Vec<Span>) {
     let (mut passages, mut wrong) = (Vec::new(), Vec::new());
     let (mut moment, mut text, mut fenced, mut at) = (None, String::new(), false, offset);
     let mut flush = |moment: &Option<Moment>, text: &mut String| {
-        let blocks = markdown::blocks(&std::mem::take(text));
+        let blocks = markdown_to_blocks::blocks(&std::mem::take(text));
         if !blocks.is_empty() {
             passages.push(Passage { moment: moment.clone(), blocks });
         }
@@ -162,7 +162,7 @@ fn moment_of(line: &str) -> Option<Moment> {
 #[must_use]
 pub fn chapter(id: &str) -> Option<Loaded<Chapter>> {
     let path = format!("book/src/{id}.md");
-    Some(parse(&path, assets::text(&path)?))
+    Some(parse(&path, embedded_assets::text(&path)?))
 }
 
 #[cfg(test)]

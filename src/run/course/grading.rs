@@ -7,20 +7,22 @@ use crate::kernel::{OrderedMap, SimTime};
 use crate::lab::{Finding, Options, Outcome, Run, each};
 use crate::observe::FactId;
 use crate::scenario::expect::{Demand as _, Expectation};
-use crate::scenario::file::{Scenario, Step};
 use crate::scenario::plan::{Plan, PlannedStep};
+use crate::scenario::schema::{Scenario, Step};
 use crate::scenario::source::Sources;
 use crate::scenario::{Loaded, Overrides, load};
-use crate::tell::{cause, expectations, number_format, observed_values, sentence, verdict};
+use crate::tell::{
+    expectations, fact_sentence, failure_cause, number_format, observed_values, verdict,
+};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::course::Course;
 
-use super::answer::{self, Answers};
-use super::assets;
-use super::deserialize::Reading;
-use super::exercise::{Exercise, Part};
-use super::predictions;
+use super::embedded_assets;
+use super::exercise_schema::{Exercise, Part};
+use super::learner_answers::{self, Answers};
+use super::prediction_checks;
+use super::ron_loader::Reading;
 
 /// The learner's file, read.
 #[derive(Clone, Debug)]
@@ -79,7 +81,7 @@ impl Verdict {
 #[must_use]
 pub fn work(exercise: &Exercise, name: &str, sources: &dyn Sources) -> Loaded<Work> {
     if exercise.kind.answers() {
-        let Loaded { value, files, diagnostics } = answer::load(name, sources);
+        let Loaded { value, files, diagnostics } = learner_answers::load(name, sources);
         let value = value.map(|answers| Work::Answers(exercise.by_names(answers)));
         return Loaded { value, files, diagnostics };
     }
@@ -93,7 +95,7 @@ pub fn work(exercise: &Exercise, name: &str, sources: &dyn Sources) -> Loaded<Wo
 /// The file of an exercise as it travels with the program, read.
 #[must_use]
 pub fn shelved(exercise: &Exercise, file: &str) -> Loaded<Work> {
-    work(exercise, &assets::path_of(&exercise.id, file), &assets::Shelf)
+    work(exercise, &embedded_assets::path_of(&exercise.id, file), &embedded_assets::Shelf)
 }
 
 /// Judges one seed; none means the scenario's own.
@@ -111,7 +113,7 @@ pub fn judge(
     };
     let work = understood.as_ref().unwrap_or(work);
     let mut verdict = match work {
-        Work::Answers(answers) => predictions::judge(exercise, answers, lang)?,
+        Work::Answers(answers) => prediction_checks::judge(exercise, answers, lang)?,
         Work::Scenario(both) => {
             let mut lines = kept(exercise, &both.1, lang);
             lines.extend(checked(exercise, &both.0, seed, lang)?);
@@ -119,7 +121,7 @@ pub fn judge(
         }
     };
     if !verdict.passed() && verdict.open.is_empty() {
-        let told = super::mistakes::told(exercise, work, &verdict);
+        let told = super::common_mistakes::told(exercise, work, &verdict);
         verdict.note = told.map(|one| (one.name.clone(), one.note.clone()));
     }
     Ok(verdict)
@@ -293,11 +295,12 @@ pub(super) fn line(
         Outcome::Held(at) => Line { at: *at, ..empty },
         Outcome::Broken(finding) => {
             let Finding { at, seen, about } = finding;
-            let fact =
-                run.seen().and_then(|seen| cause::nearest_cause(that, (*at, about.as_ref()), seen));
-            let about = about.as_ref().map(|(kind, key)| sentence::object(*kind, key));
+            let fact = run
+                .seen()
+                .and_then(|seen| failure_cause::nearest_cause(that, (*at, about.as_ref()), seen));
+            let about = about.as_ref().map(|(kind, key)| fact_sentence::object(*kind, key));
             let told = run.seen().zip(fact);
-            let cause = told.and_then(|(seen, fact)| cause::sentence(fact, seen, lang));
+            let cause = told.and_then(|(seen, fact)| failure_cause::sentence(fact, seen, lang));
             let seen = observed_values::sentence(seen, lang);
             let object = about.or_else(|| empty.object.clone());
             Line { held: false, at: Some(*at), seen, object, cause, fact, ..empty }

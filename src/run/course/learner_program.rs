@@ -7,21 +7,21 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
-use crate::api::names::is_dns1123_label;
+use crate::api::name_syntax::is_dns1123_label;
 use crate::api::{Node, Pod, Resource as _, ResourceList, Str};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Options, Timeline, UserAction};
 use crate::observe::Observation;
 use crate::scenario::action_with_objects;
 use crate::scenario::expect::field_path::FieldPath;
+use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::{Duration, ObjectRef};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::learner_program::Program;
 
-use super::assets;
-use super::exercise::Exercise;
+use super::embedded_assets;
+use super::exercise_schema::Exercise;
 use super::grading::{self, Work};
 
 /// How often a controller is asked.
@@ -216,7 +216,7 @@ fn applied(manifest: &str) -> String {
 }
 
 fn act(timeline: &mut Timeline, words: String, lang: Lang) -> Result<(), String> {
-    let (action, objects) = action_with_objects(&words, "", &assets::Shelf, lang)?;
+    let (action, objects) = action_with_objects(&words, "", &embedded_assets::Shelf, lang)?;
     timeline.act(UserAction { objects, ..UserAction::new(action, words) });
     Ok(())
 }

@@ -2,24 +2,24 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `assets` | the embedded assets, and the learner's files that override them |
-//! | `deserialize` | deserialization from RON, with the diagnostics of the scenario language |
-//! | `chapter`, `markdown` | a chapter: front matter, timed passages, plain text |
-//! | `correction` | corrections of the course notes |
-//! | `topics` | course topics and the runs that demonstrate them |
+//! | `embedded_assets` | the embedded assets, and the learner's files that override them |
+//! | `ron_loader` | deserialization from RON, with the diagnostics of the scenario language |
+//! | `chapter`, `markdown_to_blocks` | a chapter: front matter, timed passages, plain text |
+//! | `course_note_corrections` | corrections of the course notes |
+//! | `topic_coverage` | course topics and the runs that demonstrate them |
 //! | `quiz` | questions with known answers |
-//! | `exercise` | the schema of `exercise.ron` |
-//! | `english` | the English translation of an exercise |
+//! | `exercise_schema` | the schema of `exercise.ron` |
+//! | `exercise_translation` | the English translation of an exercise |
 //! | `scenario_translations` | English translations of the scenarios |
-//! | `answer` | the learner's answers |
+//! | `learner_answers` | the learner's answers |
 //! | `grading` | the learner's file against its exercise: runs, sentences, causes |
-//! | `attempt` | one save: its verdict, and the runs to look at |
+//! | `exercise_attempt` | one save: its verdict, and the runs to look at |
 //! | `learner_program` | a program of the learner's that takes part in a run |
-//! | `predictions` | predictions beside outcomes |
-//! | `mistakes` | errors that many make |
-//! | `verify` `solution_variants` | what an author is told about an exercise; its near-misses |
-//! | `progress` | what the learner has done, as text |
-//! | `revision` | whether an exercise has changed since a learner began it |
+//! | `prediction_checks` | predictions beside outcomes |
+//! | `common_mistakes` | errors that many make |
+//! | `exercise_author_checks` `solution_variants` | what an author is told about an exercise; its near-misses |
+//! | `learner_progress` | what the learner has done, as text |
+//! | `exercise_revision` | whether an exercise has changed since a learner began it |
 //! | `progress_recovery` | what can still be read of a progress file that is broken |
 //!
 //! This module opens no file: the learner's texts come in through
@@ -28,34 +28,34 @@
 //! Layer: 6
 //! Imports: api, kernel, observe, scenario, lab, tell, texts
 
-pub mod answer;
-pub mod assets;
-pub mod attempt;
 pub mod chapter;
-pub mod correction;
-pub mod deserialize;
-pub mod english;
-pub mod exercise;
+mod common_mistakes;
+pub mod course_note_corrections;
+pub mod embedded_assets;
+pub mod exercise_attempt;
+pub mod exercise_author_checks;
+#[doc(hidden)]
+pub mod exercise_revision;
+pub mod exercise_schema;
+pub mod exercise_translation;
 pub mod grading;
+pub mod learner_answers;
 pub mod learner_program;
-mod markdown;
-mod mistakes;
-pub mod predictions;
-pub mod progress;
+pub mod learner_progress;
+mod markdown_to_blocks;
+pub mod prediction_checks;
 pub mod progress_recovery;
 pub mod quiz;
-#[doc(hidden)]
-pub mod revision;
+pub mod ron_loader;
 pub mod scenario_translations;
 pub mod solution_variants;
-pub mod topics;
-pub mod verify;
+pub mod topic_coverage;
 
 #[doc(hidden)]
 pub use crate::aliases::course::*;
 
-pub use attempt::{Attempt, Stretch, attempt};
 pub use chapter::{Chapter, chapter};
-pub use exercise::{Exercise, exercise};
+pub use exercise_attempt::{Attempt, Stretch, attempt};
+pub use exercise_schema::{Exercise, exercise};
 pub use grading::{Line, Verdict, Work, judge, more_seeds, work};
-pub use progress::{Progress, Record, State};
+pub use learner_progress::{Progress, Record, State};

@@ -5,10 +5,10 @@
 //! next one by itself: a bracket that is missing in one record takes no other with it, and a file
 //! that was cut off, or has a stranger's lines in it, gives what it still holds.
 
-use crate::scenario::format::LaterVersion;
+use crate::scenario::format_version::LaterVersion;
 
-use super::deserialize::Reading;
-use super::progress::{FIELDS, Progress, Record, VERSION, field, kept, parse};
+use super::learner_progress::{FIELDS, Progress, Record, VERSION, field, kept, parse};
+use super::ron_loader::Reading;
 
 /// What was found in a text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -109,7 +109,7 @@ fn is_sound(value: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::super::progress::State;
+    use super::super::learner_progress::State;
     use super::*;
 
     /// Three records: done, tried, skipped.

@@ -5,7 +5,7 @@ use serde::Deserialize;
 use crate::scenario::Loaded;
 use crate::texts::{Lang, fold};
 
-use super::{assets, deserialize};
+use super::{embedded_assets, ron_loader};
 
 /// One question.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -98,7 +98,7 @@ impl QuizKind {
 /// Reads a quiz file.
 #[must_use]
 pub fn parse(name: &str, text: &str) -> Loaded<Vec<Quiz>> {
-    deserialize::one(name, text, "quiz")
+    ron_loader::one(name, text, "quiz")
 }
 
 /// The questions of a chapter, by the number at the beginning of its id.
@@ -113,9 +113,9 @@ pub fn spoken(id: &str, lang: Lang) -> Option<Loaded<Vec<Quiz>>> {
     let number = id.split('-').next().unwrap_or(id);
     let [turkish, english] = ["", "en/"].map(|folder| format!("book/quizzes/{folder}{number}.ron"));
     // A teacher's own quiz need not have a translation.
-    let is_untranslated = assets::is_own(&turkish) && !assets::is_own(&english);
+    let is_untranslated = embedded_assets::is_own(&turkish) && !embedded_assets::is_own(&english);
     let path = if lang == Lang::Tr || is_untranslated { turkish } else { english };
-    Some(parse(&path, assets::text(&path)?))
+    Some(parse(&path, embedded_assets::text(&path)?))
 }
 
 #[cfg(test)]
@@ -132,7 +132,7 @@ mod tests {
             };
             (quiz.id.clone(), right)
         };
-        for path in assets::quizzes() {
+        for path in embedded_assets::quizzes() {
             let number = path.rsplit('/').next().and_then(|name| name.strip_suffix(".ron"));
             let [turkish, english] = [Lang::Tr, Lang::En].map(|lang| {
                 let quiz = spoken(number.unwrap_or_default(), lang);

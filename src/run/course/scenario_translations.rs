@@ -5,7 +5,7 @@ use crate::kernel::OrderedMap;
 use crate::scenario::plan::Plan;
 use crate::texts::Lang;
 
-use super::{assets, deserialize};
+use super::{embedded_assets, ron_loader};
 
 /// English by the Turkish; what is missing stays as it is.
 #[derive(Clone, Debug, Default)]
@@ -16,8 +16,8 @@ pub struct Texts {
 
 /// A table of English by the Turkish.
 fn table(path: &str) -> OrderedMap<String, String> {
-    assets::text(path)
-        .and_then(|text| deserialize::one(path, text, "texts").value)
+    embedded_assets::text(path)
+        .and_then(|text| ron_loader::one(path, text, "texts").value)
         .unwrap_or_default()
 }
 
@@ -92,7 +92,9 @@ mod tests {
     fn a_scenario_of_the_shelf_speaks_english() {
         let load = || {
             let overrides = Overrides::default();
-            load(&["scenarios/node-failure.ron"], &overrides, &assets::Shelf).value.expect("a plan")
+            load(&["scenarios/node-failure.ron"], &overrides, &embedded_assets::Shelf)
+                .value
+                .expect("a plan")
         };
         let (mut turkish, mut english) = (load(), load());
         Texts::of(Lang::Tr).put_into(&mut turkish);

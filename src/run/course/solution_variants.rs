@@ -8,11 +8,11 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::course::Course;
 
-use super::answer::Answer;
-use super::attempt::first_seed;
-use super::exercise::Exercise;
+use super::exercise_attempt::first_seed;
+use super::exercise_schema::Exercise;
 use super::grading::{Work, judge, more_seeds, work};
-use super::{assets, deserialize};
+use super::learner_answers::Answer;
+use super::{embedded_assets, ron_loader};
 
 /// The solution with some words changed.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
@@ -31,7 +31,7 @@ struct Changed<'t> {
 
 impl Sources for Changed<'_> {
     fn read(&self, name: &str) -> Result<String, ReadError> {
-        if name == self.path { Ok(self.text.clone()) } else { assets::Shelf.read(name) }
+        if name == self.path { Ok(self.text.clone()) } else { embedded_assets::Shelf.read(name) }
     }
 }
 
@@ -62,14 +62,14 @@ fn first_failure(
     seeds: u64,
     lang: Lang,
 ) -> Result<Option<String>, String> {
-    let path = assets::path_of(&exercise.id, "solution.ron");
-    let solution = assets::text(&path).unwrap_or_default();
+    let path = embedded_assets::path_of(&exercise.id, "solution.ron");
+    let solution = embedded_assets::text(&path).unwrap_or_default();
     let text = solution.replace(&variant.from, &variant.to);
     if text == solution {
         return Err(Course::ChangesNothing.text(lang).to_owned());
     }
     let loaded = work(exercise, &path, &Changed { path: &path, text });
-    let unreadable = deserialize::errors(&loaded, lang);
+    let unreadable = ron_loader::errors(&loaded, lang);
     let own = loaded.value.ok_or(unreadable)?;
     let verdict = judge(exercise, &own, first_seed(exercise), lang)?;
     if !verdict.passed() {
@@ -93,7 +93,7 @@ pub(super) fn lax(exercise: &Exercise, solution: &Work, lang: Lang) -> Vec<Strin
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::course::exercise::{Tolerance, exercise};
+    use crate::course::exercise_schema::{Tolerance, exercise};
     use crate::course::grading::shelved;
 
     fn known(id: &str) -> Exercise {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::parallel::let_go;
+use super::parallel_map::let_go;
 use super::run::Run;
 
 /// Steps between two checkpoints at first: what is played again in a few milliseconds.

@@ -19,13 +19,13 @@ use crate::cluster::ZoneLink;
 use crate::cluster::{CONTAINERD, CRI_O};
 use crate::cluster::{ClientPlace, TrafficSpec};
 use crate::kernel::SimTime;
-use crate::scenario::file::{Addon, Image, Link, RuntimeName, Traffic, Webhook};
 use crate::scenario::plan::{GroupPlan, NodePlan, Plan};
+use crate::scenario::schema::{Addon, Image, Link, RuntimeName, Traffic, Webhook};
 use crate::scenario::steps::Action;
 use crate::scenario::target::Target;
-use crate::wire::ingress::Url;
-use crate::wire::runtime::AppSaid;
-use crate::wire::webhook::WebhookSaid;
+use crate::wire::admission_webhook_messages::WebhookSaid;
+use crate::wire::ingress_routing_table::Url;
+use crate::wire::node_machine_messages::AppSaid;
 
 /// The cluster that a plan wants.
 #[must_use]

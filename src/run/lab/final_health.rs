@@ -4,10 +4,10 @@
 //! Whatever is there must be up and stay up. So a program that ends again and again is down in the
 //! second in which it runs, too; and what lasts too long to be over by the end is no fault.
 
-mod baseline;
 mod broken_routes;
+mod dump_baseline;
 mod failed_commands;
-mod index;
+mod object_index;
 mod stale_status;
 mod unbound_claims;
 
@@ -16,7 +16,7 @@ use crate::api::job::{COMPLETE, FAILED};
 use crate::api::pod_status::{ContainerState, ContainerStatus};
 use crate::api::{
     ConditionStatus, Container, HorizontalPodAutoscaler, Job, Kind, Object, ObjectKey, Pod,
-    PodPhase, Resource as _, Service, Str, prometheus_operator, reasons,
+    PodPhase, Resource as _, Service, Str, prometheus_operator, well_known_constants,
 };
 use crate::controllers::hpa::desired_replicas::{
     ABLE_TO_SCALE, AMBIGUOUS_SELECTOR, SCALING_ACTIVE,
@@ -26,13 +26,13 @@ use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::observe::Model;
 use crate::programs::Catalog;
 use crate::programs::shell;
-use crate::scenario::implicit::wants_pods;
+use crate::scenario::default_scenario_and_overrides::wants_pods;
 use crate::scenario::steps::Action;
 use crate::wire::cri::ContainerIndex;
 
 use super::Run;
 pub use failed_commands::{Failure, failed};
-use index::Index;
+use object_index::Index;
 pub use stale_status::{Halt, halt};
 
 /// The kind and the key of an object.
@@ -188,7 +188,7 @@ pub(super) fn down_and_exempt(run: &Run) -> (OrderedMap<Place, Why>, Vec<Place>)
     for pod in &silent {
         found.entry(root(pod, model)).or_insert(Why::Unnoticed(pod.metadata.key()));
     }
-    let exempt = baseline::compare(&mut found, plan, (model, &silent));
+    let exempt = dump_baseline::compare(&mut found, plan, (model, &silent));
     (found, exempt)
 }
 
@@ -231,7 +231,7 @@ fn is_held_back(pod: &Pod) -> bool {
         waits.is_some_and(|waits| !passing.contains(&waits.reason.as_str()))
             || ended.is_some_and(|end| end.exit_code != 0)
     };
-    let scheduled = pod.status.conditions.get(&reasons::POD_SCHEDULED);
+    let scheduled = pod.status.conditions.get(&well_known_constants::POD_SCHEDULED);
     let status = &pod.status;
     status.init_container_statuses.iter().chain(&status.container_statuses).any(held)
         || scheduled.is_some_and(|it| it.reason == "Unschedulable")

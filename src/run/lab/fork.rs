@@ -5,10 +5,10 @@ use std::sync::Arc;
 use crate::cluster::BuildError;
 use crate::scenario::plan::Plan;
 
+use super::action_journal::UserAction;
+use super::incremental_seek::Goal;
 use super::run::Run;
-use super::seek::Goal;
 use super::timeline::Timeline;
-use super::user_actions::UserAction;
 
 /// What is changed.
 #[derive(Clone, Debug, PartialEq)]

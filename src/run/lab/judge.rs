@@ -4,21 +4,21 @@
 //! when its window closes. An index from topics to predicates finds the readers of a change, so the cost
 //! follows the changes that matter and not the number of expectations.
 
-mod case;
-mod requests;
-mod topic;
-mod watch;
+mod cached_predicate;
+mod expectation_state;
+mod predicate_dependencies;
+mod requests_expectation;
 
 use std::sync::Arc;
 
 use crate::api::{Kind, ObjectKey};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::Observation;
-use crate::observe::journal::Entry;
+use crate::observe::change_journal::Entry;
 use crate::scenario::expect::Expectation;
 
-use case::{Case, Edge};
-use topic::Topic;
+use expectation_state::{Case, Edge};
+use predicate_dependencies::Topic;
 
 /// What became of one expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -81,7 +81,7 @@ impl Index {
             index.edges.extend(case.edges().map(|(at, edge)| (at, edge, number)));
             for (watch, leaves) in case.watches.iter().map(|own| &own.leaves).enumerate() {
                 for (leaf, own) in leaves.iter().enumerate() {
-                    for topic in topic::read_by(&own.predicate) {
+                    for topic in predicate_dependencies::read_by(&own.predicate) {
                         index.kinds.extend(topic.kinds());
                         index.readers.entry(topic).or_default().push((number, watch, leaf));
                     }
@@ -98,7 +98,7 @@ impl Index {
         let mut add = |topic: Topic| found.extend(self.readers.get(&topic).into_iter().flatten());
         match entry {
             Entry::Object(change) if self.kinds.contains(&change.kind) => {
-                topic::touched_by(change, &seen.model, &mut add);
+                predicate_dependencies::touched_by(change, &seen.model, &mut add);
             }
             Entry::Object(_) => {}
             Entry::Leaders => add(Topic::Leaders),
@@ -151,7 +151,7 @@ impl Judge {
             stale.dedup();
         } else {
             for (number, case) in self.cases.iter_mut().enumerate() {
-                case.watches.iter_mut().for_each(watch::Watch::invalidate);
+                case.watches.iter_mut().for_each(cached_predicate::Watch::invalidate);
                 stale.push(number);
             }
         }

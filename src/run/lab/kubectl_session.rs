@@ -8,7 +8,7 @@ use prova_protocol::message::{Request, Response};
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::{SimTime, Span};
 
-use super::clients::{Clients, Output};
+use super::api_clients::{Clients, Output};
 use super::timeline::Timeline;
 
 /// How long a request may hang. Source: kubernetes/apiserver:pkg/server/config.go `RequestTimeout`.

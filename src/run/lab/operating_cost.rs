@@ -7,7 +7,7 @@ use crate::kernel::Span;
 use crate::observe::Observation;
 use crate::scenario::expect::upkeep::Upkeep;
 use crate::scenario::plan::APPLY_AT;
-use crate::wire::hosts::SET_UP_AT;
+use crate::wire::manual_deployment_messages::SET_UP_AT;
 
 /// Manifests are applied when containers would be started by hand: both are counted alike.
 const _: () = assert!(APPLY_AT.as_nanos() == SET_UP_AT.as_nanos());

@@ -3,11 +3,11 @@
 //! What the plan wants at a moment happens before any event of that moment. A run is a value: a
 //! clone is a checkpoint, with its agenda, its observation and its judge.
 
-mod agenda;
-mod bookmarks;
+mod in_flight_steps;
 mod initial_applies;
 mod kubectl_step;
-mod requests;
+mod predicate_bookmarks;
+mod scheduled_actions;
 
 use std::sync::{Arc, OnceLock};
 
@@ -29,17 +29,17 @@ use crate::observe::Observation;
 use crate::observe::Violation;
 use crate::scenario::context::{ActiveFaults, StepContext};
 use crate::scenario::plan::Plan;
-use crate::wire::proxy::ProxyIn;
+use crate::wire::kube_proxy_messages::ProxyIn;
 
+use super::action_journal::{UserAction, UserActions};
 use super::cluster_spec::{
     has, is_flow_control, is_gateway, is_ingress, is_network_policy, is_registration, stage,
 };
 use super::judge::{Judge, Outcome};
-use super::user_actions::{UserAction, UserActions};
 use super::verdict::{Status, Verdict};
-use agenda::{Due, Rank};
-use bookmarks::Waiting;
-use requests::Requests;
+use in_flight_steps::Requests;
+use predicate_bookmarks::Waiting;
+use scheduled_actions::{Due, Rank};
 
 /// From so many nodes on only what a verdict needs is observed: the story of 150,000 pods is for
 /// nobody to read, and it would fill the memory.

@@ -10,9 +10,9 @@ use crate::cluster::BuildError;
 use crate::kernel::Digest;
 use crate::scenario::plan::Plan;
 
-use super::measure::Measure;
-use super::parallel::each_seed;
+use super::parallel_map::each_seed;
 use super::run::{Options, Run};
+use super::sweep_measurements::Measure;
 use super::verdict::{Assumption, Cause, Status, Verdict};
 
 /// What one seed gave.

@@ -17,11 +17,11 @@ use crate::observe::FactId;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::plan::Plan;
 
+use super::action_journal::{UserAction, UserActions};
 use super::checkpoints::Checkpoints;
-use super::parallel::let_go;
+use super::incremental_seek::{Found, Goal};
+use super::parallel_map::let_go;
 use super::run::{Options, Run};
-use super::seek::{Found, Goal};
-use super::user_actions::{UserAction, UserActions};
 
 /// The address of a state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -5,9 +5,9 @@
 //! everything that was applied must be up.
 
 mod assumptions;
-mod caveats;
-pub(crate) mod subject;
-mod waiting;
+pub(crate) mod expectation_subject;
+mod pending_requests;
+mod relevant_caveats;
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
@@ -15,14 +15,14 @@ use crate::observe::Violation;
 use crate::scenario::caveats::Caveat;
 use crate::scenario::expect::Expectation;
 
-use super::drains::{self, Drain};
 use super::final_health::{Failure, Halt, Why, down_and_exempt, failed, halt};
-use super::host_failures::{HostFailure, fallen, unanswered};
+use super::final_health_without_kubernetes::{HostFailure, fallen, unanswered};
 use super::judge::Outcome;
 use super::run::Run;
+use super::unfinished_drains::{self, Drain};
 pub use assumptions::Assumption;
-use caveats::Caveats;
-pub use caveats::standing_caveat;
+use relevant_caveats::Caveats;
+pub use relevant_caveats::standing_caveat;
 
 /// The result of a run, or of one expectation. A later variant outweighs an earlier one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -135,7 +135,7 @@ impl Verdict {
         for (number, (expected, outcome)) in run.plan().expect.iter().zip(outcomes).enumerate() {
             let status = caveats.status(&expected.value, outcome.is_broken());
             let waits = (status == Status::Passed)
-                .then(|| waiting::in_window(&expected.value, run))
+                .then(|| pending_requests::in_window(&expected.value, run))
                 .flatten();
             verdict.add(
                 if waits.is_some() { Status::Inconclusive } else { status },
@@ -173,12 +173,16 @@ impl Verdict {
 
     /// Without expectations a blocked drain fails the run; one that only takes long does not.
     fn judge_drains(&mut self, run: &Run) {
-        for drain in run.seen().map(drains::drains).unwrap_or_default() {
+        for drain in run.seen().map(unfinished_drains::drains).unwrap_or_default() {
             match (run.plan().is_bare, &drain.why) {
-                (true, drains::Why::Held(_)) => self.add(Status::Failed, Cause::Drain(drain)),
+                (true, unfinished_drains::Why::Held(_)) => {
+                    self.add(Status::Failed, Cause::Drain(drain))
+                }
                 // It is among the failed commands.
-                (true, drains::Why::Failed(_)) => {}
-                (true, drains::Why::Waits) | (false, _) => self.remarks.push(Cause::Drain(drain)),
+                (true, unfinished_drains::Why::Failed(_)) => {}
+                (true, unfinished_drains::Why::Waits) | (false, _) => {
+                    self.remarks.push(Cause::Drain(drain))
+                }
             }
         }
     }
@@ -188,13 +192,13 @@ impl Verdict {
         let all = run.plan().expect.iter().zip(outcomes);
         let broken = all.filter(|(_, outcome)| outcome.is_broken());
         let reported: OrderedSet<(Kind, ObjectKey)> =
-            broken.filter_map(|(expected, _)| subject::of(&expected.value)).collect();
+            broken.filter_map(|(expected, _)| expectation_subject::of(&expected.value)).collect();
         let (down, exempt) = down_and_exempt(run);
         if !exempt.is_empty() {
             self.remarks.push(Cause::DownInDump(exempt));
         }
         for (about, why) in down.into_iter().filter(|(about, _)| !reported.contains(about)) {
-            let is_up: Expectation = subject::is_up(&about);
+            let is_up: Expectation = expectation_subject::is_up(&about);
             let (is_fault, cause) = (why.is_fault(), Cause::Object(about.0, about.1, why));
             if is_fault {
                 self.add(caveats.status_of_down(&is_up), cause);

@@ -2,20 +2,20 @@
 
 use crate::kernel::Span;
 use crate::scenario::expect::count::Events;
-use crate::scenario::expect::event::EventFilter;
+use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{
     Access, Answer, Audited, HasCondition, Pods, Predicate, Replicas, WhoCan,
 };
 use crate::scenario::expect::requests::Requests;
 use crate::scenario::expect::upkeep::Upkeep;
 use crate::scenario::expect::{Demand as _, Expectation};
-use crate::scenario::values::{Duration, Ratio};
+use crate::scenario::scalar_types::{Duration, Ratio};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::{Demands, Verdict};
 
 use super::number_format;
-pub use crate::lab::verdict::subject::{object_of, service_of};
+pub use crate::lab::verdict::expectation_subject::{object_of, service_of};
 
 /// What people call it: its note, or the demand itself.
 pub fn title(expectation: &Expectation, lang: Lang) -> String {

@@ -7,39 +7,39 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `severity` | the severity of a line: symbol and label |
-//! | `sentence` | one fact as one sentence |
-//! | `fault` | the target of a fault |
-//! | `etcd_restore` | the data lost by an etcd restore |
+//! | `fact_sentence` | one fact as one sentence |
+//! | `fault_target` | the target of a fault |
+//! | `etcd_restore_losses` | the data lost by an etcd restore |
 //! | `object_state` | the state of an object |
-//! | `storage` | the reason why a pod is waiting for storage |
+//! | `storage_wait_reason` | the reason why a pod is waiting for storage |
 //! | `expectations` | an expectation as a sentence |
 //! | `verdict` | a verdict, its reasons and assumptions |
-//! | `drain` | drains that wait or have failed |
-//! | `cause` | the most likely cause of a failed expectation |
+//! | `unfinished_drains` | drains that wait or have failed |
+//! | `failure_cause` | the most likely cause of a failed expectation |
 //! | `observed_values` | the observed values of a finding |
-//! | `etcd_keys` | etcd's keys as a tree |
-//! | `request_path` | a request's whole way: name, rule, pod, answer |
-//! | `shorten` | folds repeats and bounds the length of lines |
+//! | `etcd_key_tree` | etcd's keys as a tree |
+//! | `request_network_path` | a request's whole way: name, rule, pod, answer |
+//! | `shorten_messages` | folds repeats and bounds the length of lines |
 //! | `number_format` | times and numbers as a language writes them |
 //!
 //! Layer: 6
 //! Imports: kernel, api, wire, scenario, observe, lab, texts
 
-pub mod cause;
-pub mod drain;
-pub mod etcd_keys;
-mod etcd_restore;
+pub mod etcd_key_tree;
+mod etcd_restore_losses;
 pub mod expectations;
-mod fault;
+pub mod fact_sentence;
+pub mod failure_cause;
+mod fault_target;
 pub mod number_format;
 pub mod object_state;
 pub mod observed_values;
-pub mod request_path;
-pub mod sentence;
+pub mod request_network_path;
 mod severity;
 #[doc(hidden)]
-pub mod shorten;
-mod storage;
+pub mod shorten_messages;
+mod storage_wait_reason;
+pub mod unfinished_drains;
 #[doc(hidden)]
 pub mod verdict;
 

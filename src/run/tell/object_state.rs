@@ -10,7 +10,7 @@ use crate::api::Pod;
 use crate::api::Resource as _;
 use crate::api::Time;
 use crate::api::pod_status::{ContainerState, ContainerStateTerminated, ContainerStatus};
-use crate::api::reasons;
+use crate::api::well_known_constants;
 use crate::kernel::SimTime;
 use crate::observe::Model;
 use crate::observe::{columns, used};
@@ -20,7 +20,7 @@ use crate::texts::verdict::Explains;
 
 /// An object as kubectl names it.
 pub fn name(kind: Kind, key: &ObjectKey) -> String {
-    super::sentence::object(kind, key)
+    super::fact_sentence::object(kind, key)
 }
 
 /// Labels and values that describe an object among the others.
@@ -86,7 +86,7 @@ pub fn rows(object: &Object, model: &Model, lang: Lang) -> Vec<(&'static str, St
             }
         }
     }
-    let links = super::storage::links(object, model, lang);
+    let links = super::storage_wait_reason::links(object, model, lang);
     rows.extend(links.into_iter().map(|text| (label(Explains::Storage), text)));
     if object.meta().is_terminating() {
         rows.push((label(Explains::DeletionMark), "deletionTimestamp".to_owned()));
@@ -123,7 +123,11 @@ fn conditions(all: &[crate::api::Condition]) -> String {
     let one = |condition: &crate::api::Condition| {
         let why = [condition.reason.as_str(), condition.message.as_str()];
         let why: Vec<&str> = why.into_iter().filter(|part| !part.is_empty()).collect();
-        let is_trouble = [reasons::REPLICA_FAILURE, reasons::DISRUPTION_TARGET, "Failed".into()];
+        let is_trouble = [
+            well_known_constants::REPLICA_FAILURE,
+            well_known_constants::DISRUPTION_TARGET,
+            "Failed".into(),
+        ];
         let is_true = condition.status == ConditionStatus::True;
         let healthy = why.is_empty() || is_true && !is_trouble.contains(&condition.kind);
         let text = format!("{}={:?}", condition.kind, condition.status);
@@ -193,7 +197,8 @@ pub fn why_not_ready(pod: &Pod, model: &Model) -> String {
     let condition = |kind: &str| {
         status.conditions.get(kind).filter(|found| found.status != ConditionStatus::True)
     };
-    let found = condition(&reasons::POD_SCHEDULED).or_else(|| condition(&reasons::READY));
+    let found = condition(&well_known_constants::POD_SCHEDULED)
+        .or_else(|| condition(&well_known_constants::READY));
     match found {
         Some(found) if !found.reason.is_empty() => {
             format!("{}, {}: {}", phase(pod), found.reason, found.message)

@@ -1,7 +1,7 @@
 //! A verdict in sentences, the same for every front end.
 
-mod fold;
-mod object;
+mod fold_repeats;
+mod unhealthy_objects;
 
 use crate::lab::{Assumption, Cause, Failure, Halt, Outcome, Reason, Report, Run, Status, Verdict};
 use crate::scenario::caveats::{Caveat, Turn};
@@ -9,7 +9,7 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::{Results, Verdict as W};
 
-use super::{cause, expectations, object_state, observed_values};
+use super::{expectations, failure_cause, object_state, observed_values};
 
 /// The first line of a verdict.
 #[must_use]
@@ -58,7 +58,7 @@ pub fn findings(run: &Run, report: &Report, lang: Lang, in_full: bool) -> Vec<(S
         match &reason.cause {
             Cause::Command(Failure::Answer(errors)) if !in_full => {
                 let refused = |why: String| (reason.status, W::Refused.fill(lang, &[("why", why)]));
-                lines.extend(fold::errors(errors, lang).into_iter().map(refused));
+                lines.extend(fold_repeats::errors(errors, lang).into_iter().map(refused));
             }
             Cause::Expectation(_) => {}
             Cause::Caveat(_) if !in_full => {}
@@ -77,7 +77,7 @@ pub fn findings(run: &Run, report: &Report, lang: Lang, in_full: bool) -> Vec<(S
         }
     }
     if !in_full {
-        let caveats = fold::caveats(&report.verdict, lang);
+        let caveats = fold_repeats::caveats(&report.verdict, lang);
         lines.extend(caveats.into_iter().map(|text| (Status::Inconclusive, text)));
     }
     lines
@@ -111,19 +111,20 @@ pub fn sentence(cause: &Cause, run: &Run, report: &Report, lang: Lang) -> String
         Cause::Command(failed) => W::Refused.fill(lang, &[("why", failure(failed, run, lang))]),
         Cause::Drain(drain) => drain.text(lang),
         Cause::Object(kind, key, why) => {
-            let text =
-                run.seen().map(|seen| object::sentence((*kind, key), why, &seen.model, lang));
+            let text = run
+                .seen()
+                .map(|seen| unhealthy_objects::sentence((*kind, key), why, &seen.model, lang));
             text.unwrap_or_default()
         }
         Cause::DownInDump(objects) => {
             let names: Vec<String> =
                 objects.iter().map(|(kind, key)| object_state::name(*kind, key)).collect();
-            let names = fold::listed(names.iter().map(String::as_str), names.len(), lang);
+            let names = fold_repeats::listed(names.iter().map(String::as_str), names.len(), lang);
             Results::DownInDump.fill(lang, &[("names", names)])
         }
         Cause::RequestsWaiting(client, count) => Results::RequestsWaiting
             .fill(lang, &[("client", client.to_string()), ("count", count.to_string())]),
-        Cause::Host(fallen) => object::by_hand(fallen, lang),
+        Cause::Host(fallen) => unhealthy_objects::by_hand(fallen, lang),
         Cause::ControlPlane(halt) => match halt {
             Halt::Writes => W::Stale,
             Halt::Controllers => W::NoControllers,
@@ -142,7 +143,7 @@ pub fn failure(failure: &Failure, run: &Run, lang: Lang) -> String {
     match failure {
         Failure::Answer(why) => why.clone(),
         Failure::Step(fact) => {
-            let told = run.seen().and_then(|seen| cause::sentence(*fact, seen, lang));
+            let told = run.seen().and_then(|seen| failure_cause::sentence(*fact, seen, lang));
             told.map(|(_, text)| text).unwrap_or_default()
         }
     }
@@ -155,7 +156,7 @@ pub fn assumption(assumption: &Assumption, lang: Lang) -> String {
         Assumption::ExternalStorageExists => Results::StorageAssumed.text(lang).to_owned(),
         Assumption::DnsResolves => W::DnsAssumed.text(lang).to_owned(),
         Assumption::ImagesCanBePulled { named, count } => {
-            let names = fold::listed(named.iter().map(|name| name.as_str()), *count, lang);
+            let names = fold_repeats::listed(named.iter().map(|name| name.as_str()), *count, lang);
             Results::ImagesAssumed.fill(lang, &[("names", names)])
         }
     }

@@ -4,7 +4,7 @@ use prova::cluster::Configs;
 use prova::kernel::Span;
 use prova::lab::stage;
 use prova::scenario::diagnostic::Severity;
-use prova::scenario::insert_entry::with_setting;
+use prova::scenario::insert_source_entry::with_setting;
 use prova::scenario::source::Texts;
 use prova::scenario::{self, Overrides, Plan};
 use prova::texts::Lang;

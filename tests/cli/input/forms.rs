@@ -3,7 +3,7 @@
 use std::io::Write as _;
 use std::process::{Command, Stdio};
 
-use prova::scenario::encoding::decode;
+use prova::scenario::text_encoding::decode;
 use serde_json::json;
 
 use super::{SETTINGS, WEB, checked, manifest, parsed};

@@ -6,7 +6,7 @@
 use std::cell::Cell;
 use std::iter::once;
 
-use prova::scenario::file::{Many, Scenario};
+use prova::scenario::schema::{Many, Scenario};
 use serde::de::value::{Error, MapAccessDeserializer, MapDeserializer, SeqDeserializer};
 use serde::de::{DeserializeOwned, Deserializer, Error as _, IntoDeserializer, Visitor};
 

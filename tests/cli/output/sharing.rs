@@ -1,7 +1,7 @@
 //! Several programs in one folder, and the terminal that the dashboard shares with the shell.
 
-use prova::course::assets::exercise_ids;
-use prova::course::progress::{Progress, parse};
+use prova::course::embedded_assets::exercise_ids;
+use prova::course::learner_progress::{Progress, parse};
 
 use super::{code, ends, err, has, names, place, put, read, start, type_into, until};
 

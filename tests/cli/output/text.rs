@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use prova::course::assets;
-use prova::texts::escape::{printable, restored_json, shell_word};
-use prova::texts::output::Output;
+use prova::course::embedded_assets;
+use prova::texts::output_files::Output;
+use prova::texts::terminal_and_shell_escaping::{printable, restored_json, shell_word};
 use serde_json::{Value, json};
 
 use super::{ends, err, names, out, place, put, read, shell};
@@ -114,9 +114,11 @@ fn a_proposed_command_can_be_pasted() {
 fn course(here: &Path, folder: &str, id: &str) {
     let built_in = "14-b-alarmi-kisalt";
     for file in ["exercise.ron", "start.ron", "solution.ron", "text.md"] {
-        let text = assets::text(&assets::path_of(built_in, file)).unwrap().replace(built_in, id);
+        let text = embedded_assets::text(&embedded_assets::path_of(built_in, file))
+            .unwrap()
+            .replace(built_in, id);
         let text = if file == "text.md" { format!("{text}{NASTY}\n") } else { text };
-        put(here, &format!("course/{}", assets::path_of(folder, file)), &text);
+        put(here, &format!("course/{}", embedded_assets::path_of(folder, file)), &text);
     }
 }
 

@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use proptest::prelude::*;
 use proptest::sample::Index;
-use prova::api::{Kind, Object, Quantity, ServiceAccount, Str, reasons};
+use prova::api::{Kind, Object, Quantity, ServiceAccount, Str, well_known_constants};
 use prova::kernel::Digest;
 use prova::scenario::source::{ReadError, Sources};
 use prova::scenario::{Overrides, load};
 use prova::wire::api::{ApiCall, ApiOk, DeleteOptions, Part, Patch};
-use prova::wire::apiserver::ApiServerIn;
-use prova::wire::kubectl::{Command, DrainFlags, KubectlIn};
+use prova::wire::apiserver_messages::ApiServerIn;
+use prova::wire::kubectl_messages::{Command, DrainFlags, KubectlIn};
 use serde_json::{Value, json};
 
 use super::stage::Stage;
@@ -44,7 +44,9 @@ fn applied() -> Vec<(Object, Value)> {
     let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
     let written = |object: &Object| {
         let annotations = &object.meta().annotations;
-        let text = annotations.get(&reasons::ANNOTATION_LAST_APPLIED).expect("kubectl's note");
+        let text = annotations
+            .get(&well_known_constants::ANNOTATION_LAST_APPLIED)
+            .expect("kubectl's note");
         serde_json::from_str(text).expect("JSON")
     };
     plan.objects.iter().map(|object| (object.clone(), written(object))).collect()

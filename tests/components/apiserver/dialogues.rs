@@ -12,10 +12,10 @@ use super::stage::{Stage, describe};
 use prova::api::{Kind, LabelSelector, Object, ObjectKey, Uid};
 use prova::apiserver::Config;
 use prova::kernel::Span;
+use prova::wire::admission_webhook_messages::WebhookSaid;
 use prova::wire::api::{
     ApiCall, ApiOk, DeleteOptions, FieldSelector, Part, Patch, Propagation, Scope, Status,
 };
-use prova::wire::webhook::WebhookSaid;
 use serde_json::{Value, json};
 
 /// One dialogue's partner.

@@ -20,8 +20,8 @@ use prova::wire::api::{
     ApiCall, ApiOk, ApiReply, DeleteOptions, FieldSelector, Pace, Patch, Scope, StatusReason,
     WatchChange,
 };
-use prova::wire::apiserver::ApiServerIn;
-use prova::wire::balancer::BalancerIn;
+use prova::wire::apiserver_balancer_messages::BalancerIn;
+use prova::wire::apiserver_messages::ApiServerIn;
 use stage::{Stage, describe};
 
 const ADMIN: &str = "kubernetes-admin";

@@ -12,8 +12,8 @@ use prova::kernel::{
 use prova::wire::api::{
     ApiCall, ApiOk, ApiReply, ApiRequest, Pace, Scope, Status, WatchChange, WatchEvent, WatchStart,
 };
-use prova::wire::apiserver::ApiServerIn;
-use prova::wire::balancer::BalancerIn;
+use prova::wire::apiserver_balancer_messages::BalancerIn;
+use prova::wire::apiserver_messages::ApiServerIn;
 use prova::wire::etcd::{EtcdIn, EtcdReply};
 use prova::wire::{Msg, Note};
 

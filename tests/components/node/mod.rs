@@ -12,11 +12,11 @@ use std::sync::Arc;
 
 use prova::api::pod::{Probe, RestartPolicy};
 use prova::api::{
-    ConditionStatus, Container, Kind, Node, Object, Pod, PodPhase, Quantity, reasons,
+    ConditionStatus, Container, Kind, Node, Object, Pod, PodPhase, Quantity, well_known_constants,
 };
 use prova::kernel::Span;
 use prova::wire::api::{ApiCall, Part, Patch};
-use prova::wire::runtime::{AppModel, Behaviour, RuntimeFault};
+use prova::wire::node_machine_messages::{AppModel, Behaviour, RuntimeFault};
 use stage::{KUBELET, MACHINE, PROXY, Play, pod, web};
 
 /// The moments [ms] at which lines of the log with `word` were told.
@@ -325,7 +325,7 @@ fn a_process_that_ignores_sigterm_is_killed_at_the_end_of_its_grace() {
 fn a_pod_that_does_not_fit_is_turned_away() {
     let mut play = Play::new(0);
     play.create(pod("big", |_, app| {
-        app.resources.requests.insert(reasons::CPU, Quantity::from_milli(3000));
+        app.resources.requests.insert(well_known_constants::CPU, Quantity::from_milli(3000));
     }));
     play.run_until(5);
     let status = play.pod("big").unwrap().status.clone();
@@ -415,7 +415,7 @@ fn a_dead_containerd_makes_the_node_not_ready_and_leaves_the_pods_alone() {
 fn served(rate: u64) -> Play {
     let mut play = Play::new(0);
     play.create(pod("web", |_, app| {
-        app.resources.limits.insert(reasons::CPU, Quantity::from_milli(500));
+        app.resources.limits.insert(well_known_constants::CPU, Quantity::from_milli(500));
     }));
     play.run_until(10);
     let (service, slice) = web(&[&*play.pod("web").unwrap()]);
@@ -494,7 +494,7 @@ fn the_same_seed_gives_the_same_run_and_a_clone_goes_on_alike() {
 fn a_killed_container_shows_its_reason() {
     let mut play = Play::new(0);
     play.create(pod("web", |_, app| {
-        app.resources.limits.insert(reasons::MEMORY, "64Mi".parse().unwrap());
+        app.resources.limits.insert(well_known_constants::MEMORY, "64Mi".parse().unwrap());
     }));
     play.run_until(10);
     let change = Behaviour::Memory(100 << 20);

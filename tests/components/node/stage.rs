@@ -17,12 +17,12 @@ use prova::wire::api::{
     ApiCall, ApiOk, ApiReply, ApiRequest, ApiResponse, DeleteOptions, FieldSelector, Patch, Scope,
     Status, StatusReason, Tally, WatchChange, WatchEvent,
 };
-use prova::wire::apiserver::ApiServerIn;
+use prova::wire::apiserver_messages::ApiServerIn;
 use prova::wire::cri::RuntimeReply;
-use prova::wire::kubelet::KubeletIn;
-use prova::wire::proxy::ProxyIn;
-use prova::wire::runtime::{EntryPoint, RuntimeFault, RuntimeIn};
-use prova::wire::traffic::{RateCurve, TrafficIn};
+use prova::wire::kube_proxy_messages::ProxyIn;
+use prova::wire::kubelet_messages::KubeletIn;
+use prova::wire::node_machine_messages::{EntryPoint, RuntimeFault, RuntimeIn};
+use prova::wire::traffic_client_messages::{RateCurve, TrafficIn};
 use prova::wire::{Cx, Msg, Note};
 
 pub(crate) const API: Slot = Slot(0);

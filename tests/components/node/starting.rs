@@ -3,7 +3,7 @@
 use prova::api::pod::ContainerStateWaiting;
 use prova::api::{ConfigMap, Container, Labels, ObjectMeta, Str};
 use prova::kernel::{Detail, Noted, Observer, SimTime, Span};
-use prova::wire::runtime::RuntimeFault;
+use prova::wire::node_machine_messages::RuntimeFault;
 use prova::wire::{Msg, Note};
 use serde_json::{Value, json};
 

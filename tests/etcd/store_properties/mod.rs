@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
+use prova::etcd::request_validation::RequestLimits;
 use prova::etcd::store::{Store, StoreConfig};
-use prova::etcd::validation::RequestLimits;
 use prova::etcd::watch::WatchHub;
 use prova::kernel::SimTime;
 use prova::wire::etcd::{

@@ -1,7 +1,7 @@
 //! `k8s/daemonset`: which nodes suit, and which changes of a node matter.
 
 use prova::api::{Kind, Node, Object, PodSpec};
-use prova::controllers::daemonset::eligibility::Eligibility;
+use prova::controllers::daemonset::node_eligibility::Eligibility;
 use serde_json::{Value, json};
 
 use super::case::{Case, same};

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use prova::api::reasons::READY;
+use prova::api::well_known_constants::READY;
 use prova::api::{
     Condition, Kind, Object, OwnerReference, Pod, PodDisruptionBudget, Resource, Str, Time, Uid,
 };

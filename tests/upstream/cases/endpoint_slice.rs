@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use prova::api::reasons::LABEL_ZONE;
 use prova::api::service::{Endpoint, EndpointPort};
 use prova::api::service_traffic::{Hints, Place};
+use prova::api::well_known_constants::LABEL_ZONE;
 use prova::api::{EndpointSlice, Kind, Labels, Node, Object, Pod, Resource, Service, Str};
-use prova::controllers::endpoint_slice::change_cache::Extent;
+use prova::controllers::endpoint_slice::changes_since_sync::Extent;
 use prova::controllers::endpoint_slice::reconciler::{self, Changes};
-use prova::controllers::endpoint_slice::topology::{self, Zones};
-use prova::controllers::endpoint_slice::{endpoints, reconciler::same_labels};
+use prova::controllers::endpoint_slice::topology_hints::{self, Zones};
+use prova::controllers::endpoint_slice::{pods_to_endpoints, reconciler::same_labels};
 use serde_json::{Value, json};
 
 use super::case::{Case, same, text_or};
@@ -26,13 +26,14 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
             let zone = text(&input["zone"]);
             let labels = Labels::default().with(LABEL_ZONE, zone.clone());
             let node = (!zone.is_empty()).then(|| stage::node("node-1", labels));
-            let endpoint = endpoints::endpoint(service()?.as_ref(), pod()?.as_ref(), node.as_ref());
+            let endpoint =
+                pods_to_endpoints::endpoint(service()?.as_ref(), pod()?.as_ref(), node.as_ref());
             let got = serde_json::to_value(&endpoint).map_err(|why| why.to_string())?;
             let parts = ["addresses", "conditions", "hostname", "nodeName", "zone"];
             parts.iter().try_for_each(|part| same(part, &got[*part], &expect[*part]))
         }
         "ports" => {
-            let ports = endpoints::ports(service()?.as_ref(), pod()?.as_ref());
+            let ports = pods_to_endpoints::ports(service()?.as_ref(), pod()?.as_ref());
             let got = ports.iter().map(|own| {
                 json!([
                     own.name.as_str(),
@@ -53,7 +54,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         }
         "belongs" => same(
             "belongs",
-            &Some(endpoints::belongs(pod()?.as_ref())),
+            &Some(pods_to_endpoints::belongs(pod()?.as_ref())),
             &expect["belongs"].as_bool(),
         ),
         "packing" => pack(input, expect),
@@ -69,14 +70,14 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         "cpu_by_zone" => {
             let nodes: Result<Vec<Arc<Node>>, String> =
                 list(&input["nodes"]).map(|node| read(Kind::Node, node)).collect();
-            let got = topology::cpu_by_zone(nodes?.iter());
+            let got = topology_hints::cpu_by_zone(nodes?.iter());
             let milli = |(zone, cpu): (Str, i128)| (zone, cpu / 1_000_000);
             let got = got.map(|zones| zones.into_iter().map(milli).collect::<Zones>());
             same("cpu", &got, &expect["cpu_m"].is_object().then(|| zones(&expect["cpu_m"])))
         }
         "exchange" => {
             let (wanted, has) = (zones(&input["wanted_tenths"]), zones(&input["has"]));
-            let got = topology::exchange(&wanted, &has, 10);
+            let got = topology_hints::exchange(&wanted, &has, 10);
             same("given and got", &got, &(zones(&expect["gives"]), zones(&expect["gets"])))
         }
         "share_out" => share_out(input, expect),
@@ -157,7 +158,7 @@ fn pack(input: &Value, expect: &Value) -> Result<(), String> {
         let of = |port| EndpointPort { port, protocol: "TCP".into(), ..EndpointPort::default() };
         slice.ports = port.map(of).into_iter().collect();
         for number in numbers(&given["pods"]) {
-            slice.endpoints.push(endpoints::endpoint(
+            slice.endpoints.push(pods_to_endpoints::endpoint(
                 &service,
                 pod(input, number, false)?.as_ref(),
                 None,
@@ -172,7 +173,7 @@ fn pack(input: &Value, expect: &Value) -> Result<(), String> {
         .map(|name| (text(name), Arc::new(stage::node(&text(name), Labels::default()))))
         .collect();
     let pods = pods?;
-    let wanted = endpoints::wanted(&service, pods.iter(), |name| nodes.get(name));
+    let wanted = pods_to_endpoints::wanted(&service, pods.iter(), |name| nodes.get(name));
     let misses = wanted.misses_node;
     let max = input["max"].as_u64().and_then(|max| usize::try_from(max).ok()).unwrap_or(100);
     let changes = reconciler::changes(&service, &existing, (wanted, &Extent::All), max);
@@ -206,7 +207,7 @@ fn share_out(input: &Value, expect: &Value) -> Result<(), String> {
         Changes { create: slices("create"), update: slices("update"), ..Changes::default() };
     let existing: Vec<Arc<EndpointSlice>> = slices("unchanged").into_iter().map(Arc::new).collect();
     let cpu = input["cpu"].is_object().then(|| zones(&input["cpu"]));
-    let outcome = topology::share_out(&mut changes, &existing, cpu.as_ref());
+    let outcome = topology_hints::share_out(&mut changes, &existing, cpu.as_ref());
     let why = outcome.err().unwrap_or_default();
     let wanted = text_or(expect, "refused", "");
     if !why.starts_with(wanted) || why.is_empty() != wanted.is_empty() {

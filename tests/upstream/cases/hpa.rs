@@ -4,15 +4,15 @@ use std::sync::Arc;
 
 use prova::api::conditions::Condition;
 use prova::api::pod::PodPhase;
-use prova::api::reasons::{CPU, READY};
+use prova::api::well_known_constants::{CPU, READY};
 use prova::api::{Container, ObjectMeta, Pod, Quantity, Str, Time};
 use prova::controllers::hpa::Config;
-use prova::controllers::hpa::behavior::{
-    Amount, Directions, Policy, Range, Rules, ScaleEvent, ScaleEvents, Select, changed_within,
-    limit,
-};
 use prova::controllers::hpa::replica_calculator::{
     Metrics, PodMetric, Proposal, Scene, Tolerances, average, resource, whole, whole_per_pod,
+};
+use prova::controllers::hpa::scaling_behavior::{
+    Amount, Directions, Policy, Range, Rules, ScaleEvent, ScaleEvents, Select, changed_within,
+    limit,
 };
 use prova::controllers::hpa::stabilization::{Recommendation, Windows, stabilize};
 use prova::kernel::{SimTime, Span};

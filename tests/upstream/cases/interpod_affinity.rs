@@ -6,10 +6,10 @@ use std::sync::Arc;
 use prova::api::pod::{Affinity, PodSpec};
 use prova::api::pod_affinity::{PodAffinity, PodAffinityTerm, WeightedPodAffinityTerm};
 use prova::api::{LabelSelector, Pod, Requirement};
+use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::fit_error::Rejection;
 use prova::scheduler::framework::{FilterPlugin, PreFiltered, ScorePlugin};
 use prova::scheduler::plugins::inter_pod_affinity::InterPodAffinity;
-use prova::scheduler::snapshot::Snapshot;
 use serde_json::Value;
 
 use super::case::{Case, same, text_or};

@@ -7,12 +7,12 @@ use std::sync::Arc;
 
 use prova::api::job::CompletionMode;
 use prova::api::pod::{ContainerState, ContainerStateTerminated, ContainerStatus, RestartPolicy};
-use prova::api::reasons::READY;
+use prova::api::well_known_constants::READY;
 use prova::api::{Condition, Container, Job, Pod, PodPhase, Str, Time, Uid};
-use prova::controllers::job::backoff::{self, Failures};
 use prova::controllers::job::backoff_per_index;
-use prova::controllers::job::indexes::{self, COMPLETION_INDEX, Indexes};
-use prova::controllers::job::plan::{self, FINALIZER};
+use prova::controllers::job::completion_indexes::{self, COMPLETION_INDEX, Indexes};
+use prova::controllers::job::pod_failure_backoff::{self, Failures};
+use prova::controllers::job::sync_plan::{self, FINALIZER};
 use prova::controllers::replicaset::deletion_order::Ranking;
 use prova::kernel::{SimTime, Span};
 use serde_json::{Value, json};
@@ -41,7 +41,8 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         "first_pending" => first_pending(input, expect),
         "duplicates" => duplicates(input, expect),
         "generate_name" => {
-            let name = indexes::generate_name(text_or(input, "job", ""), int(&input["index"]));
+            let name =
+                completion_indexes::generate_name(text_or(input, "job", ""), int(&input["index"]));
             same("generateName", &name.as_str(), &text_or(expect, "generateName", ""))
         }
         "cron_missed" | "cron_recent" => cron::recent(input, expect),
@@ -171,7 +172,7 @@ fn finish_time(input: &Value, expect: &Value) -> Result<(), String> {
     meta.deletion_grace_period_seconds = input["grace_s"].as_i64();
     meta.creation_timestamp = input["created_s"].as_i64().map(|it| at(it, second));
     let wanted = at(expect["finished_s"].as_i64().unwrap_or(0), second);
-    same("finished", &backoff::finished(&pod), &wanted)
+    same("finished", &pod_failure_backoff::finished(&pod), &wanted)
 }
 
 fn intervals(value: &Value) -> Vec<(i32, i32)> {
@@ -183,7 +184,7 @@ fn succeeded(input: &Value, expect: &Value) -> Result<(), String> {
     job.spec.completion_mode = CompletionMode::Indexed;
     job.spec.completions = optional(&input["completions"]);
     job.status.completed_indexes = text_or(input, "completedIndexes", "").into();
-    let (before, all) = plan::done(&job, &pods(&input["pods"]));
+    let (before, all) = sync_plan::done(&job, &pods(&input["pods"]));
     same("from the status", &before.intervals().to_vec(), &intervals(&expect["from_status"]))?;
     same("all", &all.intervals().to_vec(), &intervals(&expect["all"]))
 }
@@ -195,20 +196,23 @@ fn first_pending(input: &Value, expect: &Value) -> Result<(), String> {
         let intervals = list(&input[field]).filter(|it| it[0].is_i64());
         let intervals = intervals.flat_map(|it| int(&it[0])..=int(&it[1]));
         let ended = pods(&input[field]);
-        let ended = ended.iter().filter_map(|pod| indexes::valid_index(pod, completions));
+        let ended =
+            ended.iter().filter_map(|pod| completion_indexes::valid_index(pod, completions));
         Indexes::default().with(ended.chain(intervals))
     };
     let (succeeded, failed) = (done("succeeded"), done("failed"));
     let count = usize::try_from(int(&input["count"])).unwrap_or(0);
     let active = pods(&input["active"]);
-    let got = indexes::first_pending(count, completions, &active, &[&succeeded, &failed]);
+    let got =
+        completion_indexes::first_pending(count, completions, &active, &[&succeeded, &failed]);
     same("indexes", &got, &list(&expect["indexes"]).map(int).collect())
 }
 
 fn duplicates(input: &Value, expect: &Value) -> Result<(), String> {
     let ranking = Ranking { now: NOW, deletion_cost: false, logarithmic: false };
     let given = pods(&input["pods"]);
-    let (remove, keep) = indexes::duplicates(&given, int(&input["completions"]), ranking);
+    let (remove, keep) =
+        completion_indexes::duplicates(&given, int(&input["completions"]), ranking);
     let shown = |pods: &[Arc<Pod>]| -> Vec<Value> {
         let one = |pod: &Arc<Pod>| {
             let index = pod.metadata.annotations.get(&COMPLETION_INDEX);

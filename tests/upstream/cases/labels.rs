@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use prova::api::selector::{RequirementError, Selector, SelectorRequirement};
+use prova::api::label_selector_parser::{RequirementError, Selector, SelectorRequirement};
 use prova::api::{Labels, Str};
 use serde_json::Value;
 

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use prova::api::label_selector_parser::Selector;
 use prova::api::node_selector::{
     FieldError, RequiredNodeAffinity, checked_requirement, preferred_errors, preferred_weight,
 };
 use prova::api::pod::{NodeAffinity as Affinity, PodSpec};
-use prova::api::selector::Selector;
 use prova::api::{Labels, Pod};
 use prova::scheduler::framework::ScorePlugin;
 use prova::scheduler::plugins::node_affinity::NodeAffinity;

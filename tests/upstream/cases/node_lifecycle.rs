@@ -3,16 +3,18 @@
 use std::collections::BTreeMap;
 
 use prova::api::conditions::{Condition, ConditionStatus, Conditions};
-use prova::api::reasons::{LABEL_REGION, LABEL_ZONE, READY};
+use prova::api::well_known_constants::{LABEL_REGION, LABEL_ZONE, READY};
 use prova::api::{
     Lease, Node, ObjectKey, ObjectMeta, Pod, Str, Taint, TaintEffect, Time, Toleration,
 };
+use prova::controllers::controller_trait::PendingEvent;
 use prova::controllers::node_lifecycle::Config;
-use prova::controllers::node_lifecycle::health::{Health, not_ready, unknown_conditions};
-use prova::controllers::node_lifecycle::zone::{
+use prova::controllers::node_lifecycle::heartbeat_monitor::{
+    Health, not_ready, unknown_conditions,
+};
+use prova::controllers::node_lifecycle::zone_eviction_rates::{
     Count, LABEL_EXCLUDE_DISRUPTION, Zone, ZoneState, Zones,
 };
-use prova::controllers::reconcile::PendingEvent;
 use prova::controllers::taint_eviction::{Decision, Notice, Stay, Timer, shortest, stay};
 use prova::kernel::OrderedMap;
 use prova::kernel::{SimTime, Span};

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use prova::api::{Kind, Object, ObjectKey};
+use prova::controllers::controller_trait::Controller;
 use prova::controllers::pod_gc::{PodGarbageCollector, QUARANTINE_TIME, Sweep};
-use prova::controllers::reconcile::Controller;
 use prova::kernel::{SimTime, Span};
 use serde_json::{Value, json};
 

@@ -6,12 +6,12 @@ use std::sync::Arc;
 
 use prova::api::{Kind, Object, Pod, PodDisruptionBudget, Resource, Str, Time, Uid};
 use prova::kernel::SimTime;
+use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::Profile;
 use prova::scheduler::node_info::{NodeId, PodInfo};
 use prova::scheduler::preemption::{
     Candidate, Rules, best, by_importance, candidates, candidates_to_find,
 };
-use prova::scheduler::snapshot::Snapshot;
 use serde_json::{Value, json};
 
 use super::case::{Case, same, text_or};

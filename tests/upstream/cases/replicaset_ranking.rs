@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 use std::sync::Arc;
 
 use prova::api::pod::ContainerStatus;
-use prova::api::reasons::READY;
+use prova::api::well_known_constants::READY;
 use prova::api::{Condition, Labels, Pod, PodPhase, Str, Time};
 use prova::controllers::replicaset::deletion_order::{
     ANNOTATION_DELETION_COST, Ranked, Ranking, pods_to_delete,

@@ -3,13 +3,16 @@
 use std::sync::Arc;
 
 use prova::api::deployment::{DeploymentStatus, RollingUpdate, StrategyType};
-use prova::api::reasons::PROGRESSING;
+use prova::api::well_known_constants::PROGRESSING;
 use prova::api::{
     Condition, ConditionStatus, Deployment, IntOrString, Labels, PodTemplateSpec, ReplicaSet, Str,
     Time, Uid,
 };
-use prova::controllers::deployment::scale::Resize;
-use prova::controllers::deployment::{history, rolling, scale, status, template_hash, util};
+use prova::controllers::deployment::proportional_scaling::Resize;
+use prova::controllers::deployment::{
+    proportional_scaling, replica_math_and_annotations, revision_history, rolling_update, status,
+    template_hash,
+};
 use prova::kernel::{SimTime, Span};
 use serde_json::Value;
 
@@ -25,11 +28,11 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         "resolve_fenceposts" => fenceposts(input, expect),
         "new_rs_new_replicas" => new_replicas(input, expect),
         "max_unavailable" => {
-            let got = util::max_unavailable(&deployment(input, "replicas"));
+            let got = replica_math_and_annotations::max_unavailable(&deployment(input, "replicas"));
             same("maxUnavailable", &got, &int(&expect["maxUnavailable"]))
         }
         "min_available" => {
-            let got = util::min_available(&deployment(input, "replicas"));
+            let got = replica_math_and_annotations::min_available(&deployment(input, "replicas"));
             same("minAvailable", &got, &int(&expect["minAvailable"]))
         }
         "complete" => complete(input, expect),
@@ -97,8 +100,11 @@ fn counts(value: &Value) -> DeploymentStatus {
 
 fn fenceposts(input: &Value, expect: &Value) -> Result<(), String> {
     let (surge, unavailable) = (bound(&input["maxSurge"]), bound(&input["maxUnavailable"]));
-    let got =
-        util::resolve_fenceposts(surge.as_ref(), unavailable.as_ref(), int(&input["desired"]));
+    let got = replica_math_and_annotations::resolve_fenceposts(
+        surge.as_ref(),
+        unavailable.as_ref(),
+        int(&input["desired"]),
+    );
     if expect["error"].as_bool() == Some(true) {
         return same("error", &got.is_err(), &true);
     }
@@ -114,7 +120,8 @@ fn new_replicas(input: &Value, expect: &Value) -> Result<(), String> {
     let names = ["new_replicas", "new_rs_replicas", "new_rs"];
     let new = Arc::new(replica_set("new", field(&names), 0));
     let old = Arc::new(replica_set("old", field(&["old_replicas", "old_rs"]), 1));
-    let got = util::new_rs_new_replicas(&deployment, &[old, new.clone()], &new);
+    let got =
+        replica_math_and_annotations::new_rs_new_replicas(&deployment, &[old, new.clone()], &new);
     let want = names.iter().chain(&["replicas"]).map(|name| &expect[*name]);
     same("replicas", &got, &want.into_iter().find(|value| !value.is_null()).map_or(0, int))
 }
@@ -162,7 +169,7 @@ fn sized(item: &Value, input: &Value, age: u64) -> Arc<ReplicaSet> {
     let desired = int(if desired.is_null() { &input["old_size"] } else { desired });
     let surge = bound(&input["old_maxSurge"]).unwrap_or(IntOrString::Int(0));
     let surge = surge.scaled(int(&input["old_size"]), true).unwrap_or(0);
-    util::set_replicas_annotations(&mut rs, desired, desired + surge);
+    replica_math_and_annotations::set_replicas_annotations(&mut rs, desired, desired + surge);
     Arc::new(rs)
 }
 
@@ -175,7 +182,7 @@ fn scaled(input: &Value, expect: &Value) -> Result<(), String> {
     let items = input["old_rs_newest_first"].as_array().cloned().unwrap_or_default();
     let old: Vec<Arc<ReplicaSet>> =
         items.iter().zip(1..).map(|(item, age)| sized(item, input, age)).collect();
-    let steps = scale::scale(&deployment, new.as_ref(), &old);
+    let steps = proportional_scaling::scale(&deployment, new.as_ref(), &old);
     let mut all: Vec<Arc<ReplicaSet>> = old.iter().chain(new.as_ref()).cloned().collect();
     steps.iter().for_each(|step| step.apply(&mut all));
     let size = |rs: &Arc<ReplicaSet>| {
@@ -215,7 +222,7 @@ fn cleanup(case: &Case) -> Result<(), String> {
         Arc::new(rs)
     };
     let old: Vec<Arc<ReplicaSet>> = items.iter().zip(1..).map(set).collect();
-    let got = history::superfluous(&deployment, &old).len();
+    let got = revision_history::superfluous(&deployment, &old).len();
     same("deletions", &Some(got as u64), &expect["deletions"].as_u64())
 }
 
@@ -235,9 +242,9 @@ fn fraction(input: &Value, expect: &Value) -> Result<(), String> {
     let mut rs = replica_set("rs", int(&input["rs_replicas"]), 0);
     if !input["max_replicas_annotation"].is_null() {
         let max = int(&input["max_replicas_annotation"]);
-        util::set_replicas_annotations(&mut rs, 0, max);
+        replica_math_and_annotations::set_replicas_annotations(&mut rs, 0, max);
     }
-    same("fraction", &scale::fraction(&deployment, &rs), &int(&expect["fraction"]))
+    same("fraction", &proportional_scaling::fraction(&deployment, &rs), &int(&expect["fraction"]))
 }
 
 fn annotations(input: &Value, expect: &Value) -> Result<(), String> {
@@ -248,11 +255,11 @@ fn annotations(input: &Value, expect: &Value) -> Result<(), String> {
         let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
         (!value.is_null()).then_some((key, Str::from(text)))
     };
-    let desired = pair("desired", util::ANNOTATION_DESIRED_REPLICAS);
-    let max = pair("max", util::ANNOTATION_MAX_REPLICAS);
+    let desired = pair("desired", replica_math_and_annotations::ANNOTATION_DESIRED_REPLICAS);
+    let max = pair("max", replica_math_and_annotations::ANNOTATION_MAX_REPLICAS);
     rs.metadata.annotations = desired.into_iter().chain(max).collect();
     let (desired, max) = (int(&input["want_desired"]), int(&input["want_max"]));
-    let got = util::replicas_annotations_need_update(&rs, desired, max);
+    let got = replica_math_and_annotations::replicas_annotations_need_update(&rs, desired, max);
     same("needs update", &Some(got), &expect["needs_update"].as_bool())
 }
 
@@ -309,7 +316,7 @@ fn reconcile_new(input: &Value, expect: &Value) -> Result<(), String> {
     let new = Arc::new(replica_set("new", int(&input["new_replicas"]), 0));
     let old = Arc::new(replica_set("old", int(&input["old_replicas"]), 1));
     let steps: Vec<Resize> =
-        rolling::reconcile_new(&deployment, &[old, new.clone()], &new).into_iter().collect();
+        rolling_update::reconcile_new(&deployment, &[old, new.clone()], &new).into_iter().collect();
     let to = steps.first().map_or(new.spec.replicas, |step| step.to);
     resized(&steps, to, expect, "new_replicas")
 }
@@ -322,7 +329,7 @@ fn reconcile_old(input: &Value, expect: &Value) -> Result<(), String> {
     old.status.available_replicas = int(&input["available_old"]);
     let (new, old) = (Arc::new(new), Arc::new(old));
     let all = [old.clone(), new.clone()];
-    let steps = rolling::reconcile_old(&deployment, &all, std::slice::from_ref(&old), &new);
+    let steps = rolling_update::reconcile_old(&deployment, &all, std::slice::from_ref(&old), &new);
     let to = steps.last().map_or(old.spec.replicas, |step| step.to);
     resized(&steps, to, expect, "old_replicas")
 }
@@ -330,7 +337,7 @@ fn reconcile_old(input: &Value, expect: &Value) -> Result<(), String> {
 fn cleanup_unhealthy(input: &Value, expect: &Value) -> Result<(), String> {
     let mut old = replica_set("old", int(&input["old_replicas"]), 1);
     old.status.available_replicas = int(&input["available"]);
-    let steps = rolling::cleanup_unhealthy(&[Arc::new(old)], int(&input["max_cleanup"]));
+    let steps = rolling_update::cleanup_unhealthy(&[Arc::new(old)], int(&input["max_cleanup"]));
     let got: i32 = steps.iter().map(|step| step.from - step.to).sum();
     same("cleaned up", &got, &int(&expect["cleaned_up"]))
 }
@@ -339,7 +346,7 @@ fn scale_down_old(input: &Value, expect: &Value) -> Result<(), String> {
     let deployment = deployment(input, "deployment_replicas");
     let old = Arc::new(replica_set("old", int(&input["old_replicas"]), 1));
     let available = int(&input["available_pods"]);
-    let steps = rolling::scale_down_old(&deployment, std::slice::from_ref(&old), available);
+    let steps = rolling_update::scale_down_old(&deployment, std::slice::from_ref(&old), available);
     let to = steps.last().map_or(old.spec.replicas, |step| step.to);
     resized(&steps, to, expect, "old_replicas")
 }

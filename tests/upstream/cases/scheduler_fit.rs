@@ -3,11 +3,11 @@
 
 use prova::api::pod::PodSpec;
 use prova::api::{Labels, Rest, Str};
-use prova::scheduler::cycle::nodes_to_find;
 use prova::scheduler::fit_error::{FitError, Reason};
 use prova::scheduler::framework::FilterPlugin;
 use prova::scheduler::plugins::node_resources_fit::NodeResourcesFit;
 use prova::scheduler::queue::backoff_duration;
+use prova::scheduler::scheduling_cycle::nodes_to_find;
 use serde_json::Value;
 
 use super::case::{Case, same, text_or};

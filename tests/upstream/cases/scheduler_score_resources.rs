@@ -2,12 +2,12 @@
 
 use prova::api::Labels;
 use prova::api::pod::PodSpec;
+use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::ScorePlugin;
 use prova::scheduler::node_info::{NodeId, PodInfo};
 use prova::scheduler::plugins::node_resources_balanced_allocation::NodeResourcesBalancedAllocation;
 use prova::scheduler::plugins::node_resources_fit::{NodeResourcesFit, Strategy, broken_linear};
-use prova::scheduler::plugins::resource_score::{ConfigError, WeightedResource};
-use prova::scheduler::snapshot::Snapshot;
+use prova::scheduler::plugins::resource_scoring_inputs::{ConfigError, WeightedResource};
 use serde_json::Value;
 
 use super::case::{Case, same, text_or};

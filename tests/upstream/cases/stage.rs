@@ -11,8 +11,8 @@ use prova::api::{
     Container, Labels, Node, ObjectMeta, Operator, Pod, PodSpec, Quantity, Requirement,
     ResourceList, Str, Taint, TaintEffect, Toleration, Uid,
 };
+use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::node_info::PodInfo;
-use prova::scheduler::snapshot::Snapshot;
 use serde_json::Value;
 
 /// The elements of a JSON array; none for anything else.

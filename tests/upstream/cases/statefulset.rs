@@ -5,17 +5,19 @@
 
 use std::sync::Arc;
 
-use prova::api::reasons::READY;
 use prova::api::stateful_set::{
     PodManagementPolicy, RollingUpdateStatefulSet, StatefulSetStatus, UpdateStrategyType,
 };
+use prova::api::well_known_constants::READY;
 use prova::api::{
     Condition, Container, ControllerRevision, IntOrString, Kind, ObjectMeta, OwnerReference,
     PersistentVolumeClaim, Pod, PodPhase, StatefulSet, Str, Time, Uid,
 };
 use prova::controllers::controller_revisions::{self, Found, Seeking, Wanted};
-use prova::controllers::statefulset::control::{Act, Phases, Situation, max_unavailable, next};
-use prova::controllers::statefulset::identity::{self, Version, revision_of};
+use prova::controllers::statefulset::plan_pod_changes::{
+    Act, Phases, Situation, max_unavailable, next,
+};
+use prova::controllers::statefulset::pod_identity::{self, Version, revision_of};
 use prova::controllers::statefulset::{status, superfluous};
 use prova::kernel::SimTime;
 use prova::wire::api::{ApiCall, ApiOk};
@@ -36,7 +38,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         "invariant" => invariant(input),
         "history" => history(input, expect),
         "parent_ordinal" => {
-            let got = identity::parent_and_ordinal(text_or(input, "pod", ""));
+            let got = pod_identity::parent_and_ordinal(text_or(input, "pod", ""));
             let ordinal = expect["ordinal"].as_i64().unwrap_or_default();
             same("parent", &got.0, &text_or(expect, "parent", ""))?;
             same("ordinal", &i64::from(got.1), &ordinal)
@@ -45,17 +47,17 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
             let set = set(text_or(input, "set", "foo"), 3);
             let mut pod = Pod::default();
             pod.metadata.name = text_or(input, "pod", "").into();
-            same("member", &identity::is_member_of(&set, &pod), &wanted)
+            same("member", &pod_identity::is_member_of(&set, &pod), &wanted)
         }
         "identity" => {
             let set = set("foo", 3);
             let pod = described(&set, input);
-            same("identity", &identity::identity_matches(&set, &pod), &wanted)
+            same("identity", &pod_identity::identity_matches(&set, &pod), &wanted)
         }
         "storage" | "storage_repair" => storage(input, expect),
         "ready" => {
             let set = set("foo", 3);
-            let mut pod = identity::new_pod(&set, &set.spec.template, 1);
+            let mut pod = pod_identity::new_pod(&set, &set.spec.template, 1);
             pod.status.phase = phase(text_or(input, "phase", ""));
             if let Some(ready) = input["Ready"].as_str() {
                 set_ready(&mut pod, ready == "True");
@@ -107,7 +109,7 @@ fn set_image(set: &mut StatefulSet, image: &str) {
 
 /// A fresh pod of ordinal 1 with what the case says of it.
 fn described(set: &StatefulSet, input: &Value) -> Pod {
-    let mut pod = identity::new_pod(set, &set.spec.template, 1);
+    let mut pod = pod_identity::new_pod(set, &set.spec.template, 1);
     if let Some(name) = input["name"].as_str() {
         pod.metadata.name = name.into();
     }
@@ -138,13 +140,13 @@ fn storage(input: &Value, expect: &Value) -> Result<(), String> {
             serde_json::from_value(volumes).map_err(|error| error.to_string())?;
         pod.spec.volumes = volumes.into();
     }
-    let before = identity::storage_matches(&set, &pod);
+    let before = pod_identity::storage_matches(&set, &pod);
     if let Some(result) = expect["result"].as_bool() {
         return same("storage", &before, &result);
     }
     same("before", &Some(before), &expect["result_before"].as_bool())?;
-    identity::update_storage(&set, &mut pod);
-    let after = identity::storage_matches(&set, &pod);
+    pod_identity::update_storage(&set, &mut pod);
+    let after = pod_identity::storage_matches(&set, &pod);
     same("after", &Some(after), &expect["result_after_update"].as_bool())
 }
 
@@ -168,7 +170,7 @@ fn complete(input: &Value, expect: &Value) -> Result<(), String> {
 
 fn owner(input: &Value, expect: &Value) -> Result<(), String> {
     let set = set(text_or(input, "set", "foo"), 3);
-    let pod = identity::new_pod(&set, &set.spec.template, 1);
+    let pod = pod_identity::new_pod(&set, &set.spec.template, 1);
     let owner: Option<&OwnerReference> = pod.metadata.controller();
     let json = owner.map(|owner| serde_json::to_value(owner).unwrap_or_default());
     let json = json.ok_or("no controller")?;
@@ -305,7 +307,7 @@ impl Stage {
 
     fn images(&self) -> Vec<(i32, String)> {
         let one =
-            |pod: &Arc<Pod>| (identity::ordinal(pod), pod.spec.containers[0].image.to_string());
+            |pod: &Arc<Pod>| (pod_identity::ordinal(pod), pod.spec.containers[0].image.to_string());
         let mut all: Vec<_> = self.pods.iter().map(one).collect();
         all.sort();
         all
@@ -376,7 +378,7 @@ fn invariant(input: &Value) -> Result<(), String> {
         stage.scale(replicas)?;
         let set = &stage.set;
         let fits = |pod: &Arc<Pod>| {
-            identity::identity_matches(set, pod) && identity::storage_matches(set, pod)
+            pod_identity::identity_matches(set, pod) && pod_identity::storage_matches(set, pod)
         };
         same("identity and storage", &stage.pods.iter().all(fits), &true)?;
     }
@@ -402,9 +404,9 @@ fn invariant(input: &Value) -> Result<(), String> {
 
 /// A pod is made when all before it are there, and deleted when none behind it is.
 fn ordered_rule(_: &StatefulSet, pods: &[Arc<Pod>], phases: &Phases) -> Result<(), String> {
-    let there: Vec<i32> = pods.iter().map(|pod| identity::ordinal(pod)).collect();
+    let there: Vec<i32> = pods.iter().map(|pod| pod_identity::ordinal(pod)).collect();
     for deed in phases.iter().flatten() {
-        let own = identity::ordinal(&deed.pod);
+        let own = pod_identity::ordinal(&deed.pod);
         let good = match deed.act {
             Act::Create => (0..own).all(|before| there.contains(&before)),
             Act::Delete(false) => !there.iter().any(|other| *other > own),

@@ -1,6 +1,6 @@
 //! `k8s/strategic_patch`: what `kubectl apply` makes of three versions of an object.
 
-use prova::kubectl::merge::Strategy;
+use prova::kubectl::three_way_merge::Strategy;
 
 use super::case::{Case, same, text_or};
 

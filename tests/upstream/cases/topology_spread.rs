@@ -6,10 +6,10 @@ use prova::api::meta::Time;
 use prova::api::pod::{NodeSelector, NodeSelectorTerm, PodSpec, TopologySpreadConstraint};
 use prova::api::{LabelSelector, Node, ObjectKey, Operator, Pod, Requirement, Service, Str};
 use prova::kernel::OrderedMap;
+use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::{FilterPlugin, PreFiltered, ScorePlugin};
 use prova::scheduler::node_info::NodeId;
 use prova::scheduler::plugins::pod_topology_spread::{FilterState, PodTopologySpread};
-use prova::scheduler::snapshot::Snapshot;
 use serde_json::Value;
 
 use super::case::{Case, same, text_or};

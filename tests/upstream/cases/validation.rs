@@ -1,6 +1,6 @@
 //! `k8s/validation`: which names and objects the API server refuses, and why.
 
-use prova::api::names;
+use prova::api::name_syntax;
 use prova::api::validation::{self, ErrorType, FieldError};
 use prova::api::{IntOrString, Kind, Object};
 use serde_json::{Value, json};
@@ -27,21 +27,23 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
 fn name_check(input: &Value, expect: &Value) -> Result<(), String> {
     let validator = text_or(input, "validator", "");
     let text: Option<fn(&str) -> bool> = match validator.split(" (").next().unwrap_or("") {
-        "DNS-1123 label" => Some(names::is_dns1123_label),
-        "DNS-1123 subdomain" => Some(names::is_dns1123_subdomain),
-        "DNS-1035 label" => Some(names::is_dns1035_label),
-        "wildcard DNS-1123 subdomain" => Some(names::is_wildcard_subdomain),
-        "qualified name" => Some(names::is_qualified_name),
-        "label value" => Some(names::is_label_value),
-        "port name" => Some(names::is_port_name),
-        "HTTP header name" => Some(names::is_http_header_name),
-        "percent string" => Some(names::is_percent),
-        name if name.to_lowercase().contains("config") => Some(names::is_config_key),
+        "DNS-1123 label" => Some(name_syntax::is_dns1123_label),
+        "DNS-1123 subdomain" => Some(name_syntax::is_dns1123_subdomain),
+        "DNS-1035 label" => Some(name_syntax::is_dns1035_label),
+        "wildcard DNS-1123 subdomain" => Some(name_syntax::is_wildcard_subdomain),
+        "qualified name" => Some(name_syntax::is_qualified_name),
+        "label value" => Some(name_syntax::is_label_value),
+        "port name" => Some(name_syntax::is_port_name),
+        "HTTP header name" => Some(name_syntax::is_http_header_name),
+        "percent string" => Some(name_syntax::is_percent),
+        name if name.to_lowercase().contains("config") => Some(name_syntax::is_config_key),
         _ => None,
     };
     let number: Option<fn(i64) -> bool> = match validator {
-        "port number" => Some(names::is_port_number),
-        name if name.contains("user id") || name.contains("group id") => Some(names::is_user_id),
+        "port number" => Some(name_syntax::is_port_number),
+        name if name.contains("user id") || name.contains("group id") => {
+            Some(name_syntax::is_user_id)
+        }
         _ => None,
     };
     let wanted = match text_or(expect, "all", "") {

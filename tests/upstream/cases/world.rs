@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use prova::api::{Kind, Object, ObjectKey, PodPhase, Time};
 use prova::client::{Feed, InformerId};
 use prova::controllers::Config;
+use prova::controllers::controller_trait::{Answer, Controller, Next, PendingEvent, View};
 use prova::controllers::informers::Caches;
-use prova::controllers::reconcile::{Answer, Controller, Next, PendingEvent, View};
 use prova::kernel::SimTime;
 use prova::wire::api::{ApiCall, ApiOk, Patch, Status, StatusReason, WatchChange};
 

@@ -6,27 +6,27 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `route_attachment` | attachment of routes to listeners and hostnames |
-//! | `matching` | matching of requests to rules |
-//! | `backend` | backend references |
+//! | `route_matching` | matching of requests to rules |
+//! | `backend_refs` | backend references |
 //!
 //! Source: kubernetes-sigs/gateway-api:apis/v1/{gateway,httproute,referencegrant,shared}_types.go.
 
-mod backend;
-mod matching;
+mod backend_refs;
 mod route_attachment;
+mod route_matching;
 
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use crate::api::json;
+use crate::api::json_deserializer;
 use crate::api::kind::CustomKind;
-use crate::api::kind_info::{Facts, facts};
+use crate::api::kind_metadata::{Facts, facts};
 use crate::api::{Kind, LabelSelector, ObjectKey, Stored, Str, Time};
 
-pub use backend::{Fault, Grant, fault};
-pub use matching::{Fit, Match, Request};
+pub use backend_refs::{Fault, Grant, fault};
 pub use route_attachment::{Refusal, accepts};
+pub use route_matching::{Fit, Match, Request};
 
 /// The API group.
 pub const GROUP: &str = "gateway.networking.k8s.io";
@@ -255,14 +255,14 @@ pub(crate) fn first(kind: Kind) -> Option<Value> {
 
 /// The wanted state of an object; none when it has another shape.
 fn spec<T: DeserializeOwned>(object: &Stored) -> Option<T> {
-    json::read(object.at("/spec")?).ok()
+    json_deserializer::read(object.at("/spec")?).ok()
 }
 
 /// Why an object cannot be read: a field has another type than its definition says.
 #[must_use]
 pub fn misread(object: &Stored) -> Option<String> {
     fn why<'v, T: Deserialize<'v>>(spec: &'v Value) -> Option<String> {
-        json::read::<T>(spec).err().map(|why| why.to_string())
+        json_deserializer::read::<T>(spec).err().map(|why| why.to_string())
     }
     let spec = object.at("/spec")?;
     match object.kind {

@@ -7,8 +7,8 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::narration::Narration;
 
-use super::line_buffer::{Line, Page, Place};
-use crate::tell::sentence::why_lost;
+use super::ordered_line_buffer::{Line, Page, Place};
+use crate::tell::fact_sentence::why_lost;
 use crate::tell::{Tone, number_format};
 
 /// Lost requests stopped when none was lost for so long.

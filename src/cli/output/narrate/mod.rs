@@ -6,35 +6,35 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `line_buffer` | lines in the order of time, though some are still growing |
-//! | `aggregate` | which facts are told, and which belong together |
-//! | `group` | groups that grow, and the one line that each becomes |
-//! | `pods` | what is remembered of pods |
-//! | `repeats` | the same news about many objects |
+//! | `ordered_line_buffer` | lines in the order of time, though some are still growing |
+//! | `aggregate_facts` | which facts are told, and which belong together |
+//! | `fact_groups` | groups that grow, and the one line that each becomes |
+//! | `pod_tracking` | what is remembered of pods |
+//! | `fold_repeats` | the same news about many objects |
 //! | `lost_requests` | lost requests as stories with a beginning and an end |
 
-mod aggregate;
-mod group;
-mod line_buffer;
+mod aggregate_facts;
+mod fact_groups;
+mod fold_repeats;
 mod lost_requests;
-mod pods;
-mod repeats;
+mod ordered_line_buffer;
+mod pod_tracking;
 
 use crate::kernel::SimTime;
 use crate::lab::{Checkpoint, Run};
 use crate::observe::{FactId, Observation, What, tell};
 use crate::scenario::Plan;
 use crate::tell::Tone;
-use crate::tell::sentence::one_sentence;
-use crate::tell::shorten::bounded;
+use crate::tell::fact_sentence::one_sentence;
+use crate::tell::shorten_messages::bounded;
 use crate::wire::Note;
 
 use crate::cli::number_format;
 use crate::cli::output::console::{Paint, Screen};
-use crate::cli::playback::Reader;
+use crate::cli::run_playback_loop::Reader;
 
-use aggregate::Folder;
-use line_buffer::{Line, Page};
+use aggregate_facts::Folder;
+use ordered_line_buffer::{Line, Page};
 
 /// The colour of a mood.
 fn paint(tone: Tone) -> Paint {

@@ -1,12 +1,12 @@
 //! A large font of three by five half cells, for words that must be legible in a lecture hall.
 
-use crate::dashboard::colors::Tint;
+use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{Belief, Fault, Node, PodLook};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::picture::Large;
+use crate::texts::dashboard::views::cluster_picture::Large;
 
 use super::canvas::Canvas;
-use super::machine::Place;
+use super::machine_with_pods::Place;
 
 /// The letters that the words are made of: five rows of three dots, from the top.
 const LETTERS: &[(char, [u8; 5])] = &[

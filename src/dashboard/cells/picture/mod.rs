@@ -3,38 +3,38 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `canvas` | characters with a meaning and a background; cut connections |
-//! | `frame` | the surrounding headline, events and other views |
+//! | `headline_and_footer` | the surrounding headline, events and other views |
 //! | `time_axis` | the time axis with answered and lost requests |
-//! | `boxes` `cards` `grid` `small_screen` | layouts by the number of machines and the size of the screen |
+//! | `small_cluster_layout` `medium_cluster_layout` `large_cluster_layout` `small_screen_fallback` | layouts by the number of machines and the size of the screen |
 //! | `node_status` | the node status that Kubernetes reports |
-//! | `administrator` | the administrator's knowledge, without Kubernetes |
-//! | `connections` | heartbeats, cut connections, unschedulable pods |
+//! | `administrator_knowledge` | the administrator's knowledge, without Kubernetes |
+//! | `api_server_connections` | heartbeats, cut connections, unschedulable pods |
 //! | `large_font` | a large font for lecture halls |
-//! | `machine` `capacity` | machines with their pods, by name or by resource requests |
-//! | `requests` | requests |
-//! | `election` | an election |
-//! | `branches` `branch_figures` | the outcomes of two branches; the same in numbers |
+//! | `machine_with_pods` `node_cpu_capacity` | machines with their pods, by name or by resource requests |
+//! | `moving_requests` | requests |
+//! | `raft_election` | an election |
+//! | `branch_timelines` `branch_result_numbers` | the outcomes of two branches; the same in numbers |
 
-mod administrator;
-mod boxes;
-mod branch_figures;
-mod branches;
+mod administrator_knowledge;
+mod api_server_connections;
+mod branch_result_numbers;
+mod branch_timelines;
 mod canvas;
-mod capacity;
-mod cards;
-mod connections;
-mod election;
-mod frame;
-mod grid;
+mod headline_and_footer;
+mod large_cluster_layout;
 mod large_font;
-mod machine;
+mod machine_with_pods;
+mod medium_cluster_layout;
+mod moving_requests;
+mod node_cpu_capacity;
 mod node_status;
-mod requests;
-mod small_screen;
+mod raft_election;
+mod small_cluster_layout;
+mod small_screen_fallback;
 mod time_axis;
 
 use crate::dashboard::picture::Picture;
-use crate::dashboard::screen::Screen;
+use crate::dashboard::screen_model::Screen;
 
 pub(super) use canvas::Canvas;
 
@@ -48,23 +48,28 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, screen: &Screen, picture: &Picture) 
     match picture {
         Picture::Cluster(cluster) => {
             let below = (cluster.seconds.as_slice(), cluster.log.as_slice());
-            let frame = frame::around(canvas, screen, &cluster.head, below);
+            let frame = headline_and_footer::around(canvas, screen, &cluster.head, below);
             let count = cluster.room();
             let fits = canvas.width() >= LEAST.0 && canvas.height() >= LEAST.1;
             match (fits, count) {
-                (true, 0..=NAMED_MAX) => boxes::few(canvas, frame, cluster),
-                (true, _) if !cluster.is_crowded() => cards::some(canvas, frame, cluster),
-                (_, count) if count > NAMED_MAX => grid::many(canvas, frame, cluster),
-                (_, _) => small_screen::small(canvas, frame, cluster),
+                (true, 0..=NAMED_MAX) => small_cluster_layout::few(canvas, frame, cluster),
+                (true, _) if !cluster.is_crowded() => {
+                    medium_cluster_layout::some(canvas, frame, cluster)
+                }
+                (_, count) if count > NAMED_MAX => {
+                    large_cluster_layout::many(canvas, frame, cluster)
+                }
+                (_, _) => small_screen_fallback::small(canvas, frame, cluster),
             }
         }
         Picture::Ballot(ballot) => {
-            let frame = frame::around(canvas, screen, &ballot.head, (&[], &ballot.events));
-            election::ballot(canvas, frame, ballot);
+            let frame =
+                headline_and_footer::around(canvas, screen, &ballot.head, (&[], &ballot.events));
+            raft_election::ballot(canvas, frame, ballot);
         }
         Picture::Futures(both) => {
-            frame::sentences(canvas, screen, &both.head);
-            branches::futures(canvas, 3, both);
+            headline_and_footer::sentences(canvas, screen, &both.head);
+            branch_timelines::futures(canvas, 3, both);
         }
     }
 }

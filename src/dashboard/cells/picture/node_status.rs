@@ -1,10 +1,10 @@
 //! Draws the status that Kubernetes reports for each node, directly above its machine.
 
-use crate::dashboard::cells::line::{cut, width};
-use crate::dashboard::colors::Tint;
+use crate::dashboard::cells::styled_line::{cut, width};
+use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{Belief, Cluster, Fault, Member, Node, Office, Standing};
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::picture::Label;
+use crate::texts::dashboard::views::cluster_picture::Label;
 
 use super::canvas::Canvas;
 

@@ -1,13 +1,13 @@
 //! Draws the time axis below the picture: answered requests above it, lost ones below it, and the
 //! unplayed future to the right.
 
-use crate::dashboard::cells::timeline::{self, Track, place};
-use crate::dashboard::colors::Tint;
-use crate::dashboard::screen::Strip;
+use crate::dashboard::cells::timeline_strip::{self, Track, place};
+use crate::dashboard::color_palette::Tint;
+use crate::dashboard::screen_model::Strip;
 use crate::kernel::{SimTime, Span};
 use crate::observe::Answers;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::picture::Label;
+use crate::texts::dashboard::views::cluster_picture::Label;
 
 use super::canvas::Canvas;
 
@@ -23,12 +23,12 @@ pub(super) fn history(
 ) -> Track {
     let end = strip.end_words(canvas.lang);
     let from = if seconds.iter().any(|one| one.all() > 0) { 11 } else { 4 };
-    let tail = crate::dashboard::cells::line::width(&end) + 4;
+    let tail = crate::dashboard::cells::styled_line::width(&end) + 4;
     let track = Track { from, width: canvas.width().saturating_sub(from + tail).max(8) };
     requests(canvas, y, track, (strip, seconds));
     axis(canvas, y + 1, track, strip);
     canvas.put(track.from + track.width + 2, y + 1, &end, Tint::Quiet);
-    let names = timeline::names(&Strip { known: strip.now, ..strip.clone() }, track);
+    let names = timeline_strip::names(&Strip { known: strip.now, ..strip.clone() }, track);
     let letters: String = names.bits.iter().map(|bit| bit.text.as_str()).collect();
     let indent = letters.len() - letters.trim_start().len();
     canvas.put(indent, y + 3, letters.trim(), Tint::Quiet);

@@ -3,13 +3,13 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `availability` | when each workload was short of pods |
-//! | `divergence` | the initial difference between the branches |
-//! | `summary` | the difference in a sentence |
+//! | `workload_availability` | when each workload was short of pods |
+//! | `initial_difference` | the initial difference between the branches |
+//! | `summary_sentence` | the difference in a sentence |
 
-mod availability;
-mod divergence;
-mod summary;
+mod initial_difference;
+mod summary_sentence;
+mod workload_availability;
 
 use crate::api::ObjectKey;
 use crate::dashboard::page_model::{Block, Page, Text};
@@ -21,8 +21,8 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::compare::Fate as W;
 
-use super::common::shown;
-use availability::Fate;
+use super::shared_helpers::shown;
+use workload_availability::Fate;
 
 /// So much longer must a beginning take to be worth telling.
 const SLOWER: Span = Span::secs(1);
@@ -40,7 +40,7 @@ pub fn futures_page(both: [(&Timeline, String); 2], now: SimTime, lang: Lang) ->
     let seen = timelines.map(|one| one.known().seen());
     let [Some(old), Some(new)] = seen else { return Page::default() };
     let rows = rows([old, new], known, lang);
-    let turns = divergence::turns(timelines[0].known(), timelines[1].known(), lang);
+    let turns = initial_difference::turns(timelines[0].known(), timelines[1].known(), lang);
     let marks = timelines.map(|one| marks(one, lang));
     let common: Vec<(SimTime, String)> =
         marks[0].iter().filter(|mark| marks[1].contains(mark)).cloned().collect();
@@ -59,12 +59,12 @@ pub fn futures_page(both: [(&Timeline, String); 2], now: SimTime, lang: Lang) ->
         };
     }
     futures.marks = common;
-    let verdict = summary::verdict(&futures, lang);
+    let verdict = summary_sentence::verdict(&futures, lang);
     let says: Vec<String> = turns.into_iter().map(|turn| turn.says).collect();
-    let says = if says.is_empty() { vec![summary::nothing(lang)] } else { says };
+    let says = if says.is_empty() { vec![summary_sentence::nothing(lang)] } else { says };
     futures.head = Headline { says: verdict.says, more: says.join(" "), step: String::new() };
     futures.gain = verdict.gain;
-    futures.why.extend(summary::losses([old, new], &futures, lang));
+    futures.why.extend(summary_sentence::losses([old, new], &futures, lang));
     if known < end {
         let at = crate::tell::number_format::moment(lang, known);
         futures.why.push(W::SoFar.fill(lang, &[("at", at)]));
@@ -75,7 +75,7 @@ pub fn futures_page(both: [(&Timeline, String); 2], now: SimTime, lang: Lang) ->
 
 /// The workloads that were short of pods in either, the most different first.
 fn rows(seen: [&Observation; 2], end: SimTime, lang: Lang) -> [Vec<Row>; 2] {
-    let mut fates = seen.map(availability::fates);
+    let mut fates = seen.map(workload_availability::fates);
     let names: OrderedSet<ObjectKey> = fates.iter().flat_map(|all| all.keys()).cloned().collect();
     let mut both: Vec<[Row; 2]> = Vec::new();
     for key in names {

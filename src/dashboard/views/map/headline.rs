@@ -8,7 +8,7 @@ use crate::kernel::Span;
 use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::picture::Headline as W;
+use crate::texts::dashboard::views::cluster_picture::Headline as W;
 
 /// A sentence and what follows from it.
 type Said = (String, String);
@@ -33,7 +33,7 @@ pub(super) fn headline(scene: &Scene<'_>, cluster: &Cluster) -> Headline {
         more = drain;
     }
     if offices(cluster, lang).is_some_and(|(idle, _)| idle == says)
-        && super::degradation::unauthorized(scene).is_some()
+        && super::control_plane_degradation::unauthorized(scene).is_some()
     {
         W::Expired.text(lang).clone_into(&mut more);
     }

@@ -1,12 +1,12 @@
 //! Collects missing pods, and the evictions that a disruption budget blocks.
 
-use crate::api::{Event, Kind, Object, PodPhase, prometheus_operator, reasons};
+use crate::api::{Event, Kind, Object, PodPhase, prometheus_operator, well_known_constants};
 use crate::controllers::prometheus_operator::{operator_in, set_of, stateful_set};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{Held, Short};
 use crate::dashboard::view_context::Scene;
 use crate::observe::{Fact, What};
-use crate::tell::drain::{Why, drains};
+use crate::tell::unfinished_drains::{Why, drains};
 
 /// Kinds whose status says how many pods there are, beside ReplicaSets that nobody controls.
 const KINDS: [Kind; 3] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
@@ -30,7 +30,7 @@ pub(super) fn missing(scene: &Scene<'_>) -> usize {
     let all = KINDS.iter().flat_map(|kind| model.all(*kind)).chain(bare);
     let own = all.filter(|object| {
         let meta = object.meta();
-        meta.namespace != reasons::NS_KUBE_SYSTEM
+        meta.namespace != well_known_constants::NS_KUBE_SYSTEM
             && meta.controller().is_none()
             && !meta.is_terminating()
     });

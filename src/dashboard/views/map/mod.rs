@@ -4,46 +4,46 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `nodes` | the reported and the actual state of every machine |
-//! | `pods` | running and pending pods |
-//! | `rollout` | Deployment rollouts and the autoscaler |
+//! | `node_states` | the reported and the actual state of every machine |
+//! | `running_and_pending_pods` | running and pending pods |
+//! | `rollout_and_autoscaler_state` | Deployment rollouts and the autoscaler |
 //! | `missing_pods` | pods whose creation is rejected, and blocked drains |
-//! | `etcd` | the members, and whether writes are possible |
-//! | `degradation` | degradation of the control plane |
+//! | `etcd_member_state` | the members, and whether writes are possible |
+//! | `control_plane_degradation` | degradation of the control plane |
 //! | `headline` | the headline |
-//! | `last_step` `message_text` | a sentence that describes the last step |
+//! | `last_step_sentence` `message_sentences` | a sentence that describes the last step |
 //! | `without_kubernetes` | machines without Kubernetes, and their administrator |
-//! | `host_tables` | the same as a table; the state of one machine and its causes |
+//! | `tables_without_kubernetes` | the same as a table; the state of one machine and its causes |
 //! | `recent_events` | the latest events |
 
-mod degradation;
-mod etcd;
+mod control_plane_degradation;
+mod etcd_member_state;
 mod headline;
-mod host_tables;
-pub(super) mod last_step;
-mod message_text;
+pub(super) mod last_step_sentence;
+mod message_sentences;
 mod missing_pods;
-mod nodes;
-mod pods;
+mod node_states;
 pub(super) mod recent_events;
-mod rollout;
+mod rollout_and_autoscaler_state;
+mod running_and_pending_pods;
+mod tables_without_kubernetes;
 mod without_kubernetes;
 
 use crate::api::Kind;
 use crate::api::ObjectKey;
-use crate::api::reasons;
+use crate::api::well_known_constants;
 use crate::cluster::Group;
 use crate::dashboard::page_model::{Block, Page, Target, Text};
 use crate::dashboard::picture::{CARDS_MAX, Cluster, Customers, Office, Picture, PodLook};
 use crate::dashboard::view_context::Scene;
-use crate::texts::dashboard::views::map as words;
+use crate::texts::dashboard::views::cluster_map as words;
 
-pub(super) use etcd::{is_cut, leader, standing};
-pub(super) use host_tables::why as why_by_hand;
+pub(super) use etcd_member_state::{is_cut, leader, standing};
+pub(super) use tables_without_kubernetes::why as why_by_hand;
 
 use super::View;
-use super::common::is_alive;
-use super::machines;
+use super::cluster_map_list;
+use super::shared_helpers::is_alive;
 
 pub(super) const VIEW: View = View::new("map", Some('1'), (words::NAME, words::HINT), page)
     .opening(inside)
@@ -52,12 +52,12 @@ pub(super) const VIEW: View = View::new("map", Some('1'), (words::NAME, words::H
 /// The same as lines: all machines, or those of one zone, with everything that runs there.
 fn inside(scene: &Scene<'_>, target: &Target) -> Option<Page> {
     if let Some(plan) = &scene.run.plan().by_hand {
-        return host_tables::inside(scene, plan, target);
+        return tables_without_kubernetes::inside(scene, plan, target);
     }
     let Target::Named(name) = target else { return None };
     match name.strip_prefix("zone/") {
-        Some(zone) => Some(machines::whole(scene, Some(zone))),
-        None => (name == "machines").then(|| machines::whole(scene, None)),
+        Some(zone) => Some(cluster_map_list::whole(scene, Some(zone))),
+        None => (name == "machines").then(|| cluster_map_list::whole(scene, None)),
     }
 }
 
@@ -67,7 +67,7 @@ fn page(scene: &Scene<'_>) -> Page {
         Some(plan) if scene.run.plan().cluster.nodes.len() <= CARDS_MAX => {
             without_kubernetes::shop(scene, plan)
         }
-        Some(_) => return host_tables::page(scene),
+        Some(_) => return tables_without_kubernetes::page(scene),
     };
     super::verdict::show_in(&mut cluster.head, scene);
     let title = Text::plain(cluster.head.says.as_str());
@@ -76,18 +76,19 @@ fn page(scene: &Scene<'_>) -> Page {
 
 /// Everything that the picture shows.
 fn cluster(scene: &Scene<'_>) -> Cluster {
-    let sets = rollout::sets(scene, scene.run.plan().cluster.nodes.len() > CARDS_MAX);
-    let versions = rollout::versions(&sets);
-    let etcd = etcd::members(scene);
-    let shut = etcd::shut(scene, &etcd);
-    let (queue, waiting) = pods::waiting(scene);
+    let sets =
+        rollout_and_autoscaler_state::sets(scene, scene.run.plan().cluster.nodes.len() > CARDS_MAX);
+    let versions = rollout_and_autoscaler_state::versions(&sets);
+    let etcd = etcd_member_state::members(scene);
+    let shut = etcd_member_state::shut(scene, &etcd);
+    let (queue, waiting) = running_and_pending_pods::waiting(scene);
     let mut cluster = Cluster {
-        zones: nodes::zones(scene, &versions),
+        zones: node_states::zones(scene, &versions),
         waiting,
         queue,
         short: missing_pods::short(scene),
         held: missing_pods::held(scene),
-        rollout: rollout::rollout(scene, &sets, &versions),
+        rollout: rollout_and_autoscaler_state::rollout(scene, &sets, &versions),
         customers: customers(scene),
         seconds: scene.seen.flow.seconds().collect(),
         log: recent_events::entries(scene),
@@ -95,24 +96,24 @@ fn cluster(scene: &Scene<'_>) -> Cluster {
         shut,
         ..Cluster::default()
     };
-    cluster.ailing = pods::ailing(scene, cluster.is_crowded());
+    cluster.ailing = running_and_pending_pods::ailing(scene, cluster.is_crowded());
     // Pods that wait for a node say already that not all work.
     if cluster.queue == 0 || !cluster.is_crowded() {
         cluster.missing = missing_pods::missing(scene);
     }
     let full = overloaded(&cluster);
-    cluster.scaler = rollout::scaler(scene, full.as_deref());
+    cluster.scaler = rollout_and_autoscaler_state::scaler(scene, full.as_deref());
     // Who cannot write cannot keep a Lease: that is no trouble of its own.
     if cluster.shut.is_none() {
         cluster.idle = idle(scene);
-        cluster.strains = degradation::strains(scene, &cluster.etcd);
+        cluster.strains = control_plane_degradation::strains(scene, &cluster.etcd);
     }
     if cluster.customers.is_some_and(|own| own.late.lost > 0) {
         cluster.loss = recent_events::last_loss(scene);
     }
     cluster.news = recent_events::news(scene, &cluster);
     cluster.head = headline::headline(scene, &cluster);
-    cluster.head.step = last_step::sentence(scene);
+    cluster.head.step = last_step_sentence::sentence(scene);
     cluster
 }
 
@@ -126,7 +127,7 @@ fn overloaded(cluster: &Cluster) -> Option<String> {
 fn idle(scene: &Scene<'_>) -> Vec<Office> {
     let world = scene.run.sim().world();
     let begun = |lease: &'static str| {
-        let key = ObjectKey::new(reasons::NS_KUBE_SYSTEM, lease);
+        let key = ObjectKey::new(well_known_constants::NS_KUBE_SYSTEM, lease);
         world.find(Kind::Lease, &key).is_some()
     };
     let works = |group: Group| world.leader(group, |slot| is_alive(scene, slot)).is_some();

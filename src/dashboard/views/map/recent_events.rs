@@ -10,11 +10,11 @@ use crate::dashboard::picture::{Cluster, Entry};
 use crate::dashboard::view_context::Scene;
 use crate::kernel::{SimTime, Span};
 use crate::observe::{Fact, FactFields, FactId, What, tell};
+use crate::tell::fact_sentence::{one_sentence, workload_of};
 use crate::tell::number_format;
-use crate::tell::sentence::{one_sentence, workload_of};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::views::picture::Log as W;
+use crate::texts::dashboard::views::cluster_picture::Log as W;
 use crate::wire::Note;
 
 /// So many are told.

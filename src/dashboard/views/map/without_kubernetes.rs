@@ -6,7 +6,7 @@ use crate::dashboard::picture::{
     Belief, Cluster, Fault, Headline, Knows, Node, Person, Pod, PodLook, Zone,
 };
 use crate::dashboard::view_context::Scene;
-use crate::dashboard::views::common::in_order;
+use crate::dashboard::views::shared_helpers::in_order;
 use crate::hosts::{ByHand, Container, Doing, Watch};
 use crate::kernel::{ActorState, OrderedMap, SimTime, Span};
 use crate::lab::aboard;
@@ -14,10 +14,10 @@ use crate::observe::Answers;
 use crate::runtime::Life;
 use crate::tell::number_format;
 use crate::texts::Key as _;
+use crate::texts::dashboard::views::cluster_picture::{ByHand as W, Headline as Say};
 use crate::texts::dashboard::views::objects::ObjectWords;
-use crate::texts::dashboard::views::picture::{ByHand as W, Headline as Say};
 
-use super::{customers, host_tables, last_step, nodes, recent_events};
+use super::{customers, last_step_sentence, node_states, recent_events, tables_without_kubernetes};
 
 /// A container that lets requests wait longer than this works as fast as it may.
 const FULL: Span = Span::millis(250);
@@ -25,7 +25,7 @@ const FULL: Span = Span::millis(250);
 /// Everything that the picture shows.
 pub(super) fn shop(scene: &Scene<'_>, plan: &ByHand) -> Cluster {
     let mut answers = scene.seen.flow.of_late(scene.run.now());
-    nodes::waited_for(scene, &mut answers);
+    node_states::waited_for(scene, &mut answers);
     let zones = zones(scene, plan, &answers);
     let watch = scene.run.sim().world().hosts().map(|hosts| hosts.watch(scene.run.now()));
     let watch = watch.unwrap_or_default();
@@ -45,7 +45,7 @@ pub(super) fn shop(scene: &Scene<'_>, plan: &ByHand) -> Cluster {
         knows: knows.collect(),
     };
     let mut head = headline(scene, (&cluster, &watch), stale.iter().sum());
-    head.step = last_step::sentence(scene);
+    head.step = last_step_sentence::sentence(scene);
     (cluster.person, cluster.head) = (Some(person), head);
     cluster.news = recent_events::news(scene, &cluster);
     cluster
@@ -134,7 +134,7 @@ fn container(scene: &Scene<'_>, own: &Container, fault: Option<Fault>, life: Opt
 
 /// Lines of the table of addresses on a machine that lead to nobody any more.
 fn stale(scene: &Scene<'_>, machine: &str) -> usize {
-    host_tables::table(scene, machine).iter().filter(|line| !line.is_there).count()
+    tables_without_kubernetes::table(scene, machine).iter().filter(|line| !line.is_there).count()
 }
 
 /// What the person saw when last looking, held against the truth.

@@ -8,10 +8,10 @@
 use crate::api::{Object, Str};
 use crate::kernel::Span;
 use crate::wire::api::StatusReason;
-use crate::wire::runtime::Target;
+use crate::wire::node_machine_messages::Target;
 
 use super::super::status_errors::refuse;
-use super::patch::patched;
+use super::apply_mutations::patched;
 use super::registrations::{Answer, Webhook, is_exempt};
 use super::{Attributes, Plugin, Stop};
 

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use crate::api::reasons::{TAINT_NOT_READY, TAINT_UNREACHABLE};
+use crate::api::well_known_constants::{TAINT_NOT_READY, TAINT_UNREACHABLE};
 use crate::api::{Kind, Object, Pod, Str, TaintEffect, Toleration};
 
 use super::super::config::Config;

@@ -10,13 +10,13 @@
 //! kubernetes/apiserver:pkg/admission/interfaces.go.
 
 mod admission_webhooks;
+mod apply_mutations;
 mod default_storage_class;
 mod default_toleration_seconds;
 mod limit_ranger;
 mod mutating_admission_policy;
 mod namespace_lifecycle;
 mod node_restriction;
-mod patch;
 mod persistent_volume_claim_resize;
 mod pod_resize_validator;
 mod pod_security;
@@ -247,7 +247,7 @@ fn admit_once(
         is_changed |= is_outside && change.is_some();
         if let Some(told) = told {
             let remarks = if is_outside { plugin.remarks(call, now) } else { Vec::new() };
-            let changes = change.map(|(before, now)| patch::differences(before, now));
+            let changes = change.map(|(before, now)| apply_mutations::differences(before, now));
             told.extend(note(name, &verdict, (changes.unwrap_or_default(), remarks)));
         }
         verdict?;

@@ -8,7 +8,7 @@ use crate::api::Object;
 use crate::wire::api::StatusReason;
 
 use super::super::status_errors::refuse;
-use super::patch::{applied, patched};
+use super::apply_mutations::{applied, patched};
 use super::registrations::{Binding, Budget, Input, Mutation, Policy, is_exempt};
 use super::{Attributes, Plugin, Stop};
 

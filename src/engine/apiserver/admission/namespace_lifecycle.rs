@@ -3,7 +3,7 @@
 //!
 //! Source: kubernetes/apiserver:pkg/admission/plugin/namespace/lifecycle/admission.go.
 
-use crate::api::small_kinds::NamespacePhase;
+use crate::api::small_core_kinds::NamespacePhase;
 use crate::api::{Kind, Namespace, Object, ObjectKey};
 use crate::wire::api::Status;
 

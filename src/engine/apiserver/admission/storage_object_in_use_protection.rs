@@ -5,7 +5,7 @@
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/storage/storageobjectinuseprotection/admission.go.
 
-use crate::api::reasons::{FINALIZER_PV_PROTECTION, FINALIZER_PVC_PROTECTION};
+use crate::api::well_known_constants::{FINALIZER_PV_PROTECTION, FINALIZER_PVC_PROTECTION};
 use crate::api::{Kind, Object};
 
 use super::{Attributes, Plugin, Stop};

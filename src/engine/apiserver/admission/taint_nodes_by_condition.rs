@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use crate::api::reasons::TAINT_NOT_READY;
+use crate::api::well_known_constants::TAINT_NOT_READY;
 use crate::api::{Kind, Node, Object, Taint, TaintEffect};
 
 use super::{Attributes, Plugin, Stop};

@@ -7,7 +7,7 @@ use crate::api::{Kind, ObjectKey, Str, Time};
 use crate::kernel::{SimTime, Span};
 use crate::wire::credentials::{Claims, Credential};
 
-use super::super::auth_options::{Access, Oidc};
+use super::super::auth_flags::{Access, Oidc};
 use super::super::watchcache::KindCache;
 use super::Identity;
 
@@ -268,7 +268,7 @@ mod tests {
 
     #[test]
     fn claims_become_a_user_as_the_flags_say() {
-        let word = |text: &str| crate::apiserver::auth_options::Word(text.into());
+        let word = |text: &str| crate::apiserver::auth_flags::Word(text.into());
         let mut access = Access::default();
         access.oidc.issuer = word("https://login");
         access.oidc.client_id = word("kube");

@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::api::Str;
-use crate::wire::setting::SettingValue;
+use crate::wire::named_setting::SettingValue;
 
 use super::super::authenticate::Identity;
 use super::{Attributes, Decision, Rights};

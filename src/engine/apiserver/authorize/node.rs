@@ -10,7 +10,7 @@
 //! Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/node/node_authorizer.go,
 //! plugin/pkg/auth/authorizer/rbac/bootstrappolicy/policy.go `NodeRules`.
 
-use crate::api::reasons::NS_KUBE_NODE_LEASE;
+use crate::api::well_known_constants::NS_KUBE_NODE_LEASE;
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
 use crate::wire::api::FieldSelector;
 

@@ -6,9 +6,9 @@
 //! Source: kubernetes/apiserver:plugin/pkg/authorizer/webhook/webhook.go.
 
 use crate::kernel::{OrderedMap, SimTime};
-use crate::wire::authorizer::AccessReview;
+use crate::wire::authorization_webhook_messages::AccessReview;
 
-use super::super::auth_options::Access;
+use super::super::auth_flags::Access;
 use super::super::authenticate::Identity;
 use super::{Attributes, Decision, Rights};
 

@@ -6,7 +6,7 @@
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use crate::api::json;
+use crate::api::json_deserializer;
 use crate::api::{Kind, Object, Str};
 use crate::kernel::Digest;
 
@@ -101,7 +101,12 @@ const ALL: &str = "*";
 const PRECEDENCE: i32 = 1000;
 
 fn spec<T: DeserializeOwned + Default>(object: &Object) -> T {
-    object.meta().rest.get("spec").and_then(|spec| json::read(spec).ok()).unwrap_or_default()
+    object
+        .meta()
+        .rest
+        .get("spec")
+        .and_then(|spec| json_deserializer::read(spec).ok())
+        .unwrap_or_default()
 }
 
 impl FlowSchema {

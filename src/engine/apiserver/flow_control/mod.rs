@@ -9,10 +9,10 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `bootstrap` | the default priority levels and FlowSchemas |
+//! | `default_levels_and_schemas` | the default priority levels and FlowSchemas |
 //! | `flow_schemas` | classification into priority level and flow |
 //! | `priority_level` | the seats and queues of a level |
-//! | `borrowing` | seat borrowing between levels |
+//! | `seat_borrowing` | seat borrowing between levels |
 //! | `dropped_requests` | `Retry-After` for rejected requests |
 //!
 //! Simplified: calls that are not allowed are refused before they need a seat; a watch needs none; a
@@ -20,24 +20,24 @@
 //! Source: kubernetes/apiserver:pkg/util/flowcontrol, pkg/server/filters/priority-and-fairness.go;
 //! kubernetes.io/docs/concepts/cluster-administration/flow-control.
 
-mod bootstrap;
-mod borrowing;
+mod default_levels_and_schemas;
 mod dropped_requests;
 mod flow_schemas;
 mod priority_level;
+mod seat_borrowing;
 
 use std::sync::Arc;
 
 use crate::api::{Kind, Object, Str};
 use crate::kernel::{SimTime, Span};
 
-use super::in_flight::Admitted;
+use super::in_flight_requests::Admitted;
 use super::watchcache::KindCache;
 
 use flow_schemas::{FlowSchema, LevelSpec};
 use priority_level::Level;
 
-pub(super) use bootstrap::objects;
+pub(super) use default_levels_and_schemas::objects;
 pub(super) use flow_schemas::Asked;
 
 /// The kinds that say whose turn it is. The server keeps them in caches of its own from the moment that
@@ -74,7 +74,7 @@ pub(super) struct Fairness {
 impl Fairness {
     /// The usual levels and schemas, with so many seats.
     pub(super) fn usual(seats: usize) -> Self {
-        let objects = bootstrap::objects();
+        let objects = default_levels_and_schemas::objects();
         let mut fairness =
             Fairness { schemas: Arc::default(), levels: Vec::new(), lends_at: SimTime::ZERO };
         fairness.configure(&objects.iter().collect::<Vec<_>>(), seats);
@@ -89,7 +89,7 @@ impl Fairness {
     }
 
     fn configure(&mut self, objects: &[&Object], seats: usize) {
-        let mandatory = bootstrap::mandatory();
+        let mandatory = default_levels_and_schemas::mandatory();
         let missing = mandatory.iter().filter(|own| {
             let is_it = |it: &&Object| it.kind() == own.kind() && it.meta().name == own.meta().name;
             !objects.iter().any(is_it)
@@ -110,7 +110,7 @@ impl Fairness {
                 None => self.levels.push(Level::new(name, spec)),
             }
         }
-        borrowing::share(&mut self.levels, seats);
+        seat_borrowing::share(&mut self.levels, seats);
         let place = |name: &Str| {
             let found = self.levels.iter().position(|level| level.is_wanted && level.name == *name);
             found.and_then(|place| u16::try_from(place).ok())
@@ -146,7 +146,7 @@ impl Fairness {
         let mut next = Vec::new();
         if now >= self.lends_at {
             self.lends_at = now + LENDING_PERIOD;
-            borrowing::lend(now, &mut self.levels);
+            seat_borrowing::lend(now, &mut self.levels);
             self.levels.iter_mut().for_each(|level| level.call_up(now, &mut next));
         }
         next

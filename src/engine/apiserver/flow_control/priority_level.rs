@@ -5,10 +5,10 @@ use std::collections::VecDeque;
 use crate::api::Str;
 use crate::kernel::SimTime;
 
-use super::super::in_flight::Admitted;
-use super::borrowing::Demand;
+use super::super::in_flight_requests::Admitted;
 use super::dropped_requests::Dropped;
 use super::flow_schemas::{LevelSpec, Queuing};
+use super::seat_borrowing::Demand;
 
 /// Most seats that one call can take.
 /// Source: kubernetes/apiserver:pkg/util/flowcontrol/request/config.go `MaximumListSeatsLimit`.

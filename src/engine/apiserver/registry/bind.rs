@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use crate::api::reasons::POD_SCHEDULED;
+use crate::api::well_known_constants::POD_SCHEDULED;
 use crate::api::{Condition, Object, Str, Uid};
 use crate::wire::api::Status;
 

@@ -100,7 +100,7 @@ mod tests {
         let metadata = ObjectMeta::named("", "shop");
         let object = born(Namespace { metadata, ..Namespace::default() }).expect("a namespace");
         let Object::Namespace(namespace) = object else { panic!("another kind") };
-        assert_eq!(namespace.spec.finalizers, [crate::api::small_kinds::FINALIZER_KUBERNETES]);
+        assert_eq!(namespace.spec.finalizers, [crate::api::small_core_kinds::FINALIZER_KUBERNETES]);
     }
 
     #[test]

@@ -5,8 +5,8 @@
 
 use std::sync::Arc;
 
-use crate::api::reasons::DISRUPTION_TARGET;
-use crate::api::small_kinds::NamespacePhase;
+use crate::api::small_core_kinds::NamespacePhase;
+use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Condition, Object, ObjectMeta, Pod, Str, Time};
 use crate::kernel::Span;
 use crate::wire::api::{DeleteOptions, Propagation, Status};

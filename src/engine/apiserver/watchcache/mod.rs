@@ -7,7 +7,7 @@
 
 mod batching;
 mod history;
-mod scope;
+mod selector_matching;
 mod watchers;
 
 use std::sync::Arc;
@@ -19,12 +19,12 @@ use crate::wire::Cx;
 use crate::wire::api::{FieldSelector, Scope, WatchChange, WatchId};
 use crate::wire::etcd::{Key, KeyValue};
 
-use super::connections::Connections;
+use super::client_connections::Connections;
 use super::etcd_keys;
-use super::txn::{decode, version};
+use super::write_txn::{decode, version};
 
 pub(super) use history::{Change, History};
-pub(super) use scope::{is_everything, matches, stamped};
+pub(super) use selector_matching::{is_everything, matches, stamped};
 pub(super) use watchers::{Watcher, Watchers};
 
 /// Where the cache stands with etcd.

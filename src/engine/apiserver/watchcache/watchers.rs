@@ -9,13 +9,13 @@ use crate::api::{Object, Str};
 use crate::kernel::{FixedMap, OrderedSet, SimTime, Slot, Span};
 use crate::wire::Cx;
 use crate::wire::api::{ApiReply, FieldSelector, Pace, Scope, WatchChange, WatchEvent, WatchId};
-use crate::wire::apiserver::ApiServerTimer;
+use crate::wire::apiserver_messages::ApiServerTimer;
 
-use super::super::connections::Connections;
-use super::super::server::timer;
+use super::super::actor::timer;
+use super::super::client_connections::Connections;
 use super::batching::{Gathering, together};
 use super::history::Change;
-use super::scope::{in_namespace, is_everything, is_picky, matches, stamped};
+use super::selector_matching::{in_namespace, is_everything, is_picky, matches, stamped};
 
 /// The shortest and the longest life that an informer asks for its watch: a sixth of the server's own.
 ///

@@ -3,7 +3,7 @@
 use crate::kernel::Ticket;
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, ClientTimer, Status, WatchEvent, WatchStart};
-use crate::wire::apiserver::ApiServerIn;
+use crate::wire::apiserver_messages::ApiServerIn;
 
 use super::super::config::CallOptions;
 use super::super::informer::{Feed, InformerId};

@@ -6,7 +6,7 @@
 use crate::kernel::Ticket;
 use crate::wire::Cx;
 use crate::wire::api::{ApiRequest, CallId, ClientTimer, Retry, Status, StatusReason};
-use crate::wire::apiserver::ApiServerIn;
+use crate::wire::apiserver_messages::ApiServerIn;
 
 use super::ApiClient;
 

@@ -6,7 +6,7 @@ use crate::client::{ClientConfig, Incoming};
 use crate::kernel::{Sim, Slot, Start};
 use crate::wire::Msg;
 use crate::wire::api::ApiReply;
-use crate::wire::scheduler::SchedulerIn;
+use crate::wire::scheduler_messages::SchedulerIn;
 
 /// A component that does nothing but lead, and notes when.
 #[derive(Clone, Debug)]

@@ -11,14 +11,14 @@ use crate::wire::Cx;
 use crate::wire::Msg;
 use crate::wire::Note;
 use crate::wire::api::ApiReply;
-use crate::wire::apiserver::{ApiServerIn, ApiServerTimer};
-use crate::wire::balancer::BalancerIn;
+use crate::wire::apiserver_balancer_messages::BalancerIn;
+use crate::wire::apiserver_messages::{ApiServerIn, ApiServerTimer};
 
-mod server;
-mod store;
+mod fake_api_server;
+mod fake_server_store;
 
-pub use server::FakeServer;
-pub use store::Store;
+pub use fake_api_server::FakeServer;
+pub use fake_server_store::Store;
 
 /// A component under test.
 pub trait Component: Clone + std::fmt::Debug {

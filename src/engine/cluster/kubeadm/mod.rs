@@ -19,21 +19,24 @@ use crate::api::pod::{ContainerState, ContainerStateRunning, ContainerStatus, Po
 use crate::api::service::dns_service;
 use crate::api::{
     Condition, DaemonSet, Deployment, Kind, Labels, Object, ObjectMeta, Pod, PodPhase, ReplicaSet,
-    Resource as _, Service, ServiceAccount, Str, TaintEffect, Time, Toleration, reasons,
+    Resource as _, Service, ServiceAccount, Str, TaintEffect, Time, Toleration,
+    well_known_constants,
 };
-use crate::controllers::controller_ref::owner_reference;
-use crate::controllers::daemonset::eligibility::Mould;
+use crate::controllers::controller_ref_manager::owner_reference;
+use crate::controllers::daemonset::node_eligibility::Mould;
+use crate::controllers::deployment::replica_math_and_annotations::{
+    ANNOTATION_DESIRED_REPLICAS, ANNOTATION_MAX_REPLICAS,
+};
 use crate::controllers::deployment::status::rollout;
 use crate::controllers::deployment::template_hash::{compute_hash, safe_encode};
-use crate::controllers::deployment::util::{ANNOTATION_DESIRED_REPLICAS, ANNOTATION_MAX_REPLICAS};
 use crate::setting;
-use crate::wire::setting::Setting;
+use crate::wire::named_setting::Setting;
 
-use super::dispatch::Cluster;
-use super::settings::Configs;
+use super::kubernetes_versions::Version;
+use super::message_dispatch::Cluster;
+use super::settings_by_flag_name::Configs;
 use super::snapshot::{Snapshot, identity};
 use super::spec::ClusterSpec;
-use super::versions::Version;
 
 /// How a cluster was set up.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -120,7 +123,7 @@ pub(super) fn lay_out(
         .collect();
     let address = configs.apiserver.service_cluster_ip_range.address(DNS_ADDRESS);
     // The controller makes the accounts of kubeadm; the network agent brings its own.
-    let mut account = ObjectMeta::named(reasons::NS_KUBE_SYSTEM, "kindnet");
+    let mut account = ObjectMeta::named(well_known_constants::NS_KUBE_SYSTEM, "kindnet");
     settle(&mut account, Kind::ServiceAccount);
     let mut corefile = objects::corefile();
     settle(&mut Arc::make_mut(&mut corefile).metadata, Kind::ConfigMap);
@@ -197,8 +200,14 @@ fn names(
     };
     let mut pod = Pod { metadata, spec: template.spec.clone(), ..Pod::default() };
     let bears = [
-        (reasons::TAINT_NOT_READY, configs.apiserver.default_not_ready_toleration_seconds),
-        (reasons::TAINT_UNREACHABLE, configs.apiserver.default_unreachable_toleration_seconds),
+        (
+            well_known_constants::TAINT_NOT_READY,
+            configs.apiserver.default_not_ready_toleration_seconds,
+        ),
+        (
+            well_known_constants::TAINT_UNREACHABLE,
+            configs.apiserver.default_unreachable_toleration_seconds,
+        ),
     ];
     let bears = bears.into_iter().map(|(key, seconds)| Toleration {
         key,
@@ -222,7 +231,8 @@ fn replica_set(of: &Deployment) -> ReplicaSet {
     let hash = compute_hash(&of.spec.template, None);
     let replicas = of.spec.replicas;
     let mut template = of.spec.template.clone();
-    let mark = |labels: &Labels| labels.with(reasons::LABEL_POD_TEMPLATE_HASH, hash.clone());
+    let mark =
+        |labels: &Labels| labels.with(well_known_constants::LABEL_POD_TEMPLATE_HASH, hash.clone());
     template.metadata.labels = mark(&template.metadata.labels);
     let mut selector = of.spec.selector.clone();
     selector.match_labels = mark(&selector.match_labels);
@@ -269,11 +279,11 @@ fn at_work(mut pod: Pod, number: u32, (machine, address): (&Machine, Str)) -> Ob
         ..PodStatus::default()
     };
     for kind in [
-        reasons::POD_READY_TO_START_CONTAINERS,
-        reasons::INITIALIZED,
-        reasons::READY,
-        reasons::CONTAINERS_READY,
-        reasons::POD_SCHEDULED,
+        well_known_constants::POD_READY_TO_START_CONTAINERS,
+        well_known_constants::INITIALIZED,
+        well_known_constants::READY,
+        well_known_constants::CONTAINERS_READY,
+        well_known_constants::POD_SCHEDULED,
     ] {
         status.conditions.set(Condition::new(kind, true, Str::new(), Str::new()), since);
     }

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use crate::api::priority_class::SYSTEM_CLASSES;
 use crate::api::{ConfigMap, DaemonSet, Deployment, Kind, Object, Pod, Resource, Service, Str};
 
-use super::super::versions::Version;
+use super::super::kubernetes_versions::Version;
 
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/constants/constants.go `CoreDNSVersion`.
 const COREDNS: &str = "registry.k8s.io/coredns/coredns:v1.14.7";

@@ -6,19 +6,19 @@
 
 use std::sync::Arc;
 
-use crate::api::reasons::ANNOTATION_REVISION;
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
-use crate::api::small_kinds::LeaseSpec;
+use crate::api::small_core_kinds::LeaseSpec;
+use crate::api::well_known_constants::ANNOTATION_REVISION;
 use crate::api::{
     ControllerRevision, DaemonSet, Deployment, EndpointSlice, Kind, Lease, Namespace, Node, Object,
     ObjectKey, ObjectMeta, OwnerReference, PersistentVolume, Pod, PodTemplateSpec, Resource,
-    Service, ServiceAccount, StatefulSet, Str, Time, Uid, VolumeAttachment, reasons,
+    Service, ServiceAccount, StatefulSet, Str, Time, Uid, VolumeAttachment, well_known_constants,
 };
 use crate::controllers::attach_detach::{attachment, needs_disks};
 use crate::controllers::controller_revisions::{LABEL_HASH, LABEL_REVISION, Wanted};
 use crate::controllers::deployment::template_hash::equal_ignore_hash;
-use crate::controllers::endpoint_slice::change_cache::Extent;
-use crate::controllers::endpoint_slice::endpoints::{selects, wanted};
+use crate::controllers::endpoint_slice::changes_since_sync::Extent;
+use crate::controllers::endpoint_slice::pods_to_endpoints::{selects, wanted};
 use crate::controllers::endpoint_slice::reconciler;
 use crate::controllers::pods_by_pvc::claims;
 use crate::controllers::root_ca_publisher::root_ca;
@@ -68,7 +68,8 @@ pub(super) fn add(objects: &mut Vec<Object>, first: Vec<Object>) {
     for ObjectKey { name, .. } in homes {
         let metadata = ObjectMeta::named(name.clone(), DEFAULT_SERVICE_ACCOUNT);
         more.extend([root_ca(&name).into(), ServiceAccount { metadata }.into()]);
-        let system = if name == reasons::NS_KUBE_SYSTEM { SYSTEM_ACCOUNTS } else { &[] };
+        let system =
+            if name == well_known_constants::NS_KUBE_SYSTEM { SYSTEM_ACCOUNTS } else { &[] };
         more.extend(
             system.iter().map(|own| {
                 ServiceAccount { metadata: ObjectMeta::named(name.clone(), *own) }.into()
@@ -109,7 +110,7 @@ fn lease(node: &Node) -> Lease {
     };
     let metadata = ObjectMeta {
         owner_references: vec![owner].into(),
-        ..ObjectMeta::named(reasons::NS_KUBE_NODE_LEASE, name.clone())
+        ..ObjectMeta::named(well_known_constants::NS_KUBE_NODE_LEASE, name.clone())
     };
     let spec = LeaseSpec {
         holder_identity: name.clone(),

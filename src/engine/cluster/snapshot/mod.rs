@@ -5,12 +5,12 @@
 //! (`missing`), so that no controller finds anything to do.
 
 mod implied_objects;
-mod load;
+mod measured_cpu_load;
 
 use std::sync::Arc;
 
 use crate::api::{
-    ConditionStatus, Container, Kind, Node, Object, Pod, Resource, Str, Uid, reasons,
+    ConditionStatus, Container, Kind, Node, Object, Pod, Resource, Str, Uid, well_known_constants,
 };
 use crate::apiserver::etcd_keys;
 use crate::etcd::store::Store;
@@ -18,9 +18,9 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::kubelet::container_name;
 use crate::runtime::Proven;
 use crate::wire::cri::{ContainerId, ContainerIndex};
-use crate::wire::runtime::AppSaid;
+use crate::wire::node_machine_messages::AppSaid;
 
-use super::dispatch::Cluster;
+use super::message_dispatch::Cluster;
 
 pub(super) use implied_objects::identity;
 
@@ -41,7 +41,8 @@ impl Snapshot {
     pub fn silent(&self) -> impl Iterator<Item = &Str> {
         let nodes = self.objects.iter().filter_map(Node::of);
         let silent = nodes.filter(|node| {
-            node.status.conditions.status(&reasons::READY) == Some(ConditionStatus::Unknown)
+            node.status.conditions.status(&well_known_constants::READY)
+                == Some(ConditionStatus::Unknown)
         });
         silent.map(|node| &node.metadata.name)
     }
@@ -83,7 +84,7 @@ impl Snapshot {
             cluster.nodes[node].runtime.miss_image(image);
         }
         for node in self.objects.iter().filter_map(Node::of) {
-            let is_calm = !node.status.conditions.is_true(&reasons::MEMORY_PRESSURE);
+            let is_calm = !node.status.conditions.is_true(&well_known_constants::MEMORY_PRESSURE);
             if let Some(place) = places.get(&node.metadata.name).filter(|_| is_calm) {
                 cluster.nodes[*place].runtime.fit_memory();
             }
@@ -94,7 +95,7 @@ impl Snapshot {
             cluster.nodes.iter_mut().for_each(|node| node.runtime.trust(proven.clone()));
         }
         if let Some(metrics) = &mut cluster.metrics {
-            metrics.share(load::of_workloads(&self.objects));
+            metrics.share(measured_cpu_load::of_workloads(&self.objects));
         }
         implied_objects::tell_apart(&mut objects);
         implied_objects::add(&mut objects, first);

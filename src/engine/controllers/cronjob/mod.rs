@@ -24,9 +24,9 @@ use crate::api::{CronJob, Job, Kind, ObjectKey, Time};
 use crate::kernel::{SimTime, Span};
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::informers::Change;
 use super::pod_control::owner_of;
-use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 pub use sync::{SyncState, by_start};
 

@@ -16,8 +16,8 @@ use crate::api::{
 use crate::kernel::{OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Part, StatusReason};
 
-use super::super::controller_ref::owner_reference;
-use super::super::reconcile::{Answer, Next, Plan, View, Voice, answered_object};
+use super::super::controller_ref_manager::owner_reference;
+use super::super::controller_trait::{Answer, Next, Plan, View, Voice, answered_object};
 use super::super::replicaset::is_namespace_terminating;
 use super::schedule_times::{self, Missed};
 use super::{Wall, since, until_next};

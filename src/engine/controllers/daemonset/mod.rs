@@ -9,16 +9,16 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `eligibility` | eligible nodes; the pod for one node |
-//! | `plan` | pods to create and delete; rolling updates |
-//! | `status` `status_cache` | each node's status counts; their cache between syncs |
+//! | `node_eligibility` | eligible nodes; the pod for one node |
+//! | `plan_pod_changes` | pods to create and delete; rolling updates |
+//! | `per_node_status` `status_cache` | each node's status counts; their cache between syncs |
 //! | `sync` | the state machine of one sync |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/daemon.
 
-pub mod eligibility;
-pub mod plan;
-mod status;
+pub mod node_eligibility;
+mod per_node_status;
+pub mod plan_pod_changes;
 mod status_cache;
 mod sync;
 #[cfg(test)]
@@ -31,12 +31,12 @@ use crate::client::BackOff;
 use crate::kernel::{OrderedMap, Span};
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::expectations::Expectations;
 use super::informers::Change;
 use super::pod_control::{concerned, matters, owner_of};
-use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
-use eligibility::Eligibility;
+use node_eligibility::Eligibility;
 use sync::Memory;
 pub use sync::SyncState;
 

@@ -9,10 +9,10 @@ use crate::api::daemon_set::DaemonSetStatus;
 use crate::api::{DaemonSet, Node, ObjectKey, Pod, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
 
-use super::super::reconcile::View;
-use super::eligibility::target_node;
-use super::plan::Survey;
-use super::status::Counts;
+use super::super::controller_trait::View;
+use super::node_eligibility::target_node;
+use super::per_node_status::Counts;
+use super::plan_pod_changes::Survey;
 
 /// What stands under the name of one node, whether that is there or not.
 #[derive(Clone, Debug, Default)]

@@ -12,16 +12,16 @@ use crate::client::BackOff;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Part};
 
-use super::super::controller_ref::claim;
+use super::super::controller_ref_manager::claim;
 use super::super::controller_revisions::{
     self, History, LABEL_REVISION, Search, Searched, Subject,
 };
+use super::super::controller_trait::{Answer, Next, Plan, View, Voice, is_failure, same_object};
 use super::super::expectations::Expectations;
 use super::super::pod_control::{Claimed, Claiming, creations, deletions};
-use super::super::reconcile::{Answer, Next, Plan, View, Voice, is_failure, same_object};
 use super::super::replicaset::status::available_in;
-use super::eligibility::Mould;
-use super::plan::{Changes, Survey, has_failed};
+use super::node_eligibility::Mould;
+use super::plan_pod_changes::{Changes, Survey, has_failed};
 use super::status_cache::Tally;
 
 /// Most pods that one step makes or deletes.

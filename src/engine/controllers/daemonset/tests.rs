@@ -5,7 +5,7 @@ use crate::api::stateful_set::UpdateStrategyType;
 use crate::api::{IntOrString, PodPhase, Taint, TaintEffect};
 
 use super::super::test_harness::{Rig, key, make_ready, set_image};
-use super::eligibility::target_node;
+use super::node_eligibility::target_node;
 use super::*;
 
 fn set() -> DaemonSet {

@@ -11,23 +11,23 @@
 //! | `sync` | the state machine of one sync, with sequential writes |
 //! | `new_replica_set` | finding or creating the new ReplicaSet |
 //! | `template_hash` | the template hash and the ReplicaSet that matches it |
-//! | `rolling` `recreate` | the two strategies |
-//! | `scale` | proportional scaling during a rollout |
+//! | `rolling_update` `recreate` | the two strategies |
+//! | `proportional_scaling` | proportional scaling during a rollout |
 //! | `status` | counts, conditions, the progress deadline |
-//! | `history` | revision numbers and cleanup of old ReplicaSets |
-//! | `util` | bounds, sums, orderings |
+//! | `revision_history` | revision numbers and cleanup of old ReplicaSets |
+//! | `replica_math_and_annotations` | bounds, sums, orderings |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/deployment/deployment_controller.go.
 
-pub mod history;
 mod new_replica_set;
+pub mod proportional_scaling;
 pub mod recreate;
-pub mod rolling;
-pub mod scale;
+pub mod replica_math_and_annotations;
+pub mod revision_history;
+pub mod rolling_update;
 pub mod status;
 mod sync;
 pub mod template_hash;
-pub mod util;
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_deployment::*;
@@ -41,8 +41,8 @@ use crate::api::deployment::StrategyType;
 use crate::api::{Deployment, Kind, ObjectKey, Pod, ReplicaSet, Resource};
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 pub use sync::SyncState;
 

@@ -4,20 +4,20 @@
 
 use std::sync::Arc;
 
-use crate::api::reasons::{ANNOTATION_REVISION, LABEL_POD_TEMPLATE_HASH, PROGRESSING};
+use crate::api::well_known_constants::{ANNOTATION_REVISION, LABEL_POD_TEMPLATE_HASH, PROGRESSING};
 use crate::api::{
     ConditionStatus, Deployment, Kind, Object, ObjectKey, ObjectMeta, ReplicaSet, Str,
 };
 use crate::wire::api::{ApiCall, Part, Status, StatusReason};
 
-use super::super::controller_ref::owner_reference;
-use super::super::reconcile::{Answer, PendingEvent, Plan, View, answered_object};
+use super::super::controller_ref_manager::owner_reference;
+use super::super::controller_trait::{Answer, PendingEvent, Plan, View, answered_object};
 use super::super::replicaset::is_namespace_terminating;
-use super::history::{max_revision, set_new_annotations};
+use super::replica_math_and_annotations::new_rs_new_replicas;
+use super::revision_history::{max_revision, set_new_annotations};
 use super::status::{has_progress_deadline, reason};
 use super::sync::{Step, SyncState};
 use super::template_hash::{compute_hash, equal_ignore_hash};
-use super::util::new_rs_new_replicas;
 
 impl SyncState {
     /// Brings the ReplicaSet and the Deployment's revision up to date, one write at a time.

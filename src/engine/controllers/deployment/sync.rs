@@ -10,18 +10,22 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::api::deployment::{DeploymentStatus, StrategyType};
-use crate::api::reasons::PROGRESSING;
+use crate::api::well_known_constants::PROGRESSING;
 use crate::api::{
     ConditionStatus, Deployment, Kind, Object, ObjectReference, Pod, ReplicaSet, Resource, Str,
 };
 use crate::wire::api::{ApiCall, DeleteOptions, Part};
 
-use super::super::controller_ref::{Claims, claim};
-use super::super::reconcile::{Answer, PendingEvent, Plan, View, answered_object, is_failure};
-use super::scale::{self, Resize};
+use super::super::controller_ref_manager::{Claims, claim};
+use super::super::controller_trait::{
+    Answer, PendingEvent, Plan, View, answered_object, is_failure,
+};
+use super::proportional_scaling::{self, Resize};
+use super::replica_math_and_annotations::{
+    max_replicas, replicas_annotations_need_update, set_replicas_annotations,
+};
 use super::status::{self, reason};
-use super::util::{max_replicas, replicas_annotations_need_update, set_replicas_annotations};
-use super::{history, recreate, rolling, template_hash};
+use super::{recreate, revision_history, rolling_update, template_hash};
 
 /// Reason of the Event about a new size.
 const SCALING_REPLICA_SET: Str = arcstr::literal!("ScalingReplicaSet");
@@ -277,9 +281,9 @@ impl SyncState {
         let paused = deployment.spec.paused;
         if deployment.metadata.is_terminating() {
             self.todo.push_back(Step::Report { rollout: false });
-        } else if paused || scale::is_scaling_event(deployment, &self.sets) {
+        } else if paused || proportional_scaling::is_scaling_event(deployment, &self.sets) {
             let (new_rs, old) = self.split();
-            let resizes = scale::scale(deployment, new_rs.as_ref(), &old);
+            let resizes = proportional_scaling::scale(deployment, new_rs.as_ref(), &old);
             self.todo.extend(resizes.into_iter().map(Step::Resize));
             self.todo.extend(paused.then_some(Step::CleanUp));
             self.todo.push_back(Step::Report { rollout: false });
@@ -296,7 +300,7 @@ impl SyncState {
 
     fn roll(&mut self) -> Vec<ApiCall> {
         if let (Some(new_rs), old) = self.split() {
-            let resizes = rolling::step(&self.deployment, &new_rs, &old);
+            let resizes = rolling_update::step(&self.deployment, &new_rs, &old);
             if resizes.is_empty() {
                 self.clean_up_when_complete();
             }
@@ -372,7 +376,7 @@ impl SyncState {
             options: DeleteOptions::default(),
         };
         let (_, old) = self.split();
-        history::superfluous(&self.deployment, &old).iter().map(delete).collect()
+        revision_history::superfluous(&self.deployment, &old).iter().map(delete).collect()
     }
 
     fn report(&mut self, view: &View<'_>, rollout: bool) -> Vec<ApiCall> {

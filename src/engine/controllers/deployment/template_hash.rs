@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use crate::api::reasons::LABEL_POD_TEMPLATE_HASH;
+use crate::api::well_known_constants::LABEL_POD_TEMPLATE_HASH;
 use crate::api::{Deployment, PodTemplateSpec, ReplicaSet, Str};
 use crate::kernel::fnv;
 
-use super::util::by_creation;
+use super::replica_math_and_annotations::by_creation;
 
 /// The characters of a name that was encoded "safely": no vowels, so no words by accident.
 /// Source: k8s.io/apimachinery `pkg/util/rand`.

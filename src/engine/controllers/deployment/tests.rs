@@ -3,16 +3,16 @@
 use proptest::prelude::*;
 
 use crate::api::deployment::{RollingUpdate, StrategyType};
-use crate::api::reasons::{AVAILABLE, PROGRESSING};
+use crate::api::well_known_constants::{AVAILABLE, PROGRESSING};
 use crate::api::{ConditionStatus, Deployment, IntOrString, Kind, Pod, ReplicaSet, Resource, Str};
 use crate::kernel::Span;
 
 use super::super::replicaset::ReplicaSetController;
 use super::super::replicaset::deletion_order::is_active;
-use super::super::runner::Runner;
 use super::super::test_harness::{Rig, key, make_ready, play_kubelet, set_image, web};
-use super::history::{ANNOTATION_REVISION_HISTORY, revision};
-use super::util::{max_replicas, max_unavailable, min_available};
+use super::super::work_queue_runner::Runner;
+use super::replica_math_and_annotations::{max_replicas, max_unavailable, min_available};
+use super::revision_history::{ANNOTATION_REVISION_HISTORY, revision};
 use super::*;
 
 fn rig() -> Rig {

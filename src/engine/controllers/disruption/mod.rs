@@ -21,8 +21,8 @@ use crate::api::{
 use crate::wire::api::{ApiCall, Part};
 
 use super::config::Config;
+use super::controller_trait::{Controller, Next, Plan, Queue, View, Voice};
 use super::informers::Change;
-use super::reconcile::{Controller, Next, Plan, Queue, View, Voice};
 
 /// Begins the name in a key that stands for a pod; the name of a budget has no slash.
 const POD: &str = "pod/";

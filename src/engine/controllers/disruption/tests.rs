@@ -3,8 +3,8 @@
 use crate::api::{LabelSelector, ObjectMeta, ReplicaSet};
 use crate::controllers::deployment::DeploymentController;
 use crate::controllers::replicaset::ReplicaSetController;
-use crate::controllers::runner::Runner;
 use crate::controllers::test_harness::{Rig, key, play_kubelet, web};
+use crate::controllers::work_queue_runner::Runner;
 use crate::kernel::Span;
 
 use super::*;

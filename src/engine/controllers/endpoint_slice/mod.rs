@@ -2,11 +2,11 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `endpoints` | pods to endpoints; the Services that select a pod |
+//! | `pods_to_endpoints` | pods to endpoints; the Services that select a pod |
 //! | `reconciler` | from endpoints to slices, with as few writes as possible |
-//! | `topology` | zone hints |
-//! | `tracker` | writes not yet seen in the cache |
-//! | `change_cache` | pods changed since the last sync |
+//! | `topology_hints` | zone hints |
+//! | `slice_version_tracker` | writes not yet seen in the cache |
+//! | `changes_since_sync` | pods changed since the last sync |
 //!
 //! A Service without endpoints keeps one empty slice. A Service without a selector, and an
 //! ExternalName, is none of this controller's business. When somebody else changes a slice, the
@@ -20,19 +20,19 @@
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/endpointslice/endpointslice_controller.go.
 
-pub mod change_cache;
-pub mod endpoints;
+pub mod changes_since_sync;
+pub mod pods_to_endpoints;
 pub mod reconciler;
-pub mod topology;
-pub mod tracker;
+pub mod slice_version_tracker;
+pub mod topology_hints;
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_endpoint_slice::*;
 
 use std::sync::Arc;
 
-use crate::api::reasons::LABEL_ZONE;
 use crate::api::service::SERVICE_NAME_LABEL;
+use crate::api::well_known_constants::LABEL_ZONE;
 use crate::api::{
     EndpointSlice, Kind, Node, Object, ObjectKey, ObjectReference, Pod, Resource, Service, Str,
 };
@@ -41,15 +41,15 @@ use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Part};
 
 use super::config::Config;
-use super::informers::{Change, Sides};
-use super::reconcile::{
+use super::controller_trait::{
     Answer, Controller, PendingEvent, Plan, Queue, View, answered_object, is_failure,
 };
+use super::informers::{Change, Sides};
 use super::replicaset::is_namespace_terminating;
-use change_cache::{Extent, Known, Sources};
-use endpoints::{Selectors, Wanted};
+use changes_since_sync::{Extent, Known, Sources};
+use pods_to_endpoints::{Selectors, Wanted};
 use reconciler::{Changes, MANAGED_BY, MANAGED_BY_LABEL};
-use tracker::{Shown, Tracker};
+use slice_version_tracker::{Shown, Tracker};
 
 /// Between a change of a slice by somebody else and the look at its Service.
 /// Source: kubernetes/kubernetes:pkg/controller/endpointslice/endpointslice_controller.go
@@ -141,7 +141,7 @@ impl Controller for EndpointSliceController {
             self.known.remove(key);
             return Plan::done();
         };
-        if !endpoints::selects(service) {
+        if !pods_to_endpoints::selects(service) {
             return Plan::done();
         }
         let existing: Vec<Arc<EndpointSlice>> = view
@@ -162,7 +162,7 @@ impl Controller for EndpointSliceController {
         let again = wanted.misses_node;
         let max = usize::try_from(view.config.max_endpoints_per_slice).unwrap_or(1);
         let mut changes = reconciler::changes(service, &existing, (wanted, &extent), max);
-        let told = topology::hint(
+        let told = topology_hints::hint(
             view,
             service,
             (existing.as_slice(), &mut changes),
@@ -222,7 +222,7 @@ impl EndpointSliceController {
             (Some(old), Some(new)) => old.metadata.labels != new.metadata.labels,
             (Some(_) | None, _) => false,
         };
-        let differs = endpoints::differ(old.map(Arc::as_ref), new.map(Arc::as_ref));
+        let differs = pods_to_endpoints::differ(old.map(Arc::as_ref), new.map(Arc::as_ref));
         if !relabelled && !differs {
             return;
         }
@@ -289,7 +289,7 @@ fn wanted(view: &View<'_>, service: &Service, extent: &Extent) -> Wanted {
     };
     match extent {
         Extent::All => {
-            endpoints::wanted(service, view.caches.pods_with(namespace, selector), node_of)
+            pods_to_endpoints::wanted(service, view.caches.pods_with(namespace, selector), node_of)
         }
         Extent::Changed { pods, .. } => {
             let pod = |name: &Str| {
@@ -297,7 +297,11 @@ fn wanted(view: &View<'_>, service: &Service, extent: &Extent) -> Wanted {
                     .get::<Pod>(&ObjectKey { namespace: namespace.clone(), name: name.clone() })
             };
             let selected = |pod: &&Arc<Pod>| pod.metadata.labels.contains_all(selector);
-            endpoints::wanted(service, pods.iter().filter_map(pod).filter(selected), node_of)
+            pods_to_endpoints::wanted(
+                service,
+                pods.iter().filter_map(pod).filter(selected),
+                node_of,
+            )
         }
     }
 }

@@ -15,8 +15,8 @@ use crate::api::service::{Endpoint, EndpointPort, SERVICE_NAME_LABEL};
 use crate::api::{EndpointSlice, Kind, Labels, ObjectMeta, OwnerReference, Service, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
 
-use super::change_cache::Extent;
-use super::endpoints::{Group, Wanted, id};
+use super::changes_since_sync::Extent;
+use super::pods_to_endpoints::{Group, Wanted, id};
 
 /// The label that says who manages a slice, and its value for this controller.
 /// Source: kubernetes/api:discovery/v1/well_known_labels.go `LabelManagedBy`.

@@ -3,7 +3,7 @@
 use proptest::prelude::*;
 
 use super::super::test_harness::{Rig, make_ready};
-use super::endpoints::{Group, Wanted, id};
+use super::pods_to_endpoints::{Group, Wanted, id};
 use super::reconciler::changes;
 use super::*;
 use crate::api::pod::PodPhase;
@@ -173,7 +173,7 @@ fn deed(rig: &mut Rig, (number, what): (u8, u8)) {
         (Some(_), 0) => rig.remove(Kind::Pod, &key),
         (Some(_), 1) => rig.change::<Pod>(&key, |pod| {
             let unready = crate::api::Condition::new(
-                crate::api::reasons::READY,
+                crate::api::well_known_constants::READY,
                 false,
                 Str::new(),
                 Str::new(),

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::super::controller_ref::owner_reference;
+use super::super::controller_ref_manager::owner_reference;
 use super::super::test_harness::{Rig, key, replica_set};
 use super::*;
 use crate::api::{ConfigMap, Pod, ReplicaSet, Time};

@@ -4,9 +4,9 @@ use serde_json::{Value, json};
 
 use crate::api::gateway::{GROUP, GatewayRules, Listener, Parent, RouteRules};
 use crate::api::{Service, Stored};
-use crate::wire::gateway::{GatewayProgram, GatewayTable, StatusAddress};
+use crate::wire::gateway_routing_table::{GatewayProgram, GatewayTable, StatusAddress};
 
-use super::super::reconcile::View;
+use super::super::controller_trait::View;
 
 /// What the objects are judged by.
 pub(super) struct Report<'r> {

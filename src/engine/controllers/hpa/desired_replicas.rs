@@ -8,13 +8,13 @@ use serde_json::{Value, json};
 
 use crate::api::conditions::{Condition, ConditionStatus};
 use crate::api::{HorizontalPodAutoscaler, Kind, ObjectKey, ObjectReference, Str, Time};
-use crate::wire::metrics::Usage;
+use crate::wire::metrics_server_messages::Usage;
 
-use super::super::reconcile::PendingEvent;
-use super::behavior::{Directions, Limited, Range, ScaleEvents, limit, limit_plainly};
+use super::super::controller_trait::PendingEvent;
 use super::custom_metrics;
 use super::replica_calculator::Scene;
 use super::resource_metrics::{Failure, Source};
+use super::scaling_behavior::{Directions, Limited, Range, ScaleEvents, limit, limit_plainly};
 use super::stabilization::{Recommendation, stabilize, stabilize_down};
 
 /// Condition: the target's scale can be read and written.

@@ -6,7 +6,7 @@
 //! | `resource_metrics` `custom_metrics` | the proposal of one metric: CPU or memory; custom or external |
 //! | `replica_calculator` `resource_requests` | the replica calculator; the pods' resource requests |
 //! | `stabilization` | the stabilization window |
-//! | `behavior` | scaling rate policies |
+//! | `scaling_behavior` | scaling rate policies |
 //! | `desired_replicas` | one sync as a pure function |
 //! | `config` | the flags |
 //!
@@ -23,7 +23,6 @@
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go.
 
-pub mod behavior;
 mod config;
 mod custom_metrics;
 pub mod desired_replicas;
@@ -31,6 +30,7 @@ pub mod replica_calculator;
 mod resource_metrics;
 mod resource_requests;
 mod scale_target;
+pub mod scaling_behavior;
 pub mod stabilization;
 
 #[doc(hidden)]
@@ -41,19 +41,19 @@ use std::sync::Arc;
 use crate::api::conditions::ConditionStatus;
 use crate::api::{
     HorizontalPodAutoscaler, Kind, LabelSelector, Labels, ObjectKey, Pod, Resource, Str, Time,
-    columns,
+    printer_columns,
 };
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, Part, Patch, Spelling};
-use crate::wire::metrics::{PodPlace, Usage};
+use crate::wire::metrics_server_messages::{PodPlace, Usage};
 
+use super::controller_trait::{Answer, Controller, Plan, Question, Queue, View};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Question, Queue, View};
-use behavior::Directions;
 pub use config::Config;
 use desired_replicas::{ABLE_TO_SCALE, Draft, Memory, Target};
 use replica_calculator::{Scene, Tolerances};
 use scale_target::{NoScale, Scale, scale_of};
+use scaling_behavior::Directions;
 use stabilization::Recommendation;
 
 /// Why there are no measurements when nobody is there to be asked.
@@ -176,7 +176,7 @@ impl Controller for HorizontalPodAutoscalerController {
             known.asking = Asking::Not;
             desired_replicas::share_pods(
                 &mut draft,
-                (&columns::selector(selector), &rivals),
+                (&printer_columns::selector(selector), &rivals),
                 view.now,
             );
             return act(view, key, scaler, draft);

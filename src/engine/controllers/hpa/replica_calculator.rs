@@ -13,10 +13,10 @@
 
 use std::sync::Arc;
 
-use crate::api::autoscaling::{Behavior, ScalingRules};
 use crate::api::conditions::ConditionStatus;
+use crate::api::horizontal_pod_autoscaler::{Behavior, ScalingRules};
 use crate::api::pod::PodPhase;
-use crate::api::reasons::{CPU, READY};
+use crate::api::well_known_constants::{CPU, READY};
 use crate::api::{Pod, Str, Time};
 use crate::kernel::{OrderedMap, Span};
 

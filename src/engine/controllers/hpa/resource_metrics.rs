@@ -5,9 +5,9 @@
 
 use serde_json::{Value, json};
 
-use crate::api::autoscaling::{MetricSpec, MetricTarget};
+use crate::api::horizontal_pod_autoscaler::{MetricSpec, MetricTarget};
 use crate::api::quantity::Format;
-use crate::api::reasons::{CPU, MEMORY};
+use crate::api::well_known_constants::{CPU, MEMORY};
 use crate::api::{ObjectKey, Quantity, Str};
 
 use super::desired_replicas::Target;

@@ -14,7 +14,7 @@ use std::borrow::Cow;
 
 use serde_json::Value;
 
-use crate::api::autoscaling::CrossVersionObjectReference;
+use crate::api::horizontal_pod_autoscaler::CrossVersionObjectReference;
 use crate::api::{
     Deployment, Kind, LabelSelector, Object, ObjectKey, ReplicaSet, ReplicationController,
     StatefulSet, Str,

@@ -2,10 +2,10 @@
 
 use super::super::test_harness::{Rig, key, make_ready, web};
 use super::*;
-use crate::api::autoscaling::{
+use crate::api::horizontal_pod_autoscaler::{
     Behavior, MetricSpec, MetricTarget, ResourceMetric, ScalingPolicy, ScalingRules,
 };
-use crate::api::reasons::CPU;
+use crate::api::well_known_constants::CPU;
 use crate::api::{Container, Deployment, Object, ObjectMeta, Quantity, ReplicationController};
 use crate::kernel::OrderedSet;
 use serde_json::{Value, json};

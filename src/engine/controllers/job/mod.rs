@@ -5,25 +5,25 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `plan` | plans a sync as a pure function of the cached state |
+//! | `sync_plan` | plans a sync as a pure function of the cached state |
 //! | `sync` | the API calls of one sync |
-//! | `pod_tracking` | counting finished pods |
-//! | `pods` | building pods |
-//! | `policy` | pod failure policy; success policy |
-//! | `indexes` `backoff_per_index` | Indexed Jobs; per-index failure counts |
-//! | `backoff` | backoff after failures |
+//! | `finalizer_tracking` | counting finished pods |
+//! | `build_pods` | building pods |
+//! | `failure_and_success_policy` | pod failure policy; success policy |
+//! | `completion_indexes` `backoff_per_index` | Indexed Jobs; per-index failure counts |
+//! | `pod_failure_backoff` | backoff after failures |
 //! | `ttl_after_finished` | the separate controller that deletes finished Jobs |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/job.
 
-pub mod backoff;
 pub mod backoff_per_index;
-pub mod indexes;
-pub mod plan;
-mod pod_tracking;
-mod pods;
-pub mod policy;
+mod build_pods;
+pub mod completion_indexes;
+pub mod failure_and_success_policy;
+mod finalizer_tracking;
+pub mod pod_failure_backoff;
 mod sync;
+pub mod sync_plan;
 #[cfg(test)]
 mod tests;
 pub mod ttl_after_finished;
@@ -38,13 +38,13 @@ use crate::client::RetryLimit;
 use crate::kernel::Span;
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::informers::Change;
 use super::pod_control::{matters, owner_of};
-use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
-use plan::is_tracked;
 pub use sync::SyncState;
 use sync::{Memory, free};
+use sync_plan::is_tracked;
 
 /// Changes of pods are gathered for so long before their Job is looked at.
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `SyncJobBatchPeriod`.

@@ -7,13 +7,15 @@ use crate::api::{Job, Kind, Object, ObjectKey, Pod, Resource, Uid};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::wire::api::{ApiCall, DeleteOptions, Part, Patch};
 
-use super::super::controller_ref::claim;
+use super::super::controller_ref_manager::claim;
+use super::super::controller_trait::{
+    Answer, Next, Plan, View, Voice, answered_object, is_failure,
+};
 use super::super::expectations::Expectations;
 use super::super::pod_control::{Claimed, Claiming, creations, deletions};
-use super::super::reconcile::{Answer, Next, Plan, View, Voice, answered_object, is_failure};
-use super::backoff::Failures;
-use super::plan::{FINALIZER, Known, Outcome, SyncPlan, Word, Work, is_tracked};
-use super::pods;
+use super::build_pods;
+use super::pod_failure_backoff::Failures;
+use super::sync_plan::{FINALIZER, Known, Outcome, SyncPlan, Word, Work, is_tracked};
 
 /// What the controller remembers between two looks.
 #[derive(Clone, Debug, Default)]
@@ -171,10 +173,10 @@ impl SyncState {
             }
             Work::Grow(indexes) => {
                 memory.expectations.expect_creations(&key, indexes.len(), view.now);
-                let mould = pods::mould(&self.job);
+                let mould = build_pods::mould(&self.job);
                 let pod = |index: &Option<i32>| {
                     let last = index.and_then(|index| course.replaced.get(&index));
-                    pods::with(&mould, &self.job, *index, last)
+                    build_pods::with(&mould, &self.job, *index, last)
                 };
                 self.create = indexes.iter().map(pod).collect();
             }

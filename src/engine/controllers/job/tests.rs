@@ -8,9 +8,9 @@ use crate::api::job_policy::{
 use crate::api::pod::{ContainerState, ContainerStateTerminated, ContainerStatus, RestartPolicy};
 use crate::api::{Object, PodPhase, Time};
 
-use super::super::runner::Runner;
 use super::super::test_harness::{Rig, key, make_ready};
-use super::indexes::index_of;
+use super::super::work_queue_runner::Runner;
+use super::completion_indexes::index_of;
 use super::*;
 
 fn job(change: impl FnOnce(&mut Job)) -> Rig {

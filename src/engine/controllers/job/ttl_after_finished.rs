@@ -8,8 +8,8 @@ use crate::kernel::Span;
 use crate::wire::api::{ApiCall, DeleteOptions, Propagation};
 
 use super::super::config::Config;
+use super::super::controller_trait::{Answer, Controller, Plan, Queue, View, answered_object};
 use super::super::informers::Change;
-use super::super::reconcile::{Answer, Controller, Plan, Queue, View, answered_object};
 
 /// The controller.
 #[derive(Clone, Debug)]

@@ -2,9 +2,9 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `health` | the heartbeat grace period, and the conditions after it |
-//! | `zone` | per-zone eviction rates |
-//! | `taints` | taints derived from conditions |
+//! | `heartbeat_monitor` | the heartbeat grace period, and the conditions after it |
+//! | `zone_eviction_rates` | per-zone eviction rates |
+//! | `condition_taints` | taints derived from conditions |
 //! | `config` | the flags |
 //!
 //! The death of a node, step by step: its Lease is no longer renewed; 50 s later a look at all
@@ -23,27 +23,27 @@
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/nodelifecycle/node_lifecycle_controller.go.
 
+pub mod condition_taints;
 mod config;
-pub mod health;
-pub mod taints;
-mod updates;
-pub mod zone;
+mod health_check_writes;
+pub mod heartbeat_monitor;
+pub mod zone_eviction_rates;
 
 use std::sync::Arc;
 
 use crate::api::conditions::ConditionStatus;
-use crate::api::reasons::{NS_KUBE_NODE_LEASE, READY};
+use crate::api::well_known_constants::{NS_KUBE_NODE_LEASE, READY};
 use crate::api::{Kind, Lease, Node, ObjectKey, Pod, Resource, Str, Uid};
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, Spelling};
 
+use super::controller_trait::{Answer, Controller, Plan, Queue, View, is_failure};
 use super::informers::Change;
-use super::reconcile::{Answer, Controller, Plan, Queue, View, is_failure};
+use condition_taints::NoExecute;
 pub use config::Config;
-use health::Health;
-use taints::NoExecute;
-use updates::{mark, pod_not_ready};
-use zone::{Count, Turn, Zone, Zones};
+use health_check_writes::{mark, pod_not_ready};
+use heartbeat_monitor::Health;
+use zone_eviction_rates::{Count, Turn, Zone, Zones};
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_node_lifecycle::*;
@@ -173,7 +173,10 @@ impl Controller for NodeLifecycleController {
         match key {
             Key::Health(name) => self.check(view, name),
             Key::NoSchedule(name) => match node(view, name) {
-                Some(node) => Plan::last(taints::call(node, taints::no_schedule(node, view.now))),
+                Some(node) => Plan::last(condition_taints::call(
+                    node,
+                    condition_taints::no_schedule(node, view.now),
+                )),
                 None => Plan::done(),
             },
             Key::Turn(zone) => self.take_turn(view, zone),
@@ -227,7 +230,7 @@ impl Controller for NodeLifecycleController {
 
 impl NodeLifecycleController {
     /// How the zones were last judged.
-    pub fn zones(&self) -> impl Iterator<Item = (&Zone, zone::ZoneState)> {
+    pub fn zones(&self) -> impl Iterator<Item = (&Zone, zone_eviction_rates::ZoneState)> {
         self.zones.states()
     }
 
@@ -245,7 +248,7 @@ impl NodeLifecycleController {
 
     fn node_changed(&mut self, view: &View<'_>, node: &Node, queue: &mut Queue<'_, Key>) {
         let name = &node.metadata.name;
-        if !taints::no_schedule(node, view.now).is_empty() {
+        if !condition_taints::no_schedule(node, view.now).is_empty() {
             queue.add(Key::NoSchedule(name.clone()));
         }
         let Some(known) = self.nodes.get_mut(name) else { return };
@@ -260,7 +263,7 @@ impl NodeLifecycleController {
         // Only this controller writes Unknown: the node begins to wait without another look.
         let unknown = ConditionStatus::Unknown;
         if node.status.conditions.status(&READY) == Some(unknown)
-            && taints::no_execute(node, unknown, view.now) == NoExecute::Wait
+            && condition_taints::no_execute(node, unknown, view.now) == NoExecute::Wait
             && self.zones.queue(&known.zone).is_some_and(|waiting| waiting.add(name))
         {
             queue.add(Key::Turn(known.zone.clone()));
@@ -291,7 +294,7 @@ impl NodeLifecycleController {
             }
             let mut work = !known.registered || known.marks_missing || known.clear;
             work |= silent && written != Some(ConditionStatus::Unknown);
-            if node.metadata.labels.get(&zone::LABEL_EXCLUDE_DISRUPTION).is_none() {
+            if node.metadata.labels.get(&zone_eviction_rates::LABEL_EXCLUDE_DISRUPTION).is_none() {
                 match counts.get_mut(&known.zone) {
                     Some(count) => count.add(ready),
                     None => counts.entry(known.zone.clone()).or_default().add(ready),
@@ -318,7 +321,7 @@ impl NodeLifecycleController {
             if let Some(waiting) = self.zones.queue(&known.zone) {
                 waiting.remove(name);
             }
-            if !taints::cleared(node).is_empty() {
+            if !condition_taints::cleared(node).is_empty() {
                 known.clear = true;
                 queue.add(Key::Health(name.clone()));
             }
@@ -353,10 +356,10 @@ fn decide(
     view: &View<'_>,
     node: &Node,
     ready: ConditionStatus,
-    waiting: &mut zone::TaintQueue,
+    waiting: &mut zone_eviction_rates::TaintQueue,
 ) -> bool {
     let name = &node.metadata.name;
-    match taints::no_execute(node, ready, view.now) {
+    match condition_taints::no_execute(node, ready, view.now) {
         NoExecute::Now(change) => {
             if ready == ConditionStatus::True {
                 waiting.remove(name);
@@ -376,7 +379,7 @@ fn decide(
 fn belongs_to_lost_node(view: &View<'_>, pod: &Pod) -> bool {
     let ready = |node: &Arc<Node>| node.status.conditions.status(&READY);
     !pod.spec.node_name.is_empty()
-        && health::not_ready(pod, view.now).is_some()
+        && heartbeat_monitor::not_ready(pod, view.now).is_some()
         && node(view, &pod.spec.node_name)
             .and_then(ready)
             .is_some_and(|ready| ready != ConditionStatus::True)

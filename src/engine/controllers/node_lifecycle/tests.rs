@@ -1,12 +1,12 @@
 //! Tests of node failures, step by step, together with the taint eviction controller.
 
-use super::super::runner::Runner;
 use super::super::taint_eviction::TaintEvictionController;
 use super::super::test_harness::{Rig, key};
+use super::super::work_queue_runner::Runner;
 use super::*;
 use crate::api::conditions::Condition;
 use crate::api::pod::Toleration;
-use crate::api::reasons::{LABEL_ZONE, TAINT_NOT_READY, TAINT_UNREACHABLE};
+use crate::api::well_known_constants::{LABEL_ZONE, TAINT_NOT_READY, TAINT_UNREACHABLE};
 use crate::api::{ObjectMeta, TaintEffect, Time};
 
 fn rig() -> Rig {

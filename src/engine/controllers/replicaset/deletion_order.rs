@@ -8,7 +8,7 @@ use std::collections::BinaryHeap;
 use std::sync::Arc;
 
 use crate::api::pod::RestartPolicy;
-use crate::api::reasons::READY;
+use crate::api::well_known_constants::READY;
 use crate::api::{Pod, PodPhase, Str, Time};
 use crate::kernel::OrderedMap;
 

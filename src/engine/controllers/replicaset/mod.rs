@@ -31,17 +31,19 @@ mod tests;
 use std::marker::PhantomData;
 use std::sync::Arc;
 
-use crate::api::reasons::READY;
+use crate::api::well_known_constants::READY;
 use crate::api::{Kind, Object, ObjectKey, Pod, ReplicaSet, Resource, Str, Time};
 use crate::kernel::Span;
 use crate::wire::api::{ApiCall, Part};
 
 use super::config::Config;
-use super::controller_ref::{Claims, claim};
+use super::controller_ref_manager::{Claims, claim};
+use super::controller_trait::{
+    Answer, Controller, Next, Plan, Queue, View, answered_object, is_failure,
+};
 use super::expectations::Expectations;
 use super::informers::Change;
 use super::pod_control::owner_of;
-use super::reconcile::{Answer, Controller, Next, Plan, Queue, View, answered_object, is_failure};
 
 use deletion_order::is_active;
 use manage_replicas::Batch;

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use crate::api::deployment::ReplicaSetStatus;
-use crate::api::reasons::{READY, REPLICA_FAILURE};
+use crate::api::well_known_constants::{READY, REPLICA_FAILURE};
 use crate::api::{Condition, Pod, ReplicaSet, Str, Time};
 use crate::kernel::Span;
 

@@ -1,6 +1,6 @@
 //! Tests of one ReplicaSet and its pods.
 
-use crate::api::reasons::REPLICA_FAILURE;
+use crate::api::well_known_constants::REPLICA_FAILURE;
 use crate::api::{Kind, PodPhase, ReplicationController};
 
 use super::super::test_harness::{Rig, key, make_ready, play_kubelet, replica_set};

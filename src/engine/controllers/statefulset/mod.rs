@@ -1,22 +1,22 @@
 //! StatefulSet controller: manages ordered pods with stable names and their own claims.
 //!
-//! One look: claim pods and revisions, find the revision of the template, decide ([`control`]), do
+//! One look: claim pods and revisions, find the revision of the template, decide ([`plan_pod_changes`]), do
 //! it phase by phase, report, delete old revisions.
 //!
 //! Soft state: none. What was made has a name, so nothing is made twice.
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `control` | plans the next actions |
-//! | `identity` | names, ordinals and claims of the pods |
+//! | `plan_pod_changes` | plans the next actions |
+//! | `pod_identity` | names, ordinals and claims of the pods |
 //! | `pvc_retention` | the PVC retention policy |
 //! | `status` | the counts |
 //! | `sync` | the state machine of one sync |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/statefulset.
 
-pub mod control;
-pub mod identity;
+pub mod plan_pod_changes;
+pub mod pod_identity;
 pub mod pvc_retention;
 pub mod status;
 mod sync;
@@ -30,9 +30,9 @@ use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Pod, Resource, Stateful
 use crate::wire::api::{ApiCall, Spelling};
 
 use super::config::Config;
+use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::informers::Change;
 use super::pod_control::{concerned, matters};
-use super::reconcile::{Answer, Controller, Plan, Queue, View};
 
 pub use sync::{SyncState, superfluous};
 
@@ -70,7 +70,7 @@ impl Controller for StatefulSetController {
             if let (Some(claim), None) = (old, new) {
                 let all = view.caches.in_namespace::<StatefulSet>(&claim.metadata.namespace);
                 let has = |set: &&std::sync::Arc<StatefulSet>| {
-                    let (parent, _) = identity::parent_and_ordinal(&claim.metadata.name);
+                    let (parent, _) = pod_identity::parent_and_ordinal(&claim.metadata.name);
                     parent
                         .strip_suffix(set.metadata.name.as_str())
                         .is_some_and(|it| it.ends_with('-'))

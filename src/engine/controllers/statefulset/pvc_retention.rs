@@ -13,8 +13,8 @@ use crate::api::{
 };
 use crate::wire::api::{ApiCall, Patch};
 
-use super::super::controller_ref::owner_reference;
-use super::identity;
+use super::super::controller_ref_manager::owner_reference;
+use super::pod_identity;
 
 /// Whether the reference is to the object of this kind and name, be it this one or an older one.
 fn names(reference: &OwnerReference, kind: Kind, owner: &ObjectMeta) -> bool {
@@ -36,7 +36,7 @@ pub fn patches(claim: &PersistentVolumeClaim, set: &StatefulSet, pod: &Pod) -> V
         return Vec::new();
     }
     let policy = set.spec.persistent_volume_claim_retention_policy;
-    let is_too_many = !identity::is_in_range(&set.spec, identity::ordinal(pod));
+    let is_too_many = !pod_identity::is_in_range(&set.spec, pod_identity::ordinal(pod));
     let goes_with_pod = policy.when_scaled == ClaimRetention::Delete && is_too_many;
     let goes_with_set = policy.when_deleted == ClaimRetention::Delete && !goes_with_pod;
     let owners = &claim.metadata.owner_references;

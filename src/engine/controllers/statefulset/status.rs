@@ -9,7 +9,7 @@ use crate::api::stateful_set::StatefulSetStatus;
 use crate::api::{Pod, PodPhase, StatefulSet, Str, Time};
 
 use super::super::replicaset::status::is_available;
-use super::identity::revision_of;
+use super::pod_identity::revision_of;
 
 /// Counts the pods.
 #[must_use]

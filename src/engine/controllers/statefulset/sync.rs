@@ -14,13 +14,13 @@ use crate::api::{
 use crate::kernel::{OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Part, Status, StatusReason};
 
-use super::super::controller_ref::claim;
+use super::super::controller_ref_manager::claim;
 use super::super::controller_revisions::{self, History, Search, Searched, Subject};
+use super::super::controller_trait::{Answer, Next, Plan, View, Voice, is_failure, same_object};
 use super::super::pod_control::{Claimed, Claiming};
-use super::super::reconcile::{Answer, Next, Plan, View, Voice, is_failure, same_object};
 use super::super::replicaset::status::available_in;
-use super::control::{self, Act, BATCH_SIZE_MAX, Deed, Situation};
-use super::identity::{self, Version, revision_of};
+use super::plan_pod_changes::{self, Act, BATCH_SIZE_MAX, Deed, Situation};
+use super::pod_identity::{self, Version, revision_of};
 use super::status;
 
 /// One look at a StatefulSet.
@@ -77,7 +77,7 @@ impl SyncState {
         });
         let meta = &set.metadata;
         let orphans = view.caches.orphans::<Pod>(&meta.namespace);
-        let orphans = orphans.filter(|pod| identity::is_member_of(set, pod));
+        let orphans = orphans.filter(|pod| pod_identity::is_member_of(set, pod));
         let owned = view.caches.controlled_by::<Pod>(meta.uid);
         let claims = claim(meta, &set.spec.selector, owned, orphans);
         let claimed = Claiming::begin(claims, (Kind::StatefulSet, meta));
@@ -152,7 +152,7 @@ impl SyncState {
             let key = ObjectKey::new(namespace.clone(), name);
             view.caches.get::<PersistentVolumeClaim>(&key).cloned()
         };
-        let phases = control::next(&Situation {
+        let phases = plan_pod_changes::next(&Situation {
             set: &self.set,
             versions: (&versions.0, &versions.1),
             pods: &self.pods,

@@ -11,8 +11,8 @@ use crate::api::{ControllerRevision, IntOrString, Str};
 use crate::kernel::Span;
 
 use super::super::test_harness::{Rig, key, make_ready, play_kubelet, set_image};
-use super::control::Situation;
-use super::identity::{LABEL_POD_INDEX, Version, revision_of};
+use super::plan_pod_changes::Situation;
+use super::pod_identity::{LABEL_POD_INDEX, Version, revision_of};
 use super::*;
 
 fn set(replicas: i32) -> StatefulSet {
@@ -118,7 +118,7 @@ fn a_look_costs_no_more_than_the_pods_that_are_there() {
     parallel.spec.ordinals = Some(crate::api::stateful_set::StatefulSetOrdinals { start: 7 });
     let version = Version { revision: "1".into(), template: parallel.spec.template.clone() };
     let next = |set: &StatefulSet, pods: &[Arc<Pod>]| {
-        control::next(&Situation {
+        plan_pod_changes::next(&Situation {
             set,
             versions: (&version, &version),
             pods,
@@ -128,11 +128,11 @@ fn a_look_costs_no_more_than_the_pods_that_are_there() {
         })
     };
     let phases = next(&parallel, &[]);
-    assert_eq!(phases.iter().map(Vec::len).collect::<Vec<_>>(), [control::BATCH_SIZE_MAX]);
+    assert_eq!(phases.iter().map(Vec::len).collect::<Vec<_>>(), [plan_pod_changes::BATCH_SIZE_MAX]);
     // Behind the highest number there are no more pods.
     parallel.spec.ordinals =
         Some(crate::api::stateful_set::StatefulSetOrdinals { start: i32::MAX - 1 });
-    let made = |phases: control::Phases| {
+    let made = |phases: plan_pod_changes::Phases| {
         let deeds = phases.into_iter().flatten();
         deeds.map(|deed| deed.pod.metadata.name.clone()).collect::<Vec<_>>()
     };

@@ -9,7 +9,7 @@ use crate::api::persistent_volume::{PROVISIONED_BY, PersistentVolumeStatus};
 use crate::api::{Kind, PersistentVolume, Resource as _, Str};
 use crate::wire::api::{ApiCall, DeleteOptions};
 
-use super::super::reconcile::{Plan, Voice};
+use super::super::controller_trait::{Plan, Voice};
 use super::{Phase, patch_of};
 
 /// The phase of a volume that could not be reclaimed.

@@ -1,8 +1,8 @@
 //! Tests of dynamic provisioning.
 
-use super::super::runner::Runner;
 use super::super::test_harness::{Rig, key};
 use super::super::volume_binder::VolumeBinderController;
+use super::super::work_queue_runner::Runner;
 use super::*;
 use crate::api::Object;
 use crate::api::storage_class::LOCAL_PATH;

@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use super::requests::Client;
+use super::pending_requests::Client;
 use super::{FSYNC, Member, timer};
 use crate::kernel::{Slot, Span};
 use crate::raft::Entry;

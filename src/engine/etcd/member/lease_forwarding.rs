@@ -4,7 +4,7 @@
 //! Source: etcd-io/etcd:server/etcdserver/v3_server.go `LeaseRenew`, `LeaseTimeToLive`.
 
 use super::Member;
-use super::requests::{Client, Wait};
+use super::pending_requests::{Client, Wait};
 use crate::kernel::{OrderedMap, Slot};
 use crate::raft::NodeId;
 use crate::wire::Cx;

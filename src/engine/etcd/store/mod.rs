@@ -7,35 +7,35 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `versions` | the data shared by members that have applied the same log |
-//! | `index` | every key with its known versions |
-//! | `history` | all changes in order, for watches |
-//! | `range` | range reads |
+//! | `shared_key_versions` | the data shared by members that have applied the same log |
+//! | `key_index` | every key with its known versions |
+//! | `change_history` | all changes in order, for watches |
+//! | `range_reads` | range reads |
 //! | `write` | putting and deleting, one revision per command |
 //! | `txn` | comparisons and branches |
 //! | `space_quota` | size, quota |
 //! | `snapshot` | snapshots for a member that lags |
 //! | `membership` | cluster membership |
-//! | `maintenance` | compaction, leases, alarms, hash |
+//! | `compaction_leases_alarms` | compaction, leases, alarms, hash |
 
-mod history;
-mod index;
-mod maintenance;
+mod change_history;
+mod compaction_leases_alarms;
+mod key_index;
 mod membership;
-mod range;
+mod range_reads;
+mod shared_key_versions;
 mod snapshot;
 mod space_quota;
 mod txn;
-mod versions;
 mod write;
 
 use std::sync::Arc;
 
-pub use self::versions::Versions;
+pub use self::shared_key_versions::Versions;
 
 use self::membership::Membership;
+use self::shared_key_versions::Step;
 use self::space_quota::Space;
-use self::versions::Step;
 use self::write::WriteTxn;
 use crate::etcd::lease::Lessor;
 use crate::kernel::{OrderedSet, Shared, SimTime};

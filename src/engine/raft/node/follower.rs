@@ -1,8 +1,8 @@
 //! The follower role: follows the leader, appends its entries, and answers vote requests.
 
 use super::{Node, State};
-use crate::raft::entry::{Data, Entries, Index, NodeId, Position, Snapshot, Term};
 use crate::raft::log::Extension;
+use crate::raft::log_value_types::{Data, Entries, Index, NodeId, Position, Snapshot, Term};
 use crate::raft::message::{Body, VoteKind};
 use crate::raft::ready::Fact;
 

@@ -1,9 +1,9 @@
 //! The leader role: orders proposals, counts replicas, and detects the loss of its quorum.
 
 use super::{Node, ProposalDropped, State};
-use crate::raft::entry::{Bytes, Data, Entry, Index, NodeId, Payload};
+use crate::raft::follower_progress::{Due, Progress};
+use crate::raft::log_value_types::{Bytes, Data, Entry, Index, NodeId, Payload};
 use crate::raft::message::{Body, ReadContext};
-use crate::raft::progress::{Due, Progress};
 use crate::raft::quorum::{Tally, VoterSet};
 use crate::raft::ready::Fact;
 

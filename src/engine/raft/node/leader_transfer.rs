@@ -3,9 +3,9 @@
 //! Source: dissertation 3.10; etcd-io/raft `MsgTransferLeader`, `MsgTimeoutNow`.
 
 use super::{Node, State};
-use crate::raft::entry::{Data, NodeId};
+use crate::raft::follower_progress::Due;
+use crate::raft::log_value_types::{Data, NodeId};
 use crate::raft::message::{Body, VoteKind};
-use crate::raft::progress::Due;
 
 impl<D: Data, S: Clone> Node<D, S> {
     /// Wishes that `to` lead; a follower passes the wish on to its leader.

@@ -9,7 +9,7 @@
 //! Source: dissertation 6.4; etcd-io/raft:read_only.go (`ReadOnlySafe`).
 
 use super::{Node, ProposalDropped, State};
-use crate::raft::entry::{Data, Index, NodeId};
+use crate::raft::log_value_types::{Data, Index, NodeId};
 use crate::raft::message::{Body, ReadContext};
 use crate::raft::ready::ReadState;
 

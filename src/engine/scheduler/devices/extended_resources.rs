@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::api::resource_claims::{EXTENDED_CLAIM, is_extended_claim_of};
 use crate::api::{Kind, Object, OwnerReference, Pod, Str};
-use crate::scheduler::resource::{Resources, is_extended};
+use crate::scheduler::resource_amounts::{Resources, is_extended};
 
 use super::requests::Request;
 use super::{Devices, Wishes};

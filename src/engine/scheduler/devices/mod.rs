@@ -31,8 +31,8 @@ use crate::api::resource_claims::{
 use crate::api::{Kind, Labels, Object, ObjectKey, Pod, Str};
 use crate::kernel::OrderedSet;
 
-use super::lazy_cache::Followed;
-use super::resource::Resources;
+use super::lazy_watch_cache::Followed;
+use super::resource_amounts::Resources;
 use allocator::Pick;
 use extended_resources::Extended;
 pub(super) use extended_resources::asks_for_extended;

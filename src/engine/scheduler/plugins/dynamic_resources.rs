@@ -7,13 +7,13 @@
 
 use crate::api::resource_claims::pod_claims;
 use crate::scheduler::cluster_events::ClusterEvent;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::devices::{Wishes, asks_for_extended};
 use crate::scheduler::fit_error::{Reason, Rejection};
 use crate::scheduler::framework::{
     FilterPlugin, PluginId, PreFiltered, ScorePlugin, default_normalize,
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
-use crate::scheduler::snapshot::Snapshot;
 
 /// The devices that a claim has cannot be reached from this machine.
 const FAR_AWAY: &str = "resourceclaim not available on the node";

@@ -3,10 +3,10 @@
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/imagelocality.
 
 use crate::api::Str;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::framework::{MAX_NODE_SCORE, ScorePlugin};
 use crate::scheduler::image_index::ImageState;
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
-use crate::scheduler::snapshot::Snapshot;
 
 use super::{float, whole};
 

@@ -14,11 +14,14 @@ pub mod node_unschedulable;
 pub mod node_volume_limits;
 pub mod pod_topology_spread;
 pub mod priority_sort;
-pub mod resource_score;
+pub mod resource_scoring_inputs;
 pub mod taint_toleration;
 pub mod volume_binding;
 pub mod volume_restrictions;
 pub mod volume_zone;
+
+#[doc(hidden)]
+pub use crate::aliases::scheduler_plugins::*;
 
 /// The whole part of a float that is small, as Go's `int64(x)` takes it.
 #[expect(clippy::cast_possible_truncation, reason = "cutting the fraction off is the purpose")]

@@ -8,12 +8,12 @@ use crate::api::node_selector::{RequiredNodeAffinity, preferred_weight};
 use crate::api::pod::{NodeAffinity as Affinity, PreferredSchedulingTerm};
 use crate::api::{Node, Pod};
 use crate::scheduler::cluster_events::ClusterEvent;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::fit_error::{Reason, Rejection};
 use crate::scheduler::framework::{
     FilterPlugin, PluginId, PreFiltered, ScorePlugin, default_normalize,
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
-use crate::scheduler::snapshot::Snapshot;
 
 /// The pod's own rules are not met.
 pub const NO_MATCH: &str = "node(s) didn't match Pod's node affinity/selector";

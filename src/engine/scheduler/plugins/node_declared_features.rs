@@ -6,10 +6,10 @@
 use crate::api::Str;
 use crate::api::declared_features::required;
 use crate::scheduler::cluster_events::ClusterEvent;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::fit_error::{Reason, Rejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
-use crate::scheduler::snapshot::Snapshot;
 
 /// The refusal.
 const UNDECLARED: &str = "node(s) didn't match Pod's required features";

@@ -3,10 +3,10 @@
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/nodeports.
 
 use crate::scheduler::cluster_events::ClusterEvent;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::fit_error::{Reason, Rejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
-use crate::scheduler::snapshot::Snapshot;
 
 /// The refusal.
 pub const NO_FREE_PORTS: &str = "node(s) didn't have free ports for the requested pod ports";

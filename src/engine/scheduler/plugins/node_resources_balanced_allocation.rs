@@ -2,11 +2,13 @@
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/noderesources/balanced_allocation.go.
 
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::framework::{MAX_NODE_SCORE, ScorePlugin};
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
-use crate::scheduler::snapshot::Snapshot;
 
-use super::resource_score::{Asked, ConfigError, WeightedResource, asked, default_resources};
+use super::resource_scoring_inputs::{
+    Asked, ConfigError, WeightedResource, asked, default_resources,
+};
 use super::{float, whole};
 
 /// The plugin.

@@ -6,16 +6,18 @@
 
 use crate::api::{Node, Str};
 use crate::scheduler::cluster_events::ClusterEvent;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::devices::asks_for_extended;
 use crate::scheduler::fit_error::{Reason, Rejection, Shortage};
 use crate::scheduler::framework::{
     FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin,
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
-use crate::scheduler::resource::{Resources, is_extended};
-use crate::scheduler::snapshot::Snapshot;
+use crate::scheduler::resource_amounts::{Resources, is_extended};
 
-use super::resource_score::{Asked, ConfigError, WeightedResource, asked, default_resources};
+use super::resource_scoring_inputs::{
+    Asked, ConfigError, WeightedResource, asked, default_resources,
+};
 
 /// The plugin.
 #[derive(Clone, Debug)]

@@ -2,14 +2,14 @@
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/nodeunschedulable.
 
-use crate::api::reasons::TAINT_UNSCHEDULABLE;
 use crate::api::toleration::tolerated;
+use crate::api::well_known_constants::TAINT_UNSCHEDULABLE;
 use crate::api::{Str, Taint, TaintEffect, Toleration};
 use crate::scheduler::cluster_events::ClusterEvent;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::fit_error::{Reason, Rejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
-use crate::scheduler::snapshot::Snapshot;
 
 /// The refusal.
 pub const UNSCHEDULABLE: &str = "node(s) were unschedulable";

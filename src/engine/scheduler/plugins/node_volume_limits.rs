@@ -7,10 +7,10 @@ use crate::api::volume_source::Medium;
 use crate::api::{Pod, Str};
 use crate::kernel::OrderedSet;
 use crate::scheduler::cluster_events::ClusterEvent;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::fit_error::{Reason, Rejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
-use crate::scheduler::snapshot::Snapshot;
 use crate::scheduler::volume_binder::{Claims, claimed};
 
 /// The machine has as many disks as it can have.

@@ -6,12 +6,12 @@
 use crate::api::toleration::{find_untolerated, tolerated};
 use crate::api::{Node, TaintEffect, Toleration};
 use crate::scheduler::cluster_events::ClusterEvent;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::fit_error::{Reason, Rejection};
 use crate::scheduler::framework::{
     FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin, default_normalize,
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
-use crate::scheduler::snapshot::Snapshot;
 
 /// The plugin.
 #[derive(Clone, Copy, Debug, Default)]

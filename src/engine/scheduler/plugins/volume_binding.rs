@@ -5,12 +5,12 @@
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/volumebinding/volume_binding.go.
 
 use crate::scheduler::cluster_events::ClusterEvent;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::fit_error::{Reason, Rejection};
 use crate::scheduler::framework::{
     FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin,
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
-use crate::scheduler::snapshot::Snapshot;
 use crate::scheduler::volume_binder::{Obstacle, Wishes, claimed};
 
 /// A claim that no volume can be found for before the pod has a node.

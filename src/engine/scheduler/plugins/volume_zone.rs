@@ -4,12 +4,12 @@
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/volumezone/volume_zone.go.
 
 use crate::api::Str;
-use crate::api::reasons::{LABEL_REGION, LABEL_ZONE};
+use crate::api::well_known_constants::{LABEL_REGION, LABEL_ZONE};
 use crate::scheduler::cluster_events::ClusterEvent;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::fit_error::{Reason, Rejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
-use crate::scheduler::snapshot::Snapshot;
 use crate::scheduler::volume_binder::claimed;
 
 /// The volume is in another zone.

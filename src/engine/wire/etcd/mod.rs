@@ -8,28 +8,28 @@
 
 use crate::kernel::Digest;
 
-mod command;
 mod disk_encoding;
 mod error;
+mod key_range;
 mod kv;
 mod membership;
-mod peer;
-mod range;
+mod peer_messages_and_timers;
+mod raft_log_command;
 mod request;
 mod response;
 mod txn;
 mod watch;
 
-pub use command::{Command, Mutation};
 pub use disk_encoding::stored_bytes;
 pub use error::{Code, EtcdError};
+pub use key_range::{KeyRange, RangeEnd};
 pub use kv::{Key, KeyValue, LeaseId, NO_LEASE, Revision, Sealed, Value};
 #[doc(hidden)]
 pub use membership::member_number;
 pub use membership::{MemberChange, MemberInfo, MembersResponse};
 pub(crate) use membership::{admitted_after, member_id};
-pub use peer::{EtcdTimer, Image, PeerMessage, StoreImage};
-pub use range::{KeyRange, RangeEnd};
+pub use peer_messages_and_timers::{EtcdTimer, Image, PeerMessage, StoreImage};
+pub use raft_log_command::{Command, Mutation};
 pub use request::{
     AlarmAction, AlarmRequest, AlarmType, CompactRequest, DeleteRangeRequest, EtcdRequest,
     LeaseGrantRequest, LeaseTimeToLiveRequest, PutRequest, RangeFilter, RangeRequest, SortOrder,
@@ -124,7 +124,7 @@ impl EtcdIn {
                 digest.fold_content(request);
             }
             EtcdIn::Watch(_) => digest.fold(2),
-            EtcdIn::Peer(message) => peer::digest(message, digest),
+            EtcdIn::Peer(message) => peer_messages_and_timers::digest(message, digest),
             EtcdIn::Forward { id, .. } => digest.fold(id << 8 | 4),
             EtcdIn::Forwarded { id, result } => {
                 digest.fold(id << 8 | 6 | u64::from(result.is_ok()));

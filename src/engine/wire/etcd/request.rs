@@ -1,8 +1,8 @@
 //! Client requests to an etcd member.
 
+use super::key_range::KeyRange;
 use super::kv::{Key, LeaseId, NO_LEASE, Revision, Value};
 use super::membership::MemberChange;
-use super::range::KeyRange;
 use super::txn::TxnRequest;
 
 /// Everything a client may ask outside its watch stream.

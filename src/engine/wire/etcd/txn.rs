@@ -1,7 +1,7 @@
 //! Transactions: comparisons, and the two lists of operations they choose between.
 
+use super::key_range::{KeyRange, RangeEnd};
 use super::kv::{Key, LeaseId, Revision, Value};
-use super::range::{KeyRange, RangeEnd};
 use super::request::{DeleteRangeRequest, PutRequest, RangeRequest};
 
 /// How a stored field must stand to the given one.

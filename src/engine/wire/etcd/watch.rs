@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use super::error::EtcdError;
+use super::key_range::KeyRange;
 use super::kv::{KeyValue, Revision};
-use super::range::KeyRange;
 
 /// The number of a watcher on its client's stream.
 pub type WatchId = i64;

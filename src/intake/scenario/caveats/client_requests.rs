@@ -4,8 +4,8 @@
 use super::{Caveat, Turn};
 use crate::api::{Kind, Object, PodSpec, Service};
 use crate::scenario::check::split_service;
-use crate::scenario::file::Traffic;
 use crate::scenario::manifest::selects;
+use crate::scenario::schema::Traffic;
 use crate::scenario::target::Target;
 
 /// How the annotations of ingress-nginx begin, and those of them by which it refuses or limits clients.
@@ -55,7 +55,10 @@ pub(in crate::scenario) fn hindered(objects: &[&Object], traffic: &[Traffic]) ->
                 let is_near = own.meta().namespace == service.metadata.namespace;
                 client.url.is_some()
                     || is_near
-                        && super::ingress::leads_to(&own.to_json()["spec"], &service.metadata.name)
+                        && super::missing_ingress_controller::leads_to(
+                            &own.to_json()["spec"],
+                            &service.metadata.name,
+                        )
             };
             for ingress in objects.iter().filter(|own| own.kind() == Kind::Ingress) {
                 let guards = |key: &str| {
@@ -74,7 +77,7 @@ pub(in crate::scenario) fn hindered(objects: &[&Object], traffic: &[Traffic]) ->
 
 /// Whether the programs of a pod ask somebody else for names than the cluster's DNS.
 fn asks_elsewhere(spec: &PodSpec) -> bool {
-    !super::commands::knows_services(spec)
+    !super::container_commands::knows_services(spec)
         || spec.rest.get("dnsPolicy").is_some_and(|own| own == "None")
 }
 

@@ -8,7 +8,7 @@ use crate::api::rbac::{Caller, Policy, Target};
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::{Kind, Object, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::programs::models::secret_makers::{MAKERS, VARIABLES};
+use crate::programs::models::secret_creating_commands::{MAKERS, VARIABLES};
 use crate::programs::{Catalog, Model};
 use crate::scenario::manifest::{Manifest, ManifestObject};
 use crate::scenario::syntax_tree::{Node, Value};

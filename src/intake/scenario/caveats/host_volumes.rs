@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-use super::mounts::{Scene, impossible};
+use super::impossible_mounts::{Scene, impossible};
 use super::object_index::Objects;
 use super::{Caveat, Turn};
 use crate::api::persistent_volume::match_volumes;

@@ -1,8 +1,8 @@
 //! Caveats for files that commands name but the manifests do not provide: missing from a directory
 //! that a ConfigMap or Secret fills, or located in another directory.
 
-use super::commands::script_file;
-use super::mounts::{NAMES, Scene, is_below};
+use super::container_commands::script_file;
+use super::impossible_mounts::{NAMES, Scene, is_below};
 use crate::api::pod_env_and_volumes::VolumeMount;
 use crate::api::{Container, Str};
 

@@ -6,8 +6,8 @@ use crate::api::{Object, ObjectMeta, PodSpec, Service};
 use crate::programs::Catalog;
 use crate::programs::shell::{self, Need};
 use crate::scenario::check::split_service;
-use crate::scenario::file::Traffic;
 use crate::scenario::manifest::selects;
+use crate::scenario::schema::Traffic;
 use crate::wire::cri::ContainerIndex;
 
 /// Policies that let in some pods and not others, before a Service that clients call of which nobody

@@ -7,7 +7,7 @@ use super::object_index::Objects;
 use super::{Caveat, Turn, generated_secrets};
 use crate::api::rbac::Policy;
 use crate::api::{DaemonSet, Kind, Object, prometheus_operator};
-use crate::controllers::longhorn_manager::own_labels;
+use crate::controllers::longhorn_pod_labels::own_labels;
 use crate::controllers::prometheus_operator::{operator_in, stateful_set, unknown_fields};
 
 /// Parts of the names of the flags by which the Prometheus operator leaves some objects to others.

@@ -6,14 +6,14 @@
 //! itself.
 
 use super::host_volumes::Bound;
+use super::impossible_mounts::Scene;
 use super::missing_files::missing;
-use super::mounts::Scene;
-use super::nginx::opens;
+use super::nginx_config::opens;
 use super::object_index::Objects;
 use super::{Caveat, Turn};
 use crate::api::pod_probes::Probe;
 use crate::api::{Container, Object, PodSpec};
-use crate::programs::models::vault;
+use crate::programs::models::vault_seal_status;
 use crate::programs::rules::{listens, probe_port};
 use crate::programs::{Catalog, shell};
 
@@ -35,8 +35,10 @@ pub(super) fn failing(object: &Object, spec: &PodSpec, objects: &Objects<'_>) ->
                 doubts.push(Caveat::new(object, &field, Turn::Unready));
             }
             let Some(asks) = probe.as_ref().and_then(|probe| beside(own, probe)) else { continue };
-            let sealed =
-                || vault::is_sealed(catalog, own, &asks, objects).then(|| vault::UNSEAL.into());
+            let sealed = || {
+                vault_seal_status::is_sealed(catalog, own, &asks, objects)
+                    .then(|| vault_seal_status::UNSEAL.into())
+            };
             if let Some(why) = missing(scene, &asks).or_else(sealed) {
                 let field = format!("spec.containers[{}].{name} ({why})", own.name);
                 doubts.push(Caveat::new(object, &field, Turn::Unready));

@@ -7,7 +7,7 @@ use super::object_index::Objects;
 use super::{Caveat, Turn};
 use crate::api::{Kind, Object};
 use crate::scenario::steps::Action;
-use crate::wire::ingress::controller_of;
+use crate::wire::ingress_routing_table::controller_of;
 
 /// The accounts in `kube-system` of kubeadm's add-ons.
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/{proxy,dns}.

@@ -3,39 +3,39 @@
 //! The reader has made sure of the shape; here the values are held against each other and against
 //! the objects of the manifests. Every finding points at the word that the writer must change.
 
-mod amounts;
-mod etcd;
+mod all_sections;
+mod contradictory_steps;
+mod etcd_operations;
 mod flags;
-mod inventory;
-mod live_step;
-mod names;
-mod partition;
-mod predicates;
-mod reasons;
-mod sections;
-mod timeline;
+mod interactive_step;
+mod known_event_reasons;
+mod name_inventory;
+mod name_resolution;
+mod numeric_limits;
+mod partition_sides;
+mod unsatisfiable_predicates;
 mod webhooks;
 mod without_kubernetes;
 
 #[doc(hidden)]
 pub use super::steps::{Act, Effect};
-pub(crate) use amounts::amounts;
+pub(crate) use all_sections::{cluster, scenario};
+use contradictory_steps::contradictions;
 pub(crate) use flags::set_options;
-use inventory::first_count;
-pub(crate) use inventory::{World, machine_names, spare_names};
-pub use live_step::Now;
-pub(crate) use names::split_service;
-pub(crate) use sections::{cluster, scenario};
-use timeline::contradictions;
+pub use interactive_step::Now;
+use name_inventory::first_count;
+pub(crate) use name_inventory::{World, machine_names, spare_names};
+pub(crate) use name_resolution::split_service;
+pub(crate) use numeric_limits::amounts;
 pub(crate) use webhooks::webhooks;
 
 use crate::kernel::OrderedSet;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
+use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::{FileId, Place, Span};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::Duration;
 use crate::texts::diagnostics::CodeText;
-use crate::texts::diagnostics::{settings, timeline as physics};
+use crate::texts::diagnostics::{settings, times_and_contradictions as physics};
 
 /// Names that steps bring, for other steps to use.
 #[derive(Clone, Debug, Default)]

@@ -5,10 +5,10 @@ use crate::api::cel::Expression;
 use crate::api::{Kind, Object};
 use crate::kernel::OrderedSet;
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::file::Cluster;
+use crate::scenario::did_you_mean::nearest;
 use crate::scenario::manifest::Manifest;
+use crate::scenario::schema::Cluster;
 use crate::scenario::source::Place;
-use crate::scenario::suggest::nearest;
 use crate::texts::diagnostics::webhooks as texts;
 
 /// What an expression of a webhook can name.

@@ -6,10 +6,10 @@ use crate::api::Kind;
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::expect::Expectation;
-use crate::scenario::file::{BeforeKubernetes, Scenario};
+use crate::scenario::schema::{BeforeKubernetes, Scenario};
 use crate::scenario::source::Span;
 use crate::scenario::steps::Action;
-use crate::texts::diagnostics::{Label, names, timeline};
+use crate::texts::diagnostics::{Label, times_and_contradictions, unknown_names};
 
 /// Most containers that a person is given.
 const CONTAINERS_MAX: usize = crate::scenario::limits::MANUAL_CONTAINERS;
@@ -43,7 +43,7 @@ pub(super) fn by_hand(scenario: &Scenario, check: &mut Check<'_>) {
     }
     let count = said.count(check.world.nodes.len());
     if count == 0 || count > CONTAINERS_MAX {
-        let found = Diagnostic::error(&timeline::HAND_COUNT, check.place(here));
+        let found = Diagnostic::error(&times_and_contradictions::HAND_COUNT, check.place(here));
         let most = CONTAINERS_MAX.to_string();
         check.push(found.arg("count", count.to_string()).arg("most", most));
     } else {
@@ -61,7 +61,7 @@ pub(super) fn by_hand(scenario: &Scenario, check: &mut Check<'_>) {
     let apply = scenario.apply.iter().map(|apply| apply.span);
     let spans = apply.chain(asks.map(|one| one.span)).chain(marks.map(|first| first.span));
     for span in spans {
-        check.push(Diagnostic::error(&timeline::NO_KUBERNETES, check.place(span)));
+        check.push(Diagnostic::error(&times_and_contradictions::NO_KUBERNETES, check.place(span)));
     }
 }
 
@@ -77,7 +77,7 @@ fn unique(said: &BeforeKubernetes, check: &mut Check<'_>) {
         });
         if let Some((name, before)) = taken {
             let before = check.place(before);
-            let again = Diagnostic::error(&names::DUPLICATE_NAME, check.place(span))
+            let again = Diagnostic::error(&unknown_names::DUPLICATE_NAME, check.place(span))
                 .arg("name", name)
                 .arg("list", "before_kubernetes.containers");
             check.push(again.also(before, Label::FirstHere));
@@ -89,7 +89,10 @@ impl Check<'_> {
     /// Without Kubernetes only machines, their network and their customers can be told anything.
     pub(crate) fn has_kubernetes(&mut self, action: &Action, span: Span) {
         if self.world.by_hand && !action.is_for_plain_machines() {
-            self.push(Diagnostic::error(&timeline::NO_KUBERNETES, self.place(span)));
+            self.push(Diagnostic::error(
+                &times_and_contradictions::NO_KUBERNETES,
+                self.place(span),
+            ));
         }
     }
 }

@@ -4,9 +4,9 @@
 //! command that the person with kubectl types. Both are stamped with virtual time and enter the
 //! run's digest. A fault with a length leaves its end for later.
 
-mod deferred;
-mod etcd;
-mod resolve;
+mod deferred_actions;
+mod etcd_operations;
+mod resolve_targets;
 
 use std::sync::Arc;
 
@@ -28,20 +28,20 @@ use crate::kernel::Slot;
 use crate::kernel::Span;
 use crate::kernel::{CutId, OrderedMap};
 use crate::scenario::faults::lose_disk;
+use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{Action, Telling};
 use crate::scenario::target::Target;
-use crate::scenario::values::{Duration, ObjectRef};
 use crate::wire::Note;
-use crate::wire::apiserver::{ApiServerIn, Outside};
-use crate::wire::authorizer::AuthorizerIn;
-use crate::wire::kubectl::{Command, KubectlIn};
-use crate::wire::kubelet::KubeletIn;
-use crate::wire::metrics::MetricsIn;
-use crate::wire::runtime::{Behaviour, RuntimeFault, RuntimeIn};
-use crate::wire::traffic::{RateCurve, TrafficIn};
+use crate::wire::apiserver_messages::{ApiServerIn, Outside};
+use crate::wire::authorization_webhook_messages::AuthorizerIn;
+use crate::wire::kubectl_messages::{Command, KubectlIn};
+use crate::wire::kubelet_messages::KubeletIn;
+use crate::wire::metrics_server_messages::MetricsIn;
+use crate::wire::node_machine_messages::{Behaviour, RuntimeFault, RuntimeIn};
+use crate::wire::traffic_client_messages::{RateCurve, TrafficIn};
 
-use deferred::Off;
-pub use deferred::{Ending, Later};
+use deferred_actions::Off;
+pub use deferred_actions::{Ending, Later};
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_context::*;
@@ -110,23 +110,23 @@ impl<'r> StepContext<'r> {
 
     /// The processes that a target means now; none when a late target means nobody at present.
     pub fn processes(&self, target: &Target) -> Vec<Slot> {
-        resolve::slots(self.sim, target)
+        resolve_targets::slots(self.sim, target)
     }
 
     /// The places in the network that a target means.
     pub fn sites(&self, target: &Target) -> Vec<SiteId> {
-        resolve::sites(self.sim, target)
+        resolve_targets::sites(self.sim, target)
     }
 
     /// The first pods, at most so many, of an object that is or makes pods.
     pub fn pods(&self, of: &ObjectRef, most: Option<u32>) -> Vec<Arc<Pod>> {
         let most = most.map_or(usize::MAX, |count| count as usize);
-        resolve::pods(self.sim, of).into_iter().take(most).collect()
+        resolve_targets::pods(self.sim, of).into_iter().take(most).collect()
     }
 
     /// The stored objects that a reference means, sorted by name.
     pub fn objects(&self, of: &ObjectRef) -> Vec<Object> {
-        resolve::objects(self.sim, of)
+        resolve_targets::objects(self.sim, of)
     }
 
     /// The objects that an `apply` brings.
@@ -148,7 +148,7 @@ impl<'r> StepContext<'r> {
     /// Tells what happens to whom: a text in the words of targets, and the processes that it
     /// touches.
     pub fn tell(&mut self, told: &Telling, target: String, slots: &[Slot]) -> EventId {
-        let machines = resolve::machines(self.sim, slots);
+        let machines = resolve_targets::machines(self.sim, slots);
         self.note(told, target, (slots, machines), Vec::new())
     }
 
@@ -184,7 +184,7 @@ impl<'r> StepContext<'r> {
 
     fn name_of(&self, slots: &[Slot]) -> String {
         let directory = self.sim.world().directory();
-        let machines = resolve::machines(self.sim, slots);
+        let machines = resolve_targets::machines(self.sim, slots);
         match (slots, machines.as_slice()) {
             ([only], _) => directory.name(*only).to_string(),
             (_, [machine]) => machine.to_string(),

@@ -5,26 +5,26 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `redact` | values of environments and Secrets are taken out before anybody can see them |
-//! | `timestamps` | what has happened before lies before the run, in its order |
-//! | `machines` | nodes become machines |
-//! | `gaps` | fields that old servers do not write, or that were stripped |
-//! | `inferred_behavior` | what the statuses tell of programs: crashes, work that ends |
-//! | `usage` | CPU and memory that autoscalers have measured |
-//! | `placeholders` | what the dump leaves out and its pods use |
-//! | `deployments` | the ReplicaSets of Deployments, where the dump leaves them out |
-//! | `json` | trees become JSON |
+//! | `redact_secrets` | values of environments and Secrets are taken out before anybody can see them |
+//! | `shift_timestamps` | what has happened before lies before the run, in its order |
+//! | `nodes_to_machines` | nodes become machines |
+//! | `fill_missing_fields` | fields that old servers do not write, or that were stripped |
+//! | `inferred_container_behavior` | what the statuses tell of programs: crashes, work that ends |
+//! | `usage_from_hpa` | CPU and memory that autoscalers have measured |
+//! | `placeholder_objects` | what the dump leaves out and its pods use |
+//! | `link_replica_sets` | the ReplicaSets of Deployments, where the dump leaves them out |
+//! | `syntax_tree_to_json` | trees become JSON |
 
-mod deployments;
-mod gaps;
-mod inferred_behavior;
-mod json;
-mod machines;
-mod placeholders;
-mod redact;
-mod storage;
-mod timestamps;
-mod usage;
+mod fill_missing_fields;
+mod inferred_container_behavior;
+mod link_replica_sets;
+mod missing_volumes;
+mod nodes_to_machines;
+mod placeholder_objects;
+mod redact_secrets;
+mod shift_timestamps;
+mod syntax_tree_to_json;
+mod usage_from_hpa;
 
 use std::sync::Arc;
 
@@ -34,15 +34,15 @@ use crate::api::{Kind, Object};
 use crate::cluster::{NodeSpec, Snapshot};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
-use crate::scenario::file::{Cluster, Scalar};
 use crate::scenario::manifest::{Manifest, ManifestObject};
+use crate::scenario::schema::{Cluster, Scalar};
 use crate::scenario::settings;
 use crate::scenario::source::{FileId, Files, Place, Span};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::syntax_tree::{Node, Value};
-use crate::texts::diagnostics::dump as texts;
+use crate::texts::diagnostics::cluster_dump as texts;
 
-pub(crate) use redact::{is_dump, is_of_a_dump, read as veiled};
+pub(crate) use redact_secrets::{is_dump, is_of_a_dump, read as veiled};
 
 /// How many names a note spells out.
 const NAMES_SHOWN: usize = 8;
@@ -136,13 +136,16 @@ pub(crate) fn read(files: &mut Files, ids: &[FileId], found: &mut Diagnostics) -
     let (mut all, mut clean, mut hidden) = (Vec::new(), Vec::new(), 0);
     let (mut known, mut changes) = (OrderedSet::new(), Vec::new());
     for id in ids {
-        let veiled = redact::read(files, *id, found);
+        let veiled = redact_secrets::read(files, *id, found);
         hidden += veiled.hidden;
         clean.extend(veiled.clean.map(|text| (*id, text)));
         let mut own = Vec::new();
-        veiled.documents.iter().for_each(|document| json::objects(&document.root, &mut own));
+        veiled
+            .documents
+            .iter()
+            .for_each(|document| syntax_tree_to_json::objects(&document.root, &mut own));
         let told = own.len();
-        own.retain(|(kind, json)| known.insert((*kind, json::key(json))));
+        own.retain(|(kind, json)| known.insert((*kind, syntax_tree_to_json::key(json))));
         if told > 0 && own.is_empty() {
             changes.push(*id);
         }
@@ -150,13 +153,13 @@ pub(crate) fn read(files: &mut Files, ids: &[FileId], found: &mut Diagnostics) -
     }
     let place = Place { file: ids.first().copied().unwrap_or_default(), span: Span::default() };
     tell_hidden(hidden, place, found);
-    gaps::fill(&mut all);
-    let taken = timestamps::taken(&mut all).unwrap_or_default();
-    let (mut habits, lost_images) = inferred_behavior::of(&all, taken);
-    let clock = timestamps::shift(&mut all, taken);
+    fill_missing_fields::fill(&mut all);
+    let taken = shift_timestamps::taken(&mut all).unwrap_or_default();
+    let (mut habits, lost_images) = inferred_container_behavior::of(&all, taken);
+    let clock = shift_timestamps::shift(&mut all, taken);
     let mut objects = Vec::with_capacity(all.len());
     for (kind, json) in all {
-        let name = json::key(&json);
+        let name = syntax_tree_to_json::key(&json);
         match Object::from_json(kind, json) {
             Ok(mut object) => {
                 object.complete();
@@ -169,13 +172,13 @@ pub(crate) fn read(files: &mut Files, ids: &[FileId], found: &mut Diagnostics) -
             }
         }
     }
-    usage::settle(&mut objects, &mut habits);
-    let assumed = placeholders::add(&mut objects);
+    usage_from_hpa::settle(&mut objects, &mut habits);
+    let assumed = placeholder_objects::add(&mut objects);
     if !assumed.is_empty() {
         let note = Diagnostic::note(&texts::ASSUMED_THERE, place);
         found.push(note.arg("count", assumed.len().to_string()).arg("names", shown(&assumed)));
     }
-    let mut standing = machines::of(&objects);
+    let mut standing = nodes_to_machines::of(&objects);
     let machines = standing.nodes.iter().chain(&standing.control_plane);
     let idle = machines.filter(|own| own.known.is_some() && !own.registers);
     tell_without_kubelet(&idle.map(|own| own.name.to_string()).collect::<Vec<_>>(), place, found);

@@ -3,10 +3,10 @@
 use serde::Deserialize;
 
 use super::Demand;
-use super::event::EventFilter;
+use super::event_filter::EventFilter;
 use crate::scenario::check::Check;
+use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::Duration;
 
 /// `count(of: event(reason: "Scheduled"), at_least: 3)`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

@@ -9,7 +9,7 @@ use std::sync::LazyLock;
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::api::omitted::is_omitted_when_zero;
+use crate::api::omitempty_numbers::is_omitted_when_zero;
 
 /// One step of a way.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -5,7 +5,7 @@
 
 pub mod before;
 pub mod count;
-pub mod event;
+pub mod event_filter;
 pub mod field_path;
 pub mod predicate;
 pub mod requests;
@@ -19,7 +19,7 @@ pub use crate::aliases::scenario_expect::*;
 use serde::Deserialize;
 
 use crate::scenario::check::Check;
-use crate::scenario::values::Duration;
+use crate::scenario::scalar_types::Duration;
 
 /// What every expectation can be asked before a run.
 pub trait Demand {

@@ -5,13 +5,13 @@
 
 use serde::Deserialize;
 
-use super::event::EventFilter;
+use super::event_filter::EventFilter;
 use super::field_path::FieldPath;
 use crate::api::{ConditionStatus, PodPhase, TaintEffect};
 use crate::scenario::check::Check;
+use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Election;
-use crate::scenario::values::ObjectRef;
 
 /// What can be true at a moment.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -199,7 +199,7 @@ pub struct Field {
     /// `metadata.annotations['deployment.kubernetes.io/revision']`.
     pub path: Spanned<FieldPath>,
     /// Its value as text.
-    pub is: crate::scenario::file::Scalar,
+    pub is: crate::scenario::schema::Scalar,
 }
 
 /// Entries of the audit trail; what is not written does not matter.
@@ -248,7 +248,7 @@ pub struct Data {
     pub path: String,
     /// What is in it. Default: anything, as long as the file is there.
     #[serde(default)]
-    pub is: Option<crate::scenario::file::Scalar>,
+    pub is: Option<crate::scenario::schema::Scalar>,
     /// Which container looks. Default: the first.
     #[serde(default)]
     pub container: Option<String>,

@@ -4,8 +4,8 @@ use serde::Deserialize;
 
 use super::Demand;
 use crate::scenario::check::Check;
+use crate::scenario::scalar_types::{Duration, Ratio};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::{Duration, Ratio};
 
 /// `requests(traffic: "customers", lost_at_most: 120, from: "60s")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

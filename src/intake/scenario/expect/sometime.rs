@@ -6,8 +6,8 @@ use serde::Deserialize;
 use super::Demand;
 use super::predicate::Predicate;
 use crate::scenario::check::Check;
+use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::Duration;
 
 /// `eventually(that: ready("deployment/frontend", 3), from: "60s", within: "6m")`,
 /// `settles(that: rolled_out("deployment/frontend"), within: "5m")`.

@@ -5,8 +5,8 @@ use serde::Deserialize;
 use super::Demand;
 use super::predicate::Predicate;
 use crate::scenario::check::Check;
+use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::Duration;
 
 /// `always(that: leader(etcd), from: "5s")`, `never(that: event(reason: "OOMKilling"))`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

@@ -4,8 +4,8 @@ use serde::Deserialize;
 
 use super::Demand;
 use crate::scenario::check::Check;
+use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::Duration;
 
 /// `upkeep(actions_at_most: 0, downtime_at_most: "2m")`.
 ///

@@ -7,12 +7,12 @@ use crate::kernel::{Span, Stream};
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::faults::{Fault, Targets, arg, call, quoted};
+use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Action, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::ObjectRef;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::runtime::RuntimeFault;
+use crate::wire::node_machine_messages::RuntimeFault;
 
 /// `container_crash(of: "deployment/backend", times: 5)`: the program ends with an error; the kubelet
 /// starts it again, each time later (CrashLoopBackOff).

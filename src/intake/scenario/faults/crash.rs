@@ -6,13 +6,13 @@ use crate::kernel::{ActorState, EventId, Stream};
 use crate::scenario::check::Check;
 use crate::scenario::context::{Ending, StepContext};
 use crate::scenario::faults::{Fault, Targets, arg, call, heal, lasting, quoted, recover, shorter};
+use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::scenario::values::Duration;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::runtime::RuntimeFault;
+use crate::wire::node_machine_messages::RuntimeFault;
 
 /// `crash(node("n2"))`: power off. Everything on the target stops and forgets its memory; an etcd
 /// member also loses what it had not yet synced to disk. `recover` starts it again.

@@ -6,12 +6,12 @@ use crate::kernel::{Span, Stream};
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::faults::{Fault, Targets, arg, call, half, lasting, quoted};
+use crate::scenario::scalar_types::{Duration, ObjectRef, Size};
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::{Duration, ObjectRef, Size};
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::runtime::RuntimeFault;
+use crate::wire::node_machine_messages::RuntimeFault;
 
 /// `fill_disk(of: "deployment/report", by: "40Gi", volume: "cache", over: "2m")`: the program writes
 /// into an emptyDir, or beside its volumes. Above a limit (`ephemeral-storage`, `sizeLimit`) its pod is

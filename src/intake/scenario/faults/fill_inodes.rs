@@ -6,12 +6,12 @@ use crate::kernel::{Span, Stream};
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted};
+use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::{Duration, ObjectRef};
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::runtime::{Behaviour, RuntimeFault};
+use crate::wire::node_machine_messages::{Behaviour, RuntimeFault};
 
 /// `fill_inodes(of: "deployment/sessions", by: 6500000, over: "2m")`: the program makes so many empty files
 /// in its container. A disk has an inode for every 16 KiB; when fewer than 5 % of them are free, the node has

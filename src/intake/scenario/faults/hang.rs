@@ -6,12 +6,12 @@ use crate::kernel::Stream;
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted, shorter};
+use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::{Duration, ObjectRef};
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::runtime::Behaviour;
+use crate::wire::node_machine_messages::Behaviour;
 
 /// `hang(of: "deployment/backend", pods: 1)`: a deadlock. Only a liveness probe cures it.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

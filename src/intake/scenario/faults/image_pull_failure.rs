@@ -7,12 +7,12 @@ use crate::kernel::{EventId, Stream};
 use crate::scenario::check::Check;
 use crate::scenario::context::{Ending, StepContext};
 use crate::scenario::faults::{Fault, Targets, call, heal, lasting, quoted, shorter};
+use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Effect, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::Duration;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::runtime::RuntimeFault;
+use crate::wire::node_machine_messages::RuntimeFault;
 
 /// `image_pull_failure(image: "shop/frontend:v2", for: "2m")`: pulls end with ErrImagePull, then
 /// ImagePullBackOff.

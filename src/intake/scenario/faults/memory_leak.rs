@@ -6,12 +6,12 @@ use crate::kernel::{Span, Stream};
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::faults::{Fault, Targets, arg, call, half, lasting, quoted};
+use crate::scenario::scalar_types::{Duration, ObjectRef, Size};
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::{Duration, ObjectRef, Size};
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::runtime::{Behaviour, RuntimeFault};
+use crate::wire::node_machine_messages::{Behaviour, RuntimeFault};
 
 /// `memory_leak(of: "deployment/report", by: "3Gi", over: "2m", pods: 1)`: the program holds so much
 /// more memory, a bit more every few seconds. A container above its limit is killed (OOMKilled); when

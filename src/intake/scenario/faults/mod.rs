@@ -17,7 +17,7 @@ pub mod not_ready;
 pub mod partition;
 pub mod pause;
 pub mod process_leak;
-pub mod random;
+pub mod random_fault_helpers;
 pub mod recover;
 pub mod resume;
 pub mod shut_down;
@@ -32,8 +32,8 @@ use crate::kernel::Stream;
 
 use super::steps::Act;
 
-pub use random::Targets;
-use random::{arg, call, half, lasting, quoted, shorter};
+pub use random_fault_helpers::Targets;
+use random_fault_helpers::{arg, call, half, lasting, quoted, shorter};
 
 /// A step that breaks something; a storm is made of them.
 pub trait Fault: Act + Sized {

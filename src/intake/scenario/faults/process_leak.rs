@@ -6,12 +6,12 @@ use crate::kernel::{Span, Stream};
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted};
+use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::{Duration, ObjectRef};
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::runtime::{Behaviour, RuntimeFault};
+use crate::wire::node_machine_messages::{Behaviour, RuntimeFault};
 
 /// `process_leak(of: "deployment/report", by: 60000, over: "2m")`: the program starts so many processes that
 /// never end. A machine has room for one in every 128 KiB of its memory. Only with

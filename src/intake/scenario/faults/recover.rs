@@ -10,7 +10,7 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::runtime::RuntimeFault;
+use crate::wire::node_machine_messages::RuntimeFault;
 
 /// `recover(node("n2"))`: power on. Programs start empty and read their disk and the API server.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

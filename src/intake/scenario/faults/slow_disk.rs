@@ -7,10 +7,10 @@ use crate::kernel::{Dist, Span, Stream};
 use crate::scenario::check::Check;
 use crate::scenario::context::{Ending, StepContext};
 use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted, shorter};
+use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::scenario::values::Duration;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
 

@@ -1,16 +1,16 @@
 //! Loads a scenario that starts from a cluster dump.
 
-use super::{Loading, advice};
-use crate::scenario::caveats::left_out;
+use super::{Loading, common_mistake_hints};
+use crate::scenario::caveats::unreadable_dump_objects;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::dump;
-use crate::scenario::file::Cluster;
 use crate::scenario::manifest::{self, Manifest};
 use crate::scenario::plan::Plan;
+use crate::scenario::schema::Cluster;
 use crate::scenario::source::{FileId, Place};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::yaml::scan;
-use crate::texts::diagnostics::dump as dump_texts;
+use crate::scenario::yaml::text_prescan;
+use crate::texts::diagnostics::cluster_dump as dump_texts;
 
 impl Loading<'_> {
     /// Holds manifests against each other, and against what was there before.
@@ -19,17 +19,21 @@ impl Loading<'_> {
         let all: Vec<&Manifest> = standing.iter().chain(manifests).collect();
         manifest::check_together(&all, &mut self.found);
         let before = self.standing.as_ref().map(|(own, _)| own.snapshot.objects.as_slice());
-        advice::definitions_first(before.unwrap_or_default(), manifests, &mut self.found);
+        common_mistake_hints::definitions_first(
+            before.unwrap_or_default(),
+            manifests,
+            &mut self.found,
+        );
         if standing.is_none() {
-            advice::nodes_without_kubelet(manifests, &mut self.found);
-            advice::dump_without_nodes(manifests, &mut self.found);
+            common_mistake_hints::nodes_without_kubelet(manifests, &mut self.found);
+            common_mistake_hints::dump_without_nodes(manifests, &mut self.found);
         }
     }
 
     /// Takes the dump of a cluster from among the texts of these names; the other names come back.
     pub(super) fn dump<'n>(&mut self, names: &[&'n str]) -> Vec<&'n str> {
         let texts: Vec<Option<String>> = names.iter().map(|name| self.read(name).ok()).collect();
-        let is_fit = |text: &&String| scan::refusal(text, (FileId::default(), 0)).is_none();
+        let is_fit = |text: &&String| text_prescan::refusal(text, (FileId::default(), 0)).is_none();
         if !texts.iter().flatten().filter(is_fit).any(|text| dump::is_dump(text)) {
             let all = names.iter().zip(texts);
             self.seen.extend(all.filter_map(|(name, text)| Some(((*name).to_owned(), text?))));
@@ -107,7 +111,7 @@ impl Loading<'_> {
         plan.cluster.catalog = catalog;
         if let Some((standing, names)) = self.standing.take() {
             plan.cluster.begin_with(&standing, names);
-            plan.doubts.extend(left_out::of(&self.found));
+            plan.doubts.extend(unreadable_dump_objects::of(&self.found));
         }
         plan
     }

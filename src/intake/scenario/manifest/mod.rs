@@ -5,26 +5,26 @@
 //! is missing, and whether its *values* are ones the API server would take; `crate::api`'s own
 //! types say what Prova simulates; everything else is kept, and listed as not simulated.
 
-mod causes;
-mod convert;
-mod crds;
-mod cross_object;
-mod document;
-mod kinds;
+mod accepted_kinds;
+mod common_error_causes;
+mod crds_and_apply_order;
+mod cross_object_checks;
+mod document_to_object;
+mod explicit_nulls;
+mod json_to_api_types;
 mod normalize;
-mod nulls;
 pub mod rules;
-mod static_pods;
-mod stored_only;
-mod type_schemas;
+mod schema_check;
+mod static_pod_checks;
+mod unsimulated_objects;
 mod validation_errors;
 
-pub(crate) use convert::from_v1;
-pub(crate) use crds::{Definitions, further_applies, judges};
-pub use cross_object::selects;
-pub(crate) use cross_object::{SYSTEM_NAMESPACES, check_together, missing_namespaces};
-pub use document::{Manifest, ManifestObject, read};
-pub(crate) use kinds::can_have;
-pub(crate) use static_pods::check_folder;
-pub(crate) use stored_only::note_stored_only;
+pub(crate) use accepted_kinds::can_have;
+pub(crate) use crds_and_apply_order::{Definitions, further_applies, judges};
+pub use cross_object_checks::selects;
+pub(crate) use cross_object_checks::{SYSTEM_NAMESPACES, check_together, missing_namespaces};
+pub use document_to_object::{Manifest, ManifestObject, read};
+pub(crate) use json_to_api_types::from_v1;
+pub(crate) use static_pod_checks::check_folder;
+pub(crate) use unsimulated_objects::note_stored_only;
 pub(crate) use validation_errors::check_defined;

@@ -2,7 +2,7 @@
 //!
 //! Most fields of Kubernetes' own types cannot tell an empty value from one that is not there.
 
-use super::type_schemas::Type;
+use super::schema_check::Type;
 use crate::scenario::syntax_tree::{Entry, Node, Value};
 
 /// Choices that may be left empty: what holds them, and their names. An empty text (of a port also 0)

@@ -2,9 +2,9 @@
 
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::limits;
-use crate::scenario::lookalike::{self, Lookalike};
+use crate::scenario::lookalike_characters::{self, Lookalike};
 use crate::scenario::source::{FileId, Place, SourceFile, Span};
-use crate::texts::diagnostics::{CodeText, input, ron, yaml};
+use crate::texts::diagnostics::{CodeText, encoding_and_limits, ron_syntax, yaml_syntax};
 
 /// What a token is.
 #[derive(Clone, Debug, PartialEq)]
@@ -41,7 +41,7 @@ pub(super) struct Token {
 /// Returns `None` when the text is too long, or too far from RON, to be read to its end.
 pub(super) fn tokens(file: &SourceFile, id: FileId, found: &mut Diagnostics) -> Option<Vec<Token>> {
     if let Some(at) = file.text.find('\0') {
-        found.extend(lookalike::error('\0', (id, at)));
+        found.extend(lookalike_characters::error('\0', (id, at)));
         return None;
     }
     let mut lexer = Lexer { text: &file.text, at: 0, id, found, errors: 0, named: Vec::new() };
@@ -51,8 +51,10 @@ pub(super) fn tokens(file: &SourceFile, id: FileId, found: &mut Diagnostics) -> 
         lexer.skip_blank();
         let token = lexer.token();
         if tokens.len() == limits::RON_TOKENS {
-            let long =
-                Diagnostic::error(&input::RON_TOO_LONG, Place { file: id, span: token.span });
+            let long = Diagnostic::error(
+                &encoding_and_limits::RON_TOO_LONG,
+                Place { file: id, span: token.span },
+            );
             lexer.found.push(long.arg("most", limits::RON_TOKENS.to_string()));
             return None;
         }
@@ -97,7 +99,9 @@ impl<'t> Lexer<'t, '_> {
     /// Names the lookalike at a byte.
     fn lookalike(&mut self, at: usize) {
         let letter = self.text[at..].chars().next();
-        self.report_once(letter.and_then(|letter| lookalike::error(letter, (self.id, at))));
+        self.report_once(
+            letter.and_then(|letter| lookalike_characters::error(letter, (self.id, at))),
+        );
     }
 
     /// A text that opens with a curly quote is read up to the next quote of any kind.
@@ -141,7 +145,7 @@ impl<'t> Lexer<'t, '_> {
                 self.skip_block_comment();
             } else if rest.starts_with("```") {
                 let place = Place { file: self.id, span: Span::new(self.at, self.at + 3) };
-                self.report_once(Some(Diagnostic::error(&yaml::YAML_FENCE, place)));
+                self.report_once(Some(Diagnostic::error(&yaml_syntax::YAML_FENCE, place)));
                 self.at += rest.find('\n').unwrap_or(rest.len());
             } else if let Some(letter) = rest.chars().next().filter(|it| is_invisible(*it)) {
                 self.lookalike(self.at);
@@ -166,7 +170,7 @@ impl<'t> Lexer<'t, '_> {
             }
         }
         self.at = self.text.len();
-        self.report(&ron::RON_COMMENT, Span::new(start, start + 2));
+        self.report(&ron_syntax::RON_COMMENT, Span::new(start, start + 2));
     }
 
     fn token(&mut self) -> Token {
@@ -187,7 +191,7 @@ impl<'t> Lexer<'t, '_> {
             _ if is_word_start(first) => self.word(start),
             _ if Lookalike::of(first) == Some(Lookalike::Quote) => self.curly_string(start),
             _ => {
-                self.report(&ron::RON_CHARACTER, Span::new(start, self.at));
+                self.report(&ron_syntax::RON_CHARACTER, Span::new(start, self.at));
                 Kind::Bad
             }
         };
@@ -239,7 +243,7 @@ impl<'t> Lexer<'t, '_> {
                 self.at = start + curly + '”'.len_utf8();
                 self.errors += 1;
             }
-            None => self.report(&ron::RON_STRING, Span::new(start, start + 1)),
+            None => self.report(&ron_syntax::RON_STRING, Span::new(start, start + 1)),
         }
     }
 
@@ -263,7 +267,7 @@ impl<'t> Lexer<'t, '_> {
                 let braces = self.rest().bytes().take(9).position(|byte| byte == b'}');
                 let braces = braces.filter(|_| letter == 'u');
                 let end = self.at + braces.map_or(0, |end| end + 1);
-                self.report(&ron::RON_ESCAPE, Span::new(start, end));
+                self.report(&ron_syntax::RON_ESCAPE, Span::new(start, end));
             }
         }
     }
@@ -314,7 +318,7 @@ impl<'t> Lexer<'t, '_> {
         let text = self.rest()[..end].to_owned();
         self.at += end + 1;
         if text.chars().count() != 1 {
-            self.report(&ron::RON_SINGLE_QUOTES, Span::new(start, self.at));
+            self.report(&ron_syntax::RON_SINGLE_QUOTES, Span::new(start, self.at));
         }
         Kind::Str(text)
     }
@@ -338,7 +342,7 @@ impl<'t> Lexer<'t, '_> {
         }
         let unit = text.bytes().next().is_some_and(|byte| byte.is_ascii_digit())
             && text.bytes().last().is_some_and(|byte| byte.is_ascii_alphabetic());
-        let code = if unit { &ron::RON_UNIT } else { &ron::RON_NUMBER };
+        let code = if unit { &ron_syntax::RON_UNIT } else { &ron_syntax::RON_NUMBER };
         self.report(code, Span::new(start, self.at));
         Kind::Bad
     }

@@ -1,6 +1,6 @@
 //! The RON parser, which recovers from an error at the next comma or bracket.
 
-mod bracket;
+mod bracketed_values;
 
 use super::lexer::{Kind, Token, tokens};
 use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
@@ -8,8 +8,8 @@ use crate::scenario::limits;
 use crate::scenario::source::{FileId, Place, SourceFile, Span};
 use crate::scenario::syntax_tree::{Name, Node, Value};
 use crate::texts::Key as _;
-use crate::texts::diagnostics::ron::{self, Token as Word};
-use crate::texts::diagnostics::{CodeText, Label, files as file_texts};
+use crate::texts::diagnostics::ron_syntax::{self, Token as Word};
+use crate::texts::diagnostics::{CodeText, Label, unreadable_files as file_texts};
 
 /// The sign that closes a bracket.
 fn closing(open: char) -> char {
@@ -37,7 +37,7 @@ pub fn read(file: &SourceFile, id: FileId, found: &mut Diagnostics) -> Option<No
         let span = parser.span();
         let place = Place { file: id, span };
         let shown: String = file.slice(span).chars().take(40).collect();
-        parser.found.push(Diagnostic::error(&ron::RON_TRAILING, place).arg("found", shown));
+        parser.found.push(Diagnostic::error(&ron_syntax::RON_TRAILING, place).arg("found", shown));
     }
     root.filter(|_| !parser.too_deep)
 }
@@ -143,7 +143,7 @@ impl Parser<'_> {
             Kind::Bad => return,
         };
         let place = Place { file: self.id, span: self.span() };
-        let wrong = Diagnostic::error(&ron::RON_UNEXPECTED, place);
+        let wrong = Diagnostic::error(&ron_syntax::RON_UNEXPECTED, place);
         self.found.push(wrong.arg("expected", Arg::Words(expected.pair())).arg("found", found));
     }
 
@@ -167,7 +167,7 @@ impl Parser<'_> {
             self.open.push(closing(letter));
         }
         if self.open.len() > limits::DEPTH {
-            self.report(&ron::RON_TOO_DEEP, open);
+            self.report(&ron_syntax::RON_TOO_DEEP, open);
             self.too_deep = true;
             self.at = self.tokens.len();
             return None;
@@ -202,7 +202,7 @@ impl Parser<'_> {
             Kind::Open(_) | Kind::Str(_) | Kind::Int(_) | Kind::Float(_) | Kind::Word(_) => {
                 let end = self.last_end();
                 if !self.after_bad() {
-                    self.report(&ron::RON_COMMA, Span::new(end, end));
+                    self.report(&ron_syntax::RON_COMMA, Span::new(end, end));
                 }
                 true
             }
@@ -224,7 +224,7 @@ impl Parser<'_> {
             && stray(&letter)
         {
             let place = Place { file: self.id, span: self.span() };
-            let wrong = Diagnostic::error(&ron::RON_MISMATCH, place)
+            let wrong = Diagnostic::error(&ron_syntax::RON_MISMATCH, place)
                 .arg("expected", close.to_string())
                 .arg("found", letter.to_string())
                 .also(opened, Label::OpenedHere);
@@ -233,8 +233,8 @@ impl Parser<'_> {
             return;
         }
         if self.tokens.len() > self.at {
-            let unclosed =
-                Diagnostic::error(&ron::RON_UNCLOSED, opened).arg("expected", close.to_string());
+            let unclosed = Diagnostic::error(&ron_syntax::RON_UNCLOSED, opened)
+                .arg("expected", close.to_string());
             self.found.push(unclosed);
         }
     }

@@ -3,11 +3,11 @@
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::Place;
-use crate::texts::diagnostics::names::ETCD_IMPATIENT;
 use crate::texts::diagnostics::settings::{self as texts, Rule};
+use crate::texts::diagnostics::unknown_names::ETCD_IMPATIENT;
 
-use super::resolve::error;
-use super::spelling::amount;
+use super::resolve_assignments::error;
+use super::value_conversion::amount;
 
 /// Settings that do not go together.
 #[derive(Clone, Debug)]

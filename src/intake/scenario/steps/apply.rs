@@ -4,11 +4,11 @@ use serde::Deserialize;
 
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
-use crate::scenario::file::Apply;
+use crate::scenario::schema::Apply;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl::Command;
+use crate::wire::kubectl_messages::Command;
 
 /// `apply("manifests/hpa.yaml")` or `apply(inline(r#"…"#))`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

@@ -4,8 +4,8 @@ use serde::Deserialize;
 
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
+use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Telling};
-use crate::scenario::values::Duration;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
 

@@ -5,12 +5,12 @@ use serde::Deserialize;
 use crate::api::{ObjectKey, Str};
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
+use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::{Duration, ObjectRef};
 use crate::texts::Pair;
 use crate::wire::credentials::TokenRequest;
-use crate::wire::kubectl::Command;
+use crate::wire::kubectl_messages::Command;
 
 /// `create_token("serviceaccount/shop/robot", duration: "10m")`: asks for a token of this account, and the
 /// next commands are sent with it, until it is too old. Whoever asks must be allowed to.

@@ -4,11 +4,11 @@ use serde::Deserialize;
 
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
+use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::Duration;
 use crate::texts::Pair;
-use crate::wire::kubectl::{Command, DrainFlags};
+use crate::wire::kubectl_messages::{Command, DrainFlags};
 
 /// `drain("n2")`: cordon, then evict every pod, as far as disruption budgets allow it; it waits for
 /// the rest. `uncordon` opens the node again.

@@ -11,8 +11,8 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
 use crate::wire::etcd::{CompactRequest, EtcdRequest};
-use crate::wire::etcdctl::{self, Endpoints, EtcdctlRequest};
-use crate::wire::kubectl::Command;
+use crate::wire::etcdctl_commands::{self, Endpoints, EtcdctlRequest};
+use crate::wire::kubectl_messages::Command;
 
 /// `etcdctl("alarm list")`, `etcdctl("get /registry/pods --prefix --keys-only --consistency=s
 /// --endpoints=etcd-2")`: the words as one would type them. Known are `get`, `put`, `del`, `compact`
@@ -45,7 +45,8 @@ impl Act for Etcdctl {
     }
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
-        let Ok(etcdctl::Etcdctl { text, endpoints, request }) = self.command.value.parse() else {
+        let Ok(etcdctl_commands::Etcdctl { text, endpoints, request }) = self.command.value.parse()
+        else {
             return;
         };
         let all = hands.of_role(|role| matches!(role, Role::Etcd(_)));

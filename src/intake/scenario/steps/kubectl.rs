@@ -6,11 +6,11 @@ use serde::Deserialize;
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::file::Apply;
+use crate::scenario::schema::Apply;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::texts::diagnostics::timeline::{BAD_KUBECTL, KUBECTL_INPUT};
+use crate::texts::diagnostics::times_and_contradictions::{BAD_KUBECTL, KUBECTL_INPUT};
 
 /// `kubectl("label node n1 disk=ssd")`, `kubectl("apply -f web.yaml")`,
 /// `kubectl("create -f -", stdin: inline(r#"…"#))`.

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
-use crate::scenario::file::Rate;
+use crate::scenario::schema::Rate;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;

@@ -7,6 +7,7 @@ pub mod authorization_webhook;
 pub mod cordon;
 pub mod create_job;
 pub mod create_token;
+mod dashboard_menu_actions;
 pub mod delete;
 pub mod drain;
 pub mod encryption_config;
@@ -14,7 +15,6 @@ pub mod etcdctl;
 pub mod flood;
 pub mod kubectl;
 pub mod load_change;
-mod menu_actions;
 pub mod pause_rollout;
 pub mod put_manifest;
 pub mod remove_manifest;
@@ -46,7 +46,7 @@ use crate::scenario::faults::{self, Fault, Targets};
 use crate::texts::Lang;
 use crate::texts::Pair;
 
-pub use menu_actions::{Chosen, Offer};
+pub use dashboard_menu_actions::{Chosen, Offer};
 pub use step_trait::{Act, Effect, Telling};
 
 /// Draws a fault of one kind.

@@ -5,7 +5,7 @@ use serde::Deserialize;
 use crate::api::{Pod, Resource as _};
 use crate::scenario::check::{Check, Names};
 use crate::scenario::context::StepContext;
-use crate::scenario::file::Apply;
+use crate::scenario::schema::Apply;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;

@@ -6,9 +6,9 @@ use serde::Deserialize;
 use crate::api::ObjectKey;
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
+use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::ObjectRef;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
 

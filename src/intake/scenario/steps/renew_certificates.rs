@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Telling};
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::apiserver::Outside;
+use crate::wire::apiserver_messages::Outside;
 
 /// `renew_certificates()`: `kubeadm certs renew all`, and the control plane starts anew with them. They
 /// hold for `certificateValidityPeriod` again, a year if nobody says otherwise.

@@ -4,11 +4,11 @@ use serde::Deserialize;
 
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
+use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::ObjectRef;
 use crate::texts::Pair;
-use crate::wire::kubectl::Command;
+use crate::wire::kubectl_messages::Command;
 
 /// `replace("secret/*")`: `kubectl get … -o json | kubectl replace -f -`. Nothing changes but how the
 /// objects are stored: with the key that is the first one now.

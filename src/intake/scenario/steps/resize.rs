@@ -6,11 +6,11 @@ use crate::api::{Quantity, ResourceList, Str};
 use crate::kernel::OrderedMap;
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
+use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::ObjectRef;
 use crate::texts::Pair;
-use crate::wire::kubectl::Command;
+use crate::wire::kubectl_messages::Command;
 
 /// `resize("pod/db", requests: {"cpu": "500m"}, limits: {"memory": "1Gi"})`: what is not named stays
 /// as it is. Whoever makes the pods is not changed, so the next pod has the old resources again.

@@ -4,11 +4,11 @@ use serde::Deserialize;
 
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
+use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::ObjectRef;
 use crate::texts::Pair;
-use crate::wire::kubectl::Command;
+use crate::wire::kubectl_messages::Command;
 
 /// `restart("deployment/frontend")`: every pod is replaced, a few at a time.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

@@ -5,11 +5,11 @@ use serde::Deserialize;
 use crate::api::Str;
 use crate::scenario::check::{Check, Names};
 use crate::scenario::context::StepContext;
+use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::ObjectRef;
 use crate::texts::Pair;
-use crate::wire::kubectl::Command;
+use crate::wire::kubectl_messages::Command;
 
 /// `set_image("deployment/frontend", "shop/frontend:v2")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

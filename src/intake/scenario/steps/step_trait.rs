@@ -2,7 +2,7 @@
 
 use crate::scenario::check::{Check, Names};
 use crate::scenario::context::StepContext;
-use crate::scenario::values::Duration;
+use crate::scenario::scalar_types::Duration;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
 

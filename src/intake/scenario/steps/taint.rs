@@ -8,7 +8,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl::Command;
+use crate::wire::kubectl_messages::Command;
 
 /// `taint(node: "n2", key: "disk", value: "bad", effect: NoExecute)`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl::Command;
+use crate::wire::kubectl_messages::Command;
 
 /// `uncordon("n2")`: pods may be placed there again.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

@@ -8,11 +8,11 @@ use crate::api::Str;
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
+use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Effect};
-use crate::scenario::values::Duration;
 use crate::texts::Pair;
 use crate::wire::credentials::{ActsAs, CLUSTER_CA, Certificate, Claims, Credential, Login};
-use crate::wire::kubectl::Command;
+use crate::wire::kubectl_messages::Command;
 
 /// `use_context(user: "ayse", groups: ["dev"])`: from now on every command is sent with the certificate of
 /// this user. What he may do, roles and bindings say. `use_context("kubernetes-admin")` brings the

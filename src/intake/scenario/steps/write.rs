@@ -6,13 +6,13 @@ use crate::api::{Pod, Str};
 use crate::kernel::Span;
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
-use crate::scenario::file::Scalar;
+use crate::scenario::scalar_types::ObjectRef;
+use crate::scenario::schema::Scalar;
 use crate::scenario::steps::{Act, Action, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::values::ObjectRef;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::runtime::RuntimeFault;
+use crate::wire::node_machine_messages::RuntimeFault;
 
 /// `write(of: "pod/db-0", path: "/var/lib/db/rows", text: "42")`: the program has written this into the
 /// file, as soon as it runs. Where that lies follows from the pod's volumes; whether it is still there

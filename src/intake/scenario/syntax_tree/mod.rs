@@ -1,19 +1,22 @@
 //! The syntax tree with source locations that the YAML and RON parsers produce.
 //!
-//! Both readers build the same [`Node`]s, so that one strict deserializer ([`de`]) serves manifests
+//! Both readers build the same [`Node`]s, so that one strict deserializer ([`deserializer`]) serves manifests
 //! and scenarios, and every later message can point at the very word.
 
-pub mod de;
-mod de_access;
-mod de_context;
-mod de_errors;
-pub mod path;
+pub mod deserializer;
+mod deserializer_access;
+mod deserializer_context;
+mod deserializer_errors;
 pub mod spanned;
+pub mod value_path;
+
+#[doc(hidden)]
+pub use crate::aliases::scenario_syntax_tree::*;
 
 use serde_json::{Map, Value as Json};
 
 use crate::scenario::source::Span;
-use crate::texts::diagnostics::schema::TypeWord;
+use crate::texts::diagnostics::schema_mismatch::TypeWord;
 
 /// One value of a text, with its place.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,12 +1,12 @@
 //! YAML and JSON texts: documents with places, read as `kubectl` reads them.
 
-mod json;
+mod alias_expanded_size;
+mod json_reader;
 mod kubectl_compat;
-mod merge;
+mod merge_keys;
+mod plain_scalars;
 mod reader;
-mod scalar;
-pub(crate) mod scan;
-mod size;
-mod syntax_errors;
+mod syntax_error_codes;
+pub(crate) mod text_prescan;
 
 pub use reader::{Document, read};

@@ -3,21 +3,21 @@
 //! When a document breaks the rules of YAML, the reading goes on behind the next `---` line, so a
 //! file with one bad document still gets the others checked.
 
-mod breach;
-mod tags;
+mod parser_error_location;
+mod scalar_tags;
 
 use saphyr_parser::{Event, Parser, Tag};
 
-use super::json::{self, Halt};
+use super::alias_expanded_size::Size;
+use super::json_reader::{self, Halt};
 use super::kubectl_compat::{Mends, Offsets};
-use super::size::Size;
-use super::{merge, scalar, scan};
+use super::{merge_keys, plain_scalars, text_prescan};
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::source::{FileId, Place, SourceFile, Span};
 use crate::scenario::syntax_tree::{Entry, Node, Value};
-use crate::scenario::{limits, lookalike};
-use crate::texts::diagnostics::{Label, input, yaml};
+use crate::scenario::{limits, lookalike_characters};
+use crate::texts::diagnostics::{Label, encoding_and_limits, yaml_syntax};
 
 /// One document of a file.
 #[derive(Clone, Debug, PartialEq)]
@@ -36,14 +36,14 @@ pub fn read(
 ) -> Vec<Document> {
     let text = file.slice(Span::new(0, part.end));
     let start = part.start.min(text.len());
-    let zero = || lookalike::error('\0', (id, start + text[start..].find('\0')?));
-    if let Some(refusal) = scan::refusal(text, (id, start)).or_else(zero) {
+    let zero = || lookalike_characters::error('\0', (id, start + text[start..].find('\0')?));
+    if let Some(refusal) = text_prescan::refusal(text, (id, start)).or_else(zero) {
         found.push(refusal);
         return Vec::new();
     }
     let copies = Some(limits::ALIAS_BYTES + text.len());
     let mut whole = Whole { file, id, ids: 0, copies, documents: Vec::new() };
-    for part in scan::documents(text, start) {
+    for part in text_prescan::documents(text, start) {
         let is_json = part.start == start && file.slice(part).trim_start().starts_with('{');
         found.extend(if is_json { whole.json(part) } else { whole.yaml(part) });
         if whole.copies.is_none() {
@@ -68,8 +68,9 @@ impl Whole<'_> {
     fn json(&mut self, part: Span) -> Diagnostics {
         let mut builder = Builder::new(self, part);
         let text = &self.file.text[..part.end];
-        let halt =
-            json::read(text, part.start, &mut |event, span| builder.take(event, span).is_ok());
+        let halt = json_reader::read(text, part.start, &mut |event, span| {
+            builder.take(event, span).is_ok()
+        });
         let Err(Halt::Syntax(at, expected)) = halt else {
             let mut found = self.keep(&mut builder);
             found.extend(builder.found);
@@ -86,7 +87,9 @@ impl Whole<'_> {
             return found;
         }
         let mut found = Diagnostics::new();
-        found.push(Diagnostic::error(&input::JSON_SYNTAX, place).arg("detail", expected));
+        found.push(
+            Diagnostic::error(&encoding_and_limits::JSON_SYNTAX, place).arg("detail", expected),
+        );
         found
     }
 
@@ -248,7 +251,7 @@ impl<'t> Builder<'t> {
                 self.anchors.clear();
                 self.object = Size::default();
                 if self.documents.len() == limits::DOCUMENTS {
-                    self.found.push(scan::too_many(self.place(span)));
+                    self.found.push(text_prescan::too_many(self.place(span)));
                     return Err(span.start);
                 }
             }
@@ -260,15 +263,18 @@ impl<'t> Builder<'t> {
                     self.put(node);
                 } else {
                     // An anchor that is still open: `a: &x [*x]`.
-                    self.found
-                        .push(Diagnostic::error(&yaml::YAML_UNKNOWN_ANCHOR, self.place(span)));
+                    self.found.push(Diagnostic::error(
+                        &yaml_syntax::YAML_UNKNOWN_ANCHOR,
+                        self.place(span),
+                    ));
                     let node = self.node(span, Value::Null);
                     self.put(node);
                 }
             }
             Event::Scalar(text, style, anchor, tag) => {
                 if text.len() > limits::SCALAR_BYTES {
-                    let long = Diagnostic::error(&input::VALUE_TOO_LONG, self.place(span));
+                    let long =
+                        Diagnostic::error(&encoding_and_limits::VALUE_TOO_LONG, self.place(span));
                     self.found.push(long.arg("most", limits::mebibytes(limits::SCALAR_BYTES)));
                     return Err(span.start);
                 }
@@ -309,7 +315,7 @@ impl<'t> Builder<'t> {
     fn copy(&mut self, size: Size, span: Span) -> Result<(), usize> {
         self.copies = self.copies.and_then(|left| left.checked_sub(size.memory()));
         if self.copies.is_none() {
-            self.found.push(scan::too_big(self.place(span)));
+            self.found.push(text_prescan::too_big(self.place(span)));
             return Err(span.start);
         }
         Ok(())
@@ -323,7 +329,7 @@ impl<'t> Builder<'t> {
             || self.object.bytes > limits::OBJECT_BYTES
             || self.stack.len() + size.depth > limits::DEPTH
         {
-            self.found.push(scan::too_big(self.place(span)));
+            self.found.push(text_prescan::too_big(self.place(span)));
             return Err(span.start);
         }
         Ok(())
@@ -370,7 +376,7 @@ impl<'t> Builder<'t> {
                     // Of a key that is written twice, the last one counts.
                     entries.retain(|entry| keys.get(&entry.key) == Some(&entry.key_span));
                 }
-                Value::Map(if frame.merges { merge::expand(entries) } else { entries })
+                Value::Map(if frame.merges { merge_keys::expand(entries) } else { entries })
             }
         };
         let mut node = self.node(Span::new(frame.start, end), value);
@@ -399,27 +405,30 @@ impl<'t> Builder<'t> {
             // `kubectl` stops there, and nobody sees it on the screen.
             let at = node.span.start - blank.len() + tab;
             let place = Place { file: id, span: Span::new(at, at + 1) };
-            self.found.push(Diagnostic::error(&yaml::YAML_TAB_VALUE, place));
+            self.found.push(Diagnostic::error(&yaml_syntax::YAML_TAB_VALUE, place));
         }
         match &mut frame.open {
             Open::Seq(items) => items.push(node),
             Open::Map { entries, keys, key } => {
                 let Some((text, key_span)) = key.take() else {
-                    let text = scalar::key(&node.value);
+                    let text = plain_scalars::key(&node.value);
                     let place = Place { file: id, span: node.span };
                     let written = file.slice(node.span);
-                    frame.merges |= written == merge::MERGE_KEY;
+                    frame.merges |= written == merge_keys::MERGE_KEY;
                     let is_changed = |key: &&String| {
                         node.text().is_none() && *key != written && !written.starts_with('*')
                     };
                     if let Some(key) = text.as_ref().filter(is_changed) {
-                        let changed = Diagnostic::warning(&input::KEY_CHANGED, place);
+                        let changed = Diagnostic::warning(&encoding_and_limits::KEY_CHANGED, place);
                         self.found.push(changed.arg("written", written).arg("key", key.as_str()));
                     }
                     if text.is_none() {
                         let template = file.text[..node.span.start].ends_with('{');
-                        let code =
-                            if template { &yaml::YAML_TEMPLATE } else { &yaml::YAML_KEY_KIND };
+                        let code = if template {
+                            &yaml_syntax::YAML_TEMPLATE
+                        } else {
+                            &yaml_syntax::YAML_KEY_KIND
+                        };
                         frame.broken = true;
                         self.found.push(Diagnostic::error(code, place));
                     }
@@ -428,7 +437,7 @@ impl<'t> Builder<'t> {
                 };
                 if let Some(first) = keys.get(&text) {
                     let place = Place { file: id, span: key_span };
-                    let found = Diagnostic::warning(&yaml::YAML_DUPLICATE_KEY, place)
+                    let found = Diagnostic::warning(&yaml_syntax::YAML_DUPLICATE_KEY, place)
                         .arg("key", text.as_str())
                         .also(Place { file: id, span: *first }, Label::FirstHere);
                     self.found.push(found);

@@ -5,22 +5,22 @@
 
 use super::{Lang, Pair};
 
-pub mod advice;
-pub mod catalog;
+pub mod api_validation;
+pub mod cluster_dump;
 pub mod course;
-pub mod dump;
-pub mod files;
-pub mod input;
-pub mod keys;
-pub mod kubernetes;
-pub mod names;
-pub mod timeline;
+pub mod encoding_and_limits;
+pub mod key_bindings;
+pub mod preparation_hints;
+pub mod program_catalog;
+pub mod times_and_contradictions;
+pub mod unknown_names;
+pub mod unreadable_files;
 
-pub mod ron;
-pub mod schema;
+pub mod ron_syntax;
+pub mod schema_mismatch;
 pub mod settings;
 pub mod webhooks;
-pub mod yaml;
+pub mod yaml_syntax;
 
 #[doc(hidden)]
 pub use crate::aliases::texts_diagnostics::*;
@@ -68,21 +68,21 @@ pub(crate) use codes;
 /// Every diagnostic there is, in the order of the areas.
 pub fn all() -> impl Iterator<Item = &'static CodeText> {
     let areas = [
-        files::ALL,
-        yaml::ALL,
-        input::ALL,
-        ron::ALL,
-        schema::ALL,
-        kubernetes::ALL,
-        names::ALL,
+        unreadable_files::ALL,
+        yaml_syntax::ALL,
+        encoding_and_limits::ALL,
+        ron_syntax::ALL,
+        schema_mismatch::ALL,
+        api_validation::ALL,
+        unknown_names::ALL,
         settings::ALL,
-        timeline::ALL,
-        dump::ALL,
+        times_and_contradictions::ALL,
+        cluster_dump::ALL,
         course::ALL,
-        keys::ALL,
+        key_bindings::ALL,
         webhooks::ALL,
-        advice::ALL,
-        catalog::ALL,
+        preparation_hints::ALL,
+        program_catalog::ALL,
     ];
     areas.into_iter().flatten().copied()
 }
@@ -147,16 +147,16 @@ mod tests {
             }
             assert!(entry.page.tr.chars().count() >= 60, "{}: the page is too short", entry.code);
         }
-        assert_complete::<schema::TypeWord>();
-        assert_complete::<ron::Token>();
+        assert_complete::<schema_mismatch::TypeWord>();
+        assert_complete::<ron_syntax::Token>();
         assert_complete::<settings::Kind>();
         assert_complete::<settings::Origin>();
         assert_complete::<settings::Form>();
         assert_complete::<settings::Rule>();
-        assert_complete::<timeline::Whom>();
-        assert_complete::<timeline::Resource>();
-        assert_complete::<input::Character>();
-        assert_complete::<input::Input>();
+        assert_complete::<times_and_contradictions::Whom>();
+        assert_complete::<times_and_contradictions::Resource>();
+        assert_complete::<encoding_and_limits::Character>();
+        assert_complete::<encoding_and_limits::Input>();
         assert_complete::<Frame>();
         assert_complete::<Label>();
     }

@@ -1,7 +1,7 @@
 //! Finds what is down despite its status: the failure is not detected yet, or cannot be recorded.
 
 use crate::api::pod::RestartPolicy;
-use crate::api::reasons::NS_KUBE_SYSTEM;
+use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, Object, Pod};
 use crate::cluster::{Group, Role};
 use crate::kernel::{ActorState, OrderedMap, OrderedSet, Slot};

@@ -5,7 +5,7 @@ use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Resource as _, StorageC
 use crate::kernel::{SimTime, Span};
 
 use super::Why;
-use super::index::Index;
+use super::object_index::Index;
 
 /// After this time a claim should have its volume: whoever makes one has made it.
 const BOUND_WITHIN: Span = Span::secs(60);

@@ -5,9 +5,9 @@ use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{EndpointSlice, Kind, Object, ObjectKey, Resource as _};
 use crate::cluster::{Cluster, Role};
 use crate::kernel::{SimTime, Span};
-use crate::wire::kubectl::{Command, KubectlIn};
+use crate::wire::kubectl_messages::{Command, KubectlIn};
 
-use super::agenda::Due;
+use super::scheduled_actions::Due;
 use super::{Run, is_registration};
 
 /// How often the person looks whether the next command can be typed.

@@ -5,14 +5,14 @@ use prova_protocol::message::Request;
 use prova_rest::{Answered, Handled, InFlight, Stream};
 use serde_json::Value;
 
-use crate::api::reasons::ANNOTATION_LAST_APPLIED;
+use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::api::{Object, Str};
 use crate::kernel::{EventId, SimTime, Span};
 use crate::lab::kubectl_session::{REQUEST_TIMEOUT, timed_out, unix_nanos};
 use crate::scenario::steps::kubectl::RunKubectl;
 
 use super::Run;
-use super::agenda::Due;
+use super::scheduled_actions::Due;
 
 /// How much of a command's output is kept, in bytes; `get --watch` never stops printing.
 const OUTPUT_MAX: usize = 1 << 20;

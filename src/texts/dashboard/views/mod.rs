@@ -1,24 +1,27 @@
 //! Texts of the dashboard's views, one file each, parallel to `dashboard::views`.
 
+pub mod api_requests;
+pub mod cluster_map;
+pub mod cluster_picture;
 pub mod compare;
 pub mod controllers;
-pub mod diagram;
 pub mod etcd;
 pub mod events;
-pub mod fields;
-pub mod map;
+pub mod fact_fields;
+pub mod flow_diagrams;
+pub mod last_step_sentences;
 pub mod messages;
 pub mod metrics;
 pub mod net;
 pub mod objects;
-pub mod picture;
 pub mod raft;
-pub mod request;
 pub mod scheduler;
-pub mod step;
 #[doc(hidden)]
 pub mod verdict;
 pub mod why;
+
+#[doc(hidden)]
+pub use crate::aliases::texts_dashboard_views::*;
 
 #[cfg(test)]
 mod tests {
@@ -31,31 +34,31 @@ mod tests {
         assert_complete::<compare::Fate>();
         assert_complete::<compare::Turn>();
         assert_complete::<controllers::ControllerWords>();
-        assert_complete::<diagram::Guards>();
-        assert_complete::<diagram::Loop>();
-        assert_complete::<diagram::Path>();
-        assert_complete::<diagram::Sheet>();
-        assert_complete::<diagram::Store>();
+        assert_complete::<flow_diagrams::Guards>();
+        assert_complete::<flow_diagrams::Loop>();
+        assert_complete::<flow_diagrams::Path>();
+        assert_complete::<flow_diagrams::Sheet>();
+        assert_complete::<flow_diagrams::Store>();
         assert_complete::<etcd::EtcdWords>();
         assert_complete::<events::LogWords>();
-        assert_complete::<fields::FieldWords>();
-        assert_complete::<map::HandWords>();
-        assert_complete::<map::MapWords>();
+        assert_complete::<fact_fields::FieldWords>();
+        assert_complete::<cluster_map::HandWords>();
+        assert_complete::<cluster_map::MapWords>();
         assert_complete::<messages::MessageWords>();
         assert_complete::<metrics::FigureWords>();
         assert_complete::<net::NetWords>();
         assert_complete::<objects::ObjectWords>();
-        assert_complete::<picture::ByHand>();
-        assert_complete::<picture::Label>();
-        assert_complete::<picture::Headline>();
-        assert_complete::<picture::Large>();
-        assert_complete::<picture::Log>();
-        assert_complete::<picture::Spoken>();
+        assert_complete::<cluster_picture::ByHand>();
+        assert_complete::<cluster_picture::Label>();
+        assert_complete::<cluster_picture::Headline>();
+        assert_complete::<cluster_picture::Large>();
+        assert_complete::<cluster_picture::Log>();
+        assert_complete::<cluster_picture::Spoken>();
         assert_complete::<raft::RaftWords>();
-        assert_complete::<request::RequestWords>();
+        assert_complete::<api_requests::RequestWords>();
         assert_complete::<scheduler::SchedulerWords>();
-        assert_complete::<step::Step>();
-        assert_complete::<step::Who>();
+        assert_complete::<last_step_sentences::Step>();
+        assert_complete::<last_step_sentences::Who>();
         assert_complete::<verdict::VerdictWords>();
         assert_complete::<why::WhyWords>();
     }

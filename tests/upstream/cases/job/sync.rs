@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use prova::api::job::{CompletionMode, JobStatus, PodReplacementPolicy};
 use prova::api::{Condition, Conditions, Job, Pod, PodPhase, Time, Uid};
-use prova::controllers::job::backoff::Failures;
 use prova::controllers::job::backoff_per_index;
-use prova::controllers::job::plan::{Known, Outcome, SyncPlan, Work, is_tracked};
+use prova::controllers::job::pod_failure_backoff::Failures;
+use prova::controllers::job::sync_plan::{Known, Outcome, SyncPlan, Work, is_tracked};
 use prova::kernel::{OrderedSet, Span};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};

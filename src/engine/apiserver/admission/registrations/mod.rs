@@ -6,7 +6,7 @@
 //! |---|---|
 //! | `match_constraints` | match constraints |
 //! | `cel_variables` | the variables of CEL expressions |
-//! | `policy` | policies with their bindings and parameters |
+//! | `policies_and_bindings` | policies with their bindings and parameters |
 //! | `cel_authorizer` | the CEL variable `authorizer` |
 //! | `webhook` | webhooks and their configured responses |
 //!
@@ -15,7 +15,7 @@
 mod cel_authorizer;
 mod cel_variables;
 mod match_constraints;
-mod policy;
+mod policies_and_bindings;
 mod webhook;
 
 use serde_json::Value;
@@ -23,14 +23,14 @@ use serde_json::Value;
 use crate::api::cel::{BUDGET, CONDITIONS_BUDGET, Expression};
 use crate::api::{Kind, Object, Stored, Str};
 use crate::kernel::OrderedMap;
-use crate::wire::webhook::WebhookSaid;
+use crate::wire::admission_webhook_messages::WebhookSaid;
 
 use super::super::watchcache::KindCache;
 
 pub(super) use cel_variables::Input;
 use cel_variables::Seen;
 pub(super) use match_constraints::is_exempt;
-pub(super) use policy::{Binding, Mutation, Policy};
+pub(super) use policies_and_bindings::{Binding, Mutation, Policy};
 pub(super) use webhook::{Answer, Webhook};
 
 /// The kinds that register somebody. The server keeps them in caches of its own from the moment that

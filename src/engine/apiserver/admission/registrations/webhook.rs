@@ -14,8 +14,8 @@ use crate::api::cel::{Expression, Value};
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{EndpointSlice, Object, ObjectKey, Service, Stored, Str};
 use crate::kernel::{OrderedMap, Span};
-use crate::wire::runtime::Target;
-use crate::wire::webhook::{LATENCY, WebhookSaid};
+use crate::wire::admission_webhook_messages::{LATENCY, WebhookSaid};
+use crate::wire::node_machine_messages::Target;
 
 use super::super::{Attributes, Stop};
 use super::cel_variables::Input;

@@ -5,11 +5,11 @@ use crate::api::pod_affinity::PodAffinityTerm;
 use crate::api::{LabelSelector, Operator, Pod, Requirement};
 use crate::kernel::OrderedSet;
 use crate::scheduler::cluster_events::{ClusterEvent, labels_of};
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::fit_error::{Reason, Rejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
-use crate::scheduler::snapshot::Snapshot;
-use crate::scheduler::topology::{KeyId, ValueId};
+use crate::scheduler::topology_interning::{KeyId, ValueId};
 
 use super::{InterPodAffinity, means, preferences, terms};
 

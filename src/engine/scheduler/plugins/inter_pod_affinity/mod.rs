@@ -16,7 +16,7 @@ pub use score::Liking;
 
 use crate::api::Pod;
 use crate::api::pod_affinity::{PodAffinity, PodAffinityTerm, WeightedPodAffinityTerm};
-use crate::scheduler::snapshot::Snapshot;
+use crate::scheduler::cluster_snapshot::Snapshot;
 
 /// The plugin.
 #[derive(Clone, Copy, Debug)]

@@ -2,11 +2,11 @@
 
 use crate::api::Pod;
 use crate::api::pod_affinity::PodAffinityTerm;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::framework::{MAX_NODE_SCORE, ScorePlugin};
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::scheduler::plugins::{float, whole};
-use crate::scheduler::snapshot::Snapshot;
-use crate::scheduler::topology::{KeyId, ValueId};
+use crate::scheduler::topology_interning::{KeyId, ValueId};
 
 use super::{InterPodAffinity, means, preferences, terms};
 

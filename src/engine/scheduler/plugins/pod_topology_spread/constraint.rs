@@ -2,13 +2,13 @@
 
 use crate::api::node_selector::RequiredNodeAffinity;
 use crate::api::pod::TopologySpreadConstraint;
-use crate::api::reasons::LABEL_HOSTNAME;
 use crate::api::toleration::find_untolerated;
+use crate::api::well_known_constants::LABEL_HOSTNAME;
 use crate::api::{LabelSelector, Operator, Pod, Requirement, Str};
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
-use crate::scheduler::snapshot::Snapshot;
-use crate::scheduler::spread_index::GroupId;
-use crate::scheduler::topology::{KeyId, ValueId};
+use crate::scheduler::spread_count_index::GroupId;
+use crate::scheduler::topology_interning::{KeyId, ValueId};
 
 use super::PodTopologySpread;
 

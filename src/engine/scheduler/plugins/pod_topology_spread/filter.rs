@@ -4,11 +4,11 @@ use crate::api::Str;
 use crate::api::node_selector::RequiredNodeAffinity;
 use crate::kernel::OrderedMap;
 use crate::scheduler::cluster_events::{ClusterEvent, labels_of};
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::fit_error::{Reason, Rejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
-use crate::scheduler::snapshot::Snapshot;
-use crate::scheduler::topology::{KeyId, Topology, ValueId};
+use crate::scheduler::topology_interning::{KeyId, Topology, ValueId};
 
 use super::constraint::{Action, Constraint, Domains};
 use super::{NO_LABEL, NO_MATCH, PodTopologySpread};

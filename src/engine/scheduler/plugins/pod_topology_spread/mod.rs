@@ -13,7 +13,7 @@ pub use filter::{Counts, FilterState};
 pub use score::ScoreState;
 
 use crate::api::Str;
-use crate::api::reasons::{LABEL_HOSTNAME, LABEL_ZONE};
+use crate::api::well_known_constants::{LABEL_HOSTNAME, LABEL_ZONE};
 
 /// A hard constraint is broken.
 pub const NO_MATCH: &str = "node(s) didn't match pod topology spread constraints";

@@ -1,11 +1,11 @@
 //! Soft constraints: scores a node higher the fewer matching pods its domains have.
 
 use crate::api::node_selector::RequiredNodeAffinity;
+use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::framework::{MAX_NODE_SCORE, ScorePlugin};
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::scheduler::plugins::{float, whole};
-use crate::scheduler::snapshot::Snapshot;
-use crate::scheduler::topology::{KeyId, ValueId};
+use crate::scheduler::topology_interning::{KeyId, ValueId};
 
 use super::PodTopologySpread;
 use super::constraint::{Action, Constraint};

@@ -6,7 +6,7 @@
 use super::{Cx, push};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::{Node, Value};
-use crate::texts::diagnostics::kubernetes;
+use crate::texts::diagnostics::api_validation;
 
 /// The kind (none: every kind), and how the way to the field ends, without places in lists.
 const NEVER_EMPTY: &[(&str, &str)] = &[
@@ -33,7 +33,7 @@ pub(in super::super) fn check_empty(kind: &str, root: &Node, cx: &mut Cx<'_>) {
 fn look<'n>(node: &'n Node, way: &mut Vec<&'n str>, ends: &[&str], cx: &mut Cx<'_>) {
     let is_empty = node.text() == Some("") || node.value == Value::Int(0);
     if is_empty && ends.iter().any(|end| way.ends_with(&end.split('.').collect::<Vec<_>>())) {
-        let refused = Diagnostic::error(&kubernetes::REFUSED, cx.place(node.span));
+        let refused = Diagnostic::error(&api_validation::REFUSED, cx.place(node.span));
         let reason = format!("Invalid value: {}", cx.file.slice(node.span));
         push(cx, refused.arg("path", way.join(".")).arg("reason", reason));
     }

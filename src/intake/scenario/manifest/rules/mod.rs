@@ -5,30 +5,30 @@
 //! [`crate::api::validation`] alone (see `refused`).
 
 mod empty_fields;
-mod names;
-mod node_ports;
-mod secret;
+mod missing_name;
+mod node_port_range;
+mod secret_data;
 
 #[doc(hidden)]
-pub use crate::api::names::is_dns1123_label as is_dns_label;
-pub use crate::api::names::{
+pub use crate::api::name_syntax::is_dns1123_label as is_dns_label;
+pub use crate::api::name_syntax::{
     is_dns1123_subdomain as is_dns_subdomain, is_label_value, is_qualified_name as is_label_key,
 };
 pub(super) use empty_fields::check_empty;
-pub(super) use names::check_name;
-pub(super) use secret::is_base64;
+pub(super) use missing_name::check_name;
+pub(super) use secret_data::is_base64;
 
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::Node;
-use crate::scenario::syntax_tree::de::Cx;
-use crate::scenario::syntax_tree::path::Path;
-use crate::texts::diagnostics::schema;
+use crate::scenario::syntax_tree::deserializer::Cx;
+use crate::scenario::syntax_tree::value_path::Path;
+use crate::texts::diagnostics::schema_mismatch;
 
 /// Applies every rule for the struct called `owner` to its node.
 pub fn check(owner: &str, node: &Node, path: &Path<'_>, cx: &mut Cx<'_>) {
     match owner {
-        "ServicePort" => node_ports::node_port(node, cx),
-        "Secret" => secret::data(node, cx),
+        "ServicePort" => node_port_range::node_port(node, cx),
+        "Secret" => secret_data::data(node, cx),
         "Taint" => needs(node, &["effect"], path, cx),
         "OwnerReference" => needs(node, &["apiVersion", "kind", "uid"], path, cx),
         "Event" if node.get("eventTime").is_some() && node.get("involvedObject").is_none() => {
@@ -43,7 +43,7 @@ fn needs(node: &Node, fields: &[&str], path: &Path<'_>, cx: &mut Cx<'_>) {
     let lacks = |field: &&&str| node.get(field).and_then(Node::text).is_none_or(str::is_empty);
     for field in fields.iter().filter(lacks) {
         let head = node.entries().first().map_or(node.span, |entry| entry.key_span);
-        let missing = Diagnostic::error(&schema::MISSING_FIELD, cx.place(head));
+        let missing = Diagnostic::error(&schema_mismatch::MISSING_FIELD, cx.place(head));
         push(cx, missing.arg("owner", path.to_string()).arg("field", *field));
     }
 }

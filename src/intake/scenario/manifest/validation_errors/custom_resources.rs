@@ -7,16 +7,16 @@
 
 use serde_json::Value as Json;
 
-use super::locate::Spot;
+use super::locate_field_path::Spot;
 use super::{FieldError, Refusal};
 use crate::api::{Kind, Object, Stored, custom_resources};
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
+use crate::scenario::did_you_mean::nearest;
 use crate::scenario::manifest::{Manifest, ManifestObject};
 use crate::scenario::source::Files;
-use crate::scenario::suggest::nearest;
-use crate::scenario::syntax_tree::de::Cx;
-use crate::texts::diagnostics::schema;
+use crate::scenario::syntax_tree::deserializer::Cx;
+use crate::texts::diagnostics::schema_mismatch;
 
 /// How upstream names the object itself.
 const ITSELF: &str = "<nil>";
@@ -93,7 +93,7 @@ fn unknown_field(
     let (owner, field) = path.rsplit_once('.').unwrap_or(("", path));
     let known = fields(definition, kind, owner);
     let place = cx.place(Spot::find(&item.node, path).head());
-    Diagnostic::error(&schema::UNKNOWN_FIELD, place)
+    Diagnostic::error(&schema_mismatch::UNKNOWN_FIELD, place)
         .arg("owner", if owner.is_empty() { kind.name() } else { owner })
         .arg("field", field)
         .suggest(nearest(field, known))

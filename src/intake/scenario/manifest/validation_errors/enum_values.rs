@@ -5,13 +5,13 @@
 
 use serde_json::Value as Json;
 
-use super::super::convert;
-use super::super::kinds::KindRow;
+use super::super::accepted_kinds::KindRow;
+use super::super::json_to_api_types;
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::suggest::nearest;
+use crate::scenario::did_you_mean::nearest;
 use crate::scenario::syntax_tree::Node;
-use crate::scenario::syntax_tree::de::Cx;
-use crate::texts::diagnostics::schema;
+use crate::scenario::syntax_tree::deserializer::Cx;
+use crate::texts::diagnostics::schema_mismatch;
 
 /// Stands in the place that is tried; no type has such a variant.
 const TRIAL: &str = "\u{1}";
@@ -38,11 +38,11 @@ pub(super) fn tell(
             return false;
         };
         *value = TRIAL.into();
-        convert::view(row, trial).is_err_and(|error| error.contains(TRIAL))
+        json_to_api_types::view(row, trial).is_err_and(|error| error.contains(TRIAL))
     };
     let Some((node, path, _)) = candidates.into_iter().find(is_it) else { return false };
     cx.spoil(node);
-    let unknown = Diagnostic::error(&schema::UNKNOWN_VARIANT, cx.place(node.span))
+    let unknown = Diagnostic::error(&schema_mismatch::UNKNOWN_VARIANT, cx.place(node.span))
         .arg("path", path.trim_start_matches('.'))
         .arg("found", word)
         .arg("choices", known.join(", "))

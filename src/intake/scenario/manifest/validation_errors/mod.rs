@@ -7,30 +7,30 @@
 //! |---|---|
 //! | `enum_values` | invalid enum values |
 //! | `custom_resources` | violations of a CustomResourceDefinition |
-//! | `locate` | resolves `spec.containers[0].name` to a node of the syntax tree |
-//! | `messages` | dedicated messages for particular rules |
+//! | `locate_field_path` | resolves `spec.containers[0].name` to a node of the syntax tree |
+//! | `messages_by_rule` | dedicated messages for particular rules |
 
 mod custom_resources;
 mod enum_values;
-mod locate;
-mod messages;
+mod locate_field_path;
+mod messages_by_rule;
 
 use std::sync::Arc;
 
-use super::convert;
-use super::document::FREE;
-use super::kinds::KindRow;
+use super::accepted_kinds::KindRow;
+use super::document_to_object::FREE;
+use super::json_to_api_types;
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::validation::{self, ErrorType, FieldError};
 use crate::api::{Object, Uid};
 use crate::scenario::diagnostic::Diagnostic;
+use crate::scenario::did_you_mean::nearest;
 use crate::scenario::source::Place;
-use crate::scenario::suggest::nearest;
-use crate::scenario::syntax_tree::de::{self, Cx};
+use crate::scenario::syntax_tree::deserializer::{self, Cx};
 use crate::scenario::syntax_tree::{Entry, Node, Value};
-use crate::texts::diagnostics::{kubernetes, schema};
+use crate::texts::diagnostics::{api_validation, schema_mismatch};
 pub(crate) use custom_resources::check_defined;
-use locate::Spot;
+use locate_field_path::Spot;
 
 /// So many unknown words of one object are told.
 const WRONG_WORDS_MAX: usize = 20;
@@ -50,7 +50,7 @@ struct Refusal<'n> {
 pub(super) fn tell(row: &KindRow, root: &Node, cx: &mut Cx<'_>) {
     for _ in 0..WRONG_WORDS_MAX {
         let Some(json) = written(row, root, cx) else { return };
-        match convert::view(row, json.clone()) {
+        match json_to_api_types::view(row, json.clone()) {
             Ok(object) => return judge(object, row.kind, root, cx),
             Err(error) if enum_values::tell(&error, (row, root, &json), cx) => {}
             Err(_) => return,
@@ -61,7 +61,7 @@ pub(super) fn tell(row: &KindRow, root: &Node, cx: &mut Cx<'_>) {
 /// What of a document can be read.
 fn written(row: &KindRow, root: &Node, cx: &mut Cx<'_>) -> Option<serde_json::Value> {
     let rules = cx.rules.take();
-    let json: Option<serde_json::Value> = de::read(root, row.kind, cx);
+    let json: Option<serde_json::Value> = deserializer::read(root, row.kind, cx);
     cx.rules = rules;
     // A map with a key that is no text cannot be read at all; these kinds have little else.
     let is_flat = ["ConfigMap", "Secret"].contains(&row.kind);
@@ -87,7 +87,7 @@ pub(super) fn judge(mut object: Object, kind: &str, root: &Node, cx: &mut Cx<'_>
     let version = root.get("apiVersion").and_then(Node::text).unwrap_or_default();
     let mut errors = validation::create_as(&object, version);
     for error in &mut errors {
-        error.path = convert::as_written(version, &error.path);
+        error.path = json_to_api_types::as_written(version, &error.path);
     }
     for error in &errors {
         let spot = Spot::find(root, &error.path);
@@ -100,7 +100,7 @@ pub(super) fn judge(mut object: Object, kind: &str, root: &Node, cx: &mut Cx<'_>
             continue;
         }
         let refusal = Refusal { error: error.clone(), spot, root, kind };
-        let own = messages::own(&refusal, cx);
+        let own = messages_by_rule::own(&refusal, cx);
         if !own.is_empty() {
             // Many rules break for one struct that is missing.
             for found in own {
@@ -197,7 +197,8 @@ impl Refusal<'_> {
     fn missing(&self, cx: &Cx<'_>) -> Diagnostic {
         let path = self.spot.first_missing();
         let (owner, field) = path.rsplit_once('.').unwrap_or((self.kind, path));
-        let missing = Diagnostic::error(&schema::MISSING_FIELD, cx.place(self.spot.head()));
+        let missing =
+            Diagnostic::error(&schema_mismatch::MISSING_FIELD, cx.place(self.spot.head()));
         missing.arg("owner", owner).arg("field", if field.is_empty() { self.kind } else { field })
     }
 
@@ -212,7 +213,7 @@ impl Refusal<'_> {
             let known: Vec<&str> = known.split(", ").map(|word| word.trim_matches('"')).collect();
             let found = self.found(cx);
             let owner = self.wrong_key().and_then(|own| path.strip_suffix(own.key.as_str()));
-            return Diagnostic::error(&schema::UNKNOWN_VARIANT, self.place(cx))
+            return Diagnostic::error(&schema_mismatch::UNKNOWN_VARIANT, self.place(cx))
                 .arg("path", owner.map_or(path, |own| own.trim_end_matches('.')))
                 .arg("choices", known.join(", "))
                 .suggest(nearest(&found, known.iter().copied()))
@@ -220,7 +221,7 @@ impl Refusal<'_> {
         }
         let said = self.error.to_string();
         let reason = said.strip_prefix(&self.error.path).unwrap_or(&said);
-        let refused = Diagnostic::error(&kubernetes::REFUSED, self.place(cx));
+        let refused = Diagnostic::error(&api_validation::REFUSED, self.place(cx));
         refused.arg("path", path).arg("reason", reason.trim_start_matches(": "))
     }
 }

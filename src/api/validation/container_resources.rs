@@ -1,0 +1,120 @@
+//! Validates the resource requests and limits of containers.
+//!
+//! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go
+//! `ValidateContainerResourceRequirements`, pkg/apis/core/helper/helpers.go.
+
+use crate::api::pod::ResourceRequirements;
+use crate::api::{Container, Quantity, ResourceList};
+
+use super::FieldError;
+use super::object_meta::check_key;
+
+const NANO: i128 = 1_000_000_000;
+pub(super) const STANDARD: &str = "must be a standard resource type or fully qualified";
+const FOR_CONTAINERS: &str = "must be a standard resource for containers";
+
+fn is_huge_page(name: &str) -> bool {
+    name.starts_with("hugepages-")
+}
+
+/// Whether Kubernetes itself has named it.
+fn is_native(name: &str) -> bool {
+    !name.contains('/') || name.contains("kubernetes.io/")
+}
+
+/// Whether requests may be lower than limits.
+fn can_be_overcommitted(name: &str) -> bool {
+    is_native(name) && !is_huge_page(name)
+}
+
+/// Checks the resources of a container.
+pub(super) fn check_resources(
+    container: &Container,
+    at: &dyn Fn() -> String,
+    errors: &mut Vec<FieldError>,
+) {
+    let resources = &container.resources;
+    for (field, list) in [("limits", &resources.limits), ("requests", &resources.requests)] {
+        for (name, amount) in list {
+            check_one(name, amount, &|| format!("{}.resources.{field}[{name}]", at()), errors);
+        }
+    }
+    check_requests(resources, at, errors);
+    let names = || resources.limits.iter().chain(&resources.requests).map(|(name, _)| name);
+    if names().any(|own| is_huge_page(own)) && !names().any(|own| *own == "cpu" || *own == "memory")
+    {
+        let why = "HugePages require cpu or memory";
+        errors.push(FieldError::forbidden(format!("{}.resources", at()), why));
+    }
+}
+
+/// Checks what running a pod costs besides its containers.
+pub(super) fn check_overhead(amounts: &ResourceList, path: &str, errors: &mut Vec<FieldError>) {
+    for (name, amount) in amounts {
+        check_one(name, amount, &|| format!("{path}[{name}]"), errors);
+    }
+}
+
+/// Checks one amount and its name.
+pub(super) fn check_one(
+    name: &str,
+    amount: &Quantity,
+    at: &dyn Fn() -> String,
+    errors: &mut Vec<FieldError>,
+) {
+    check_resource_name(name, at, errors);
+    if amount.nano < 0 {
+        let why = "must be greater than or equal to 0";
+        errors.push(FieldError::invalid_text(at(), &amount.to_string(), why));
+    }
+    if !is_native(name) && amount.nano % NANO != 0 {
+        errors.push(FieldError::invalid_text(at(), &amount.to_string(), "must be an integer"));
+    }
+    let page =
+        name.strip_prefix("hugepages-").map(|own| own.parse().map_or(0, |it: Quantity| it.nano));
+    if page.is_some_and(|page| page <= 0 || page % NANO != 0 || amount.nano % page != 0) {
+        let why = format!("{amount} is not positive integer multiple of {name}");
+        errors.push(FieldError::invalid_text(at(), &amount.to_string(), &why));
+    }
+}
+
+/// Checks the name of what a container may ask for. Source: the same file,
+/// `ValidateContainerResourceName`.
+pub(super) fn check_resource_name(
+    name: &str,
+    at: &dyn Fn() -> String,
+    errors: &mut Vec<FieldError>,
+) {
+    let known = ["cpu", "memory", "ephemeral-storage"].contains(&name) || is_huge_page(name);
+    if !known && !name.contains('/') {
+        errors.push(FieldError::invalid_text(at(), name, STANDARD));
+        errors.push(FieldError::invalid_text(at(), name, FOR_CONTAINERS));
+    } else if !known {
+        check_key(name, &at(), errors);
+    }
+}
+
+fn check_requests(
+    resources: &ResourceRequirements,
+    at: &dyn Fn() -> String,
+    errors: &mut Vec<FieldError>,
+) {
+    for (name, request) in &resources.requests {
+        let path = || format!("{}.resources.requests", at());
+        match resources.limits.get(name) {
+            Some(limit) if request != limit && !can_be_overcommitted(name) => {
+                let why = format!("must be equal to {name} limit of {limit}");
+                errors.push(FieldError::invalid_text(path(), &request.to_string(), &why));
+            }
+            Some(limit) if request > limit => {
+                let why = format!("must be less than or equal to {name} limit of {limit}");
+                errors.push(FieldError::invalid_text(path(), &request.to_string(), &why));
+            }
+            None if !can_be_overcommitted(name) => {
+                let why = "Limit must be set for non overcommitable resources";
+                errors.push(FieldError::required(format!("{}.resources.limits", at()), why));
+            }
+            Some(_) | None => {}
+        }
+    }
+}

@@ -1,0 +1,209 @@
+//! Validates Deployments and ReplicaSets, and the fields that other workloads share with them.
+//!
+//! Source: kubernetes/kubernetes:pkg/apis/apps/validation/validation.go.
+
+use serde::Serialize;
+use serde_json::Value;
+
+use crate::api::deployment::{DeploymentStrategy, StrategyType};
+use crate::api::name_syntax::is_percent;
+use crate::api::pod::RestartPolicy;
+use crate::api::{Deployment, IntOrString, LabelSelector, PodTemplateSpec, ReplicaSet};
+
+use super::object_meta::{check_annotations, check_labels};
+pub(crate) use super::pod::check_spec;
+use super::selector;
+use super::{FieldError, not_negative};
+
+/// Checks a Deployment.
+pub(crate) fn check_deployment(deployment: &Deployment, errors: &mut Vec<FieldError>) {
+    let spec = &deployment.spec;
+    not_negative(spec.replicas, "spec.replicas", errors);
+    check_selector(&spec.selector, "deployment", errors);
+    check_template(&spec.selector, &spec.template, errors);
+    check_strategy(&spec.strategy, errors);
+    not_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
+    not_negative(spec.revision_history_limit, "spec.revisionHistoryLimit", errors);
+    if spec.progress_deadline_seconds <= spec.min_ready_seconds {
+        let value = spec.progress_deadline_seconds.to_string();
+        let why = "must be greater than minReadySeconds";
+        errors.push(FieldError::invalid("spec.progressDeadlineSeconds", value, why));
+    }
+}
+
+/// Checks a ReplicaSet.
+pub(crate) fn check_replica_set(set: &ReplicaSet, errors: &mut Vec<FieldError>) {
+    let spec = &set.spec;
+    not_negative(spec.replicas, "spec.replicas", errors);
+    not_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
+    check_selector(&spec.selector, "deployment", errors);
+    check_template(&spec.selector, &spec.template, errors);
+}
+
+pub(crate) fn check_selector(selector: &LabelSelector, owner: &str, errors: &mut Vec<FieldError>) {
+    if selector.is_empty() {
+        let why = format!("empty selector is invalid for {owner}");
+        errors.push(FieldError::invalid_json("spec.selector", selector, &why));
+    }
+    selector::check_selector(selector, "spec.selector", errors);
+}
+
+fn check_template(
+    selector: &LabelSelector,
+    template: &PodTemplateSpec,
+    errors: &mut Vec<FieldError>,
+) {
+    check_template_meta(selector, template, errors);
+    check_spec(&template.spec, "spec.template.spec", errors);
+    check_runs_on(template, "ReplicaSet", errors);
+}
+
+/// Labels and annotations of a template.
+pub(crate) fn check_template_meta(
+    selector: &LabelSelector,
+    template: &PodTemplateSpec,
+    errors: &mut Vec<FieldError>,
+) {
+    let labels = &template.metadata.labels;
+    if !selector.is_empty() && !selector.matches(labels) {
+        let path = "spec.template.metadata.labels";
+        let why = "`selector` does not match template `labels`";
+        errors.push(FieldError::invalid_json(path, labels, why));
+    }
+    let debuggers = template.spec.rest.get("ephemeralContainers").and_then(Value::as_array);
+    if debuggers.is_some_and(|all| !all.is_empty()) {
+        let path = "spec.template.spec.ephemeralContainers";
+        let why = "ephemeral containers not allowed in pod template";
+        errors.push(FieldError::forbidden(path, why));
+    }
+    check_labels(labels, "spec.template.labels", errors);
+    let path = "spec.template.annotations";
+    check_annotations(&template.metadata.annotations, path, errors);
+}
+
+/// Workloads that run on and on make no pods that end.
+pub(crate) fn check_runs_on(template: &PodTemplateSpec, owner: &str, errors: &mut Vec<FieldError>) {
+    let path = "spec.template.spec.restartPolicy";
+    match template.spec.restart_policy {
+        RestartPolicy::Always => {}
+        RestartPolicy::OnFailure => {
+            errors.push(FieldError::not_supported(path, "OnFailure", &["Always"]));
+        }
+        RestartPolicy::Never => errors.push(FieldError::not_supported(path, "Never", &["Always"])),
+    }
+    if template.spec.active_deadline_seconds.is_some() {
+        let why = format!("activeDeadlineSeconds in {owner} is not Supported");
+        let path = "spec.template.spec.activeDeadlineSeconds";
+        errors.push(FieldError::forbidden(path, &why));
+    }
+}
+
+fn check_strategy(strategy: &DeploymentStrategy, errors: &mut Vec<FieldError>) {
+    let path = "spec.strategy.rollingUpdate";
+    match (strategy.kind, &strategy.rolling_update) {
+        (StrategyType::Recreate, Some(_)) => {
+            let why = "may not be specified when strategy `type` is 'Recreate'";
+            errors.push(FieldError::forbidden(path, why));
+        }
+        (StrategyType::RollingUpdate, None) => {
+            errors.push(FieldError::required(path, "this should be defaulted and never be nil"));
+        }
+        (StrategyType::Recreate, None) => {}
+        (StrategyType::RollingUpdate, Some(update)) => {
+            let unavailable = format!("{path}.maxUnavailable");
+            check_part(&update.max_unavailable, &unavailable, errors);
+            check_part(&update.max_surge, &format!("{path}.maxSurge"), errors);
+            if is_zero(&update.max_unavailable) && is_zero(&update.max_surge) {
+                let why = "may not be 0 when `maxSurge` is 0";
+                let value = &update.max_unavailable;
+                errors.push(FieldError::invalid_json(&unavailable, value, why));
+            }
+            check_percent(&update.max_unavailable, &unavailable, errors);
+        }
+    }
+}
+
+/// Nothing has more than all its pods. Source: as above, `IsNotMoreThan100Percent`.
+pub(crate) fn check_percent(part: &IntOrString, path: &str, errors: &mut Vec<FieldError>) {
+    let is_percent = matches!(part, IntOrString::String(_));
+    if is_percent && part.scaled(100, false).is_ok_and(|part| part > 100) {
+        errors.push(FieldError::invalid_json(path, part, "must not be greater than 100%"));
+    }
+}
+
+pub(crate) fn is_zero(part: &IntOrString) -> bool {
+    part.scaled(100, true) == Ok(0)
+}
+
+pub(crate) fn check_part(part: &IntOrString, path: &str, errors: &mut Vec<FieldError>) {
+    match part {
+        IntOrString::Int(number) => not_negative(*number, path, errors),
+        IntOrString::String(text) => {
+            if !is_percent(text) {
+                let why = "a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or '93%', regex used for validation is '[0-9]+%')";
+                errors.push(FieldError::invalid_text(path, text, why));
+            }
+        }
+    }
+}
+
+/// The selector of a workload never changes: it could lose its pods.
+pub(crate) fn selector_is_kept(
+    new: &LabelSelector,
+    stored: &LabelSelector,
+    errors: &mut Vec<FieldError>,
+) {
+    is_kept("selector", new, stored, errors);
+}
+
+/// A field of a spec that never changes.
+/// Source: kubernetes/apimachinery:pkg/api/validation/objectmeta.go, `ValidateImmutableField`.
+pub(crate) fn is_kept<T: PartialEq + Serialize>(
+    field: &str,
+    new: &T,
+    stored: &T,
+    errors: &mut Vec<FieldError>,
+) {
+    if new != stored {
+        errors.push(FieldError::invalid_json(format!("spec.{field}"), new, "field is immutable"));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    fn said(spec: serde_json::Value) -> Vec<String> {
+        let deployment = serde_json::from_value(json!({"spec": spec})).expect("a deployment");
+        let mut errors = Vec::new();
+        check_deployment(&deployment, &mut errors);
+        errors.iter().map(ToString::to_string).collect()
+    }
+
+    fn template(app: &str) -> serde_json::Value {
+        json!({"metadata": {"labels": {"app": app}}, "spec": {"containers": [{"name": "c", "image": "x"}]}})
+    }
+
+    #[test]
+    fn a_selector_must_select_its_own_template() {
+        let spec = json!({
+            "selector": {"matchLabels": {"app": "web"}}, "template": template("other"),
+            "strategy": {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": "0%"}},
+        });
+        assert_eq!(
+            said(spec),
+            [
+                "spec.template.metadata.labels: Invalid value: {\"app\":\"other\"}: `selector` does not match template `labels`",
+                "spec.strategy.rollingUpdate.maxUnavailable: Invalid value: \"0%\": may not be 0 when `maxSurge` is 0",
+            ]
+        );
+    }
+
+    #[test]
+    fn a_selector_must_select_something() {
+        let spec = json!({"template": template("web"), "strategy": {"type": "Recreate"}});
+        let want = "spec.selector: Invalid value: {}: empty selector is invalid for deployment";
+        assert_eq!(said(spec), [want]);
+    }
+}

@@ -1,0 +1,345 @@
+//! Validates object metadata: names, labels, annotations and finalizers.
+//!
+//! Source: kubernetes/apimachinery:pkg/api/validation/objectmeta.go, pkg/util/validation.
+
+use crate::api::name_syntax::{
+    LABEL_LENGTH_MAX, dns1123_label_faults, dns1123_subdomain_faults, is_label_value,
+    is_qualified_name, label_key_faults, without_last_dash,
+};
+use crate::api::{Kind, Labels, Object, ObjectMeta, OwnerReference};
+
+use super::FieldError;
+use super::ip_addresses::name_faults;
+
+pub(crate) const DNS1035: &str = "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character (e.g. 'my-name',  or 'abc-123', regex used for validation is '[a-z]([-a-z0-9]*[a-z0-9])?')";
+pub(crate) const LABEL_VALUE: &str = "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')";
+
+/// Longest annotations of one object, keys and values together \[bytes\].
+/// Source: kubernetes/apimachinery:pkg/api/validation/objectmeta.go, `TotalAnnotationSizeLimitB`.
+const ANNOTATIONS_BYTES_MAX: usize = 256 * 1024;
+
+/// Kinds whose names only have to fit into a path.
+/// Source: kubernetes/kubernetes:pkg/apis/rbac/validation/validation.go, `ValidateRBACName`.
+/// A trust bundle is called after its signer, with colons; its own rules look at the rest.
+/// Budgets and the Events of `v1` have no rule of their own for it.
+const PATH_SEGMENTS: [Kind; 7] = [
+    Kind::Event,
+    Kind::PodDisruptionBudget,
+    Kind::Role,
+    Kind::RoleBinding,
+    Kind::ClusterRole,
+    Kind::ClusterRoleBinding,
+    Kind::ClusterTrustBundle,
+];
+
+/// Source: kubernetes/apimachinery:pkg/api/validation/path/name.go.
+pub(super) fn is_path_segment(name: &str) -> bool {
+    !name.is_empty() && name != "." && name != ".." && !name.contains(['/', '%'])
+}
+
+/// Source: as above, `IsPathSegmentName`.
+fn path_segment_faults(name: &str) -> Vec<String> {
+    if name == "." || name == ".." {
+        return vec![format!("may not be '{name}'")];
+    }
+    let illegal = ["/", "%"].into_iter().filter(|part| name.contains(part));
+    illegal.map(|part| format!("may not contain '{part}'")).collect()
+}
+
+/// Tells each fault of a text that should be a DNS label.
+pub(crate) fn no_label(path: impl AsRef<str>, text: &str, errors: &mut Vec<FieldError>) {
+    say(path.as_ref(), text, &dns1123_label_faults(text), errors);
+}
+
+/// Tells each fault of a text that should be a DNS name.
+pub(super) fn no_subdomain(path: impl AsRef<str>, text: &str, errors: &mut Vec<FieldError>) {
+    say(path.as_ref(), text, &dns1123_subdomain_faults(text), errors);
+}
+
+/// Tells each fault of a text that should fit into a path.
+pub(super) fn no_path_segment(path: &str, text: &str, errors: &mut Vec<FieldError>) {
+    say(path, text, &path_segment_faults(text), errors);
+}
+
+fn say(path: &str, text: &str, faults: &[String], errors: &mut Vec<FieldError>) {
+    errors.extend(faults.iter().map(|why| FieldError::invalid_text(path, text, why)));
+}
+
+/// Checks the metadata of a new object.
+pub(super) fn check(object: &Object, errors: &mut Vec<FieldError>) {
+    let (kind, meta) = (object.kind(), object.meta());
+    check_name(kind, meta, errors);
+    if kind.is_namespaced() {
+        if meta.namespace.is_empty() {
+            errors.push(FieldError::required("metadata.namespace", ""));
+        } else {
+            no_label("metadata.namespace", &meta.namespace, errors);
+        }
+    } else if !meta.namespace.is_empty() {
+        errors.push(FieldError::forbidden("metadata.namespace", "not allowed on this type"));
+    }
+    check_common(meta, errors);
+    if !matches!(kind, Kind::Custom(_)) {
+        check_finalizers(meta, errors);
+    }
+}
+
+/// Checks that whoever holds an object back says who he is.
+///
+/// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validateKubeFinalizerName`,
+/// pkg/apis/core/helper/helpers.go `standardFinalizers`.
+fn check_finalizers(meta: &ObjectMeta, errors: &mut Vec<FieldError>) {
+    for (place, finalizer) in meta.finalizers.iter().enumerate() {
+        check_finalizer(finalizer, &|| format!("metadata.finalizers[{place}]"), errors);
+    }
+}
+
+/// A finalizer is a standard one or has a domain.
+pub(crate) fn check_finalizer(
+    finalizer: &str,
+    at: &dyn Fn() -> String,
+    errors: &mut Vec<FieldError>,
+) {
+    let known = ["foregroundDeletion", "kubernetes", "orphan"];
+    if !finalizer.contains('/') && !known.contains(&finalizer) {
+        let why = "name is neither a standard finalizer name nor is it fully qualified";
+        errors.push(FieldError::invalid_text(at(), finalizer, why));
+    }
+}
+
+/// Checks the metadata of a changed object.
+pub(super) fn check_update(meta: &ObjectMeta, stored: &ObjectMeta, errors: &mut Vec<FieldError>) {
+    check_common(meta, errors);
+    if stored.is_terminating() {
+        let mut new = meta.finalizers.iter().filter(|it| !stored.finalizers.contains(it));
+        if let Some(new) = new.next() {
+            let why = format!(
+                "no new finalizers can be added if the object is being deleted, found new finalizers []string{{{new:?}}}"
+            );
+            errors.push(FieldError::forbidden("metadata.finalizers", &why));
+        }
+    }
+    check_kept(meta, stored, errors);
+}
+
+/// What nobody changes after an object was made.
+///
+/// Source: kubernetes/apimachinery:pkg/api/validation/objectmeta.go
+/// `ValidateObjectMetaAccessorUpdate`.
+fn check_kept(meta: &ObjectMeta, stored: &ObjectMeta, errors: &mut Vec<FieldError>) {
+    const KEPT: &str = "field is immutable";
+    for (field, new, old) in
+        [("name", &meta.name, &stored.name), ("namespace", &meta.namespace, &stored.namespace)]
+    {
+        if new != old {
+            errors.push(FieldError::invalid_text(format!("metadata.{field}"), new, KEPT));
+        }
+    }
+    if meta.uid != stored.uid {
+        let uid = if meta.uid.is_unset() { String::new() } else { meta.uid.to_string() };
+        errors.push(FieldError::invalid_text("metadata.uid", &uid, KEPT));
+    }
+    if meta.generation < stored.generation {
+        let shown = meta.generation.to_string();
+        errors.push(FieldError::invalid("metadata.generation", shown, "must not be decremented"));
+    }
+    for (field, new, old) in [
+        ("creationTimestamp", meta.creation_timestamp, stored.creation_timestamp),
+        ("deletionTimestamp", meta.deletion_timestamp, stored.deletion_timestamp),
+    ] {
+        if new != old {
+            let shown = new.map_or("null".to_owned(), |time| format!("{:?}", time.rfc3339()));
+            errors.push(FieldError::invalid(format!("metadata.{field}"), shown, KEPT));
+        }
+    }
+    let grace = meta.deletion_grace_period_seconds;
+    if grace != stored.deletion_grace_period_seconds {
+        let shown = grace.map_or("null".to_owned(), |seconds| seconds.to_string());
+        errors.push(FieldError::invalid("metadata.deletionGracePeriodSeconds", shown, KEPT));
+    }
+}
+
+/// Source: kubernetes/apimachinery:pkg/api/validation/objectmeta.go `ValidateObjectMetaAccessor`.
+fn check_name(kind: Kind, meta: &ObjectMeta, errors: &mut Vec<FieldError>) {
+    let is_segment = PATH_SEGMENTS.contains(&kind);
+    let faults = if matches!(kind, Kind::Service | Kind::Namespace | Kind::StatefulSet) {
+        dns1123_label_faults
+    } else if is_segment {
+        path_segment_faults
+    } else if kind == Kind::IPAddress {
+        name_faults
+    } else {
+        dns1123_subdomain_faults
+    };
+    let start = meta.generate_name.as_str();
+    if !start.is_empty() {
+        let checked = if is_segment { start.into() } else { without_last_dash(start) };
+        say("metadata.generateName", start, &faults(&checked), errors);
+    }
+    if meta.name.is_empty() {
+        let why = "name or generateName is required";
+        errors.push(FieldError::required("metadata.name", why));
+    } else {
+        say("metadata.name", &meta.name, &faults(&meta.name), errors);
+    }
+}
+
+fn check_common(meta: &ObjectMeta, errors: &mut Vec<FieldError>) {
+    check_labels(&meta.labels, "metadata.labels", errors);
+    check_annotations(&meta.annotations, "metadata.annotations", errors);
+    for finalizer in &meta.finalizers {
+        check_key(finalizer, "metadata.finalizers", errors);
+    }
+    let holds = |name: &str| meta.finalizers.iter().any(|own| own == name);
+    if holds("orphan") && holds("foregroundDeletion") {
+        let why = "finalizer orphan and foregroundDeletion cannot be both set";
+        errors.push(FieldError::invalid_json("metadata.finalizers", &meta.finalizers, why));
+    }
+    check_owners(&meta.owner_references, errors);
+}
+
+/// Source: kubernetes/apimachinery:pkg/api/validation/objectmeta.go `ValidateOwnerReferences`.
+fn check_owners(owners: &[OwnerReference], errors: &mut Vec<FieldError>) {
+    const PATH: &str = "metadata.ownerReferences";
+    let mut controller: Option<&OwnerReference> = None;
+    for (index, owner) in owners.iter().enumerate() {
+        let version = owner.kind.api_version();
+        let mut parts = version.rsplit('/');
+        if parts.next().is_none_or(str::is_empty) || parts.count() > 1 {
+            let path = format!("{PATH}[{index}].apiVersion");
+            let why = "must be <group>/<version> or <version>";
+            errors.push(FieldError::invalid_text(path, version, why));
+        }
+        if owner.name.is_empty() {
+            let path = format!("{PATH}[{index}].name");
+            errors.push(FieldError::required(path, "must not be empty"));
+        }
+        if owner.kind == Kind::Event {
+            let why = "/v1, Kind=Event is disallowed from being an owner";
+            errors.push(FieldError::invalid_json(format!("{PATH}[{index}]"), owner, why));
+        }
+        match controller {
+            // The server drops a reference that stands twice.
+            Some(first) if owner.controller && first != owner => {
+                let why = format!(
+                    "Only one reference can have Controller set to true. Found \"true\" in references for {}/{} and {}/{}",
+                    first.kind, first.name, owner.kind, owner.name
+                );
+                errors.push(FieldError::invalid_json(PATH, &owners, &why));
+            }
+            None if owner.controller => controller = Some(owner),
+            Some(_) | None => {}
+        }
+    }
+}
+
+/// Checks a name like `acme.io/foo`.
+///
+/// Source: kubernetes/apimachinery:pkg/util/validation/validation.go, `IsDomainPrefixedPath`.
+pub(super) fn check_domain_path(name: &str, path: &str, errors: &mut Vec<FieldError>) {
+    const PATH: &str =
+        "Invalid path (regex used for validation is '[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+')";
+    let fits = |byte: u8| byte.is_ascii_alphanumeric() || b"/-._~%!$&'()*+,;=:".contains(&byte);
+    match name.split_once('/') {
+        _ if name.is_empty() => errors.push(FieldError::required(path, "")),
+        Some((domain, rest)) if !domain.is_empty() && !rest.is_empty() => {
+            no_subdomain(path, domain, errors);
+            if !rest.bytes().all(fits) {
+                errors.push(FieldError::invalid_text(path, rest, PATH));
+            }
+        }
+        Some(_) | None => {
+            let why = "must be a domain-prefixed path (such as \"acme.io/foo\")";
+            errors.push(FieldError::invalid_text(path, name, why));
+        }
+    }
+}
+
+/// Checks the key of a label or annotation.
+pub(crate) fn check_key(key: &str, path: &str, errors: &mut Vec<FieldError>) {
+    let faults = label_key_faults(key);
+    errors.extend(faults.iter().map(|fault| FieldError::invalid_text(path, key, fault)));
+}
+
+/// Checks the value of a label.
+pub(super) fn check_value(value: &str, path: &str, errors: &mut Vec<FieldError>) {
+    if value.len() > LABEL_LENGTH_MAX {
+        let why = format!("must be no more than {LABEL_LENGTH_MAX} bytes");
+        errors.push(FieldError::invalid_text(path, value, &why));
+    } else if !is_label_value(value) {
+        errors.push(FieldError::invalid_text(path, value, LABEL_VALUE));
+    }
+}
+
+/// Checks keys and values of labels.
+pub(super) fn check_labels(labels: &Labels, path: &str, errors: &mut Vec<FieldError>) {
+    for (key, value) in labels.iter() {
+        check_key(key, path, errors);
+        check_value(value, path, errors);
+    }
+}
+
+/// Checks the keys of annotations, and their size.
+pub(super) fn check_annotations(annotations: &Labels, path: &str, errors: &mut Vec<FieldError>) {
+    let mut size = 0;
+    for (key, value) in annotations.iter() {
+        size += key.len() + value.len();
+        if !is_qualified_name(key) {
+            say(path, key, &label_key_faults(&key.to_ascii_lowercase()), errors);
+        }
+    }
+    if size > ANNOTATIONS_BYTES_MAX {
+        errors.push(FieldError::too_long(path, ANNOTATIONS_BYTES_MAX));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api::{Deployment, Namespace, Node, Pod, Service};
+
+    fn said(object: impl Into<Object>) -> Vec<String> {
+        let mut errors = Vec::new();
+        check(&object.into(), &mut errors);
+        errors.into_iter().map(|error| error.path).collect()
+    }
+
+    #[test]
+    fn names_are_what_each_kind_allows() {
+        let meta = ObjectMeta::named;
+        let ok: [String; 0] = [];
+        assert_eq!(said(Pod { metadata: meta("default", "web.1"), ..Pod::default() }), ok);
+        let name = ["metadata.name"];
+        assert_eq!(said(Pod { metadata: meta("default", "Web"), ..Pod::default() }), name);
+        assert_eq!(said(Service { metadata: meta("default", "a.b"), ..Default::default() }), name);
+        assert_eq!(said(Service { metadata: meta("default", "1web"), ..Default::default() }), ok);
+        assert_eq!(said(Namespace { metadata: meta("", "a.b"), ..Namespace::default() }), name);
+    }
+
+    #[test]
+    fn namespaces_belong_to_kinds_that_have_them() {
+        let namespace = ["metadata.namespace"];
+        let meta = ObjectMeta::named;
+        assert_eq!(said(Node { metadata: meta("default", "n1"), ..Node::default() }), namespace);
+        assert_eq!(
+            said(Deployment { metadata: meta("", "x"), ..Deployment::default() }),
+            namespace
+        );
+    }
+
+    #[test]
+    fn a_deleted_object_gets_no_new_finalizers() {
+        let mut stored = ObjectMeta::named("default", "web");
+        stored.deletion_timestamp = Some(Default::default());
+        let mut meta = stored.clone();
+        meta.finalizers.push("example.com/late".into());
+        let mut errors = Vec::new();
+        check_update(&meta, &stored, &mut errors);
+        assert_eq!(
+            errors.first().map(ToString::to_string).as_deref(),
+            Some(
+                "metadata.finalizers: Forbidden: no new finalizers can be added if the object is being deleted, found new finalizers []string{\"example.com/late\"}"
+            )
+        );
+    }
+}

@@ -1,0 +1,172 @@
+//! Validates a pod's hostnames, its DNS settings, and the process and user namespaces that it
+//! shares with its node.
+//!
+//! Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `ValidatePodSpec`
+//! `validatePodDNSConfig` `ValidateHostAliases` `validateHostUsers`.
+
+use serde_json::Value;
+
+use crate::api::PodSpec;
+use crate::api::name_syntax::{SUBDOMAIN_LENGTH_MAX, is_dns1123_label, is_dns1123_subdomain};
+use crate::api::priority_class::check_preemption_policy;
+
+use super::ip_addresses::ip_fault;
+use super::object_meta::{no_label, no_subdomain};
+use super::{FieldError, items};
+
+/// Longest name of a machine, in Linux \[bytes\].
+const HOSTNAME_LENGTH_MAX: usize = 64;
+/// Source: MaxDNSNameservers.
+const NAMESERVERS_MAX: usize = 3;
+/// Source: MaxDNSSearchPaths.
+const SEARCHES_MAX: usize = 32;
+/// Source: MaxDNSSearchListChars.
+const SEARCH_LETTERS_MAX: usize = 2048;
+const SEARCH: &str = "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used for validation is '_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?(\\._?[a-z0-9]([-_a-z0-9]*[a-z0-9])?)*')";
+
+/// Checks that a text is an address.
+pub(super) fn check_ip(text: &str, path: String, errors: &mut Vec<FieldError>) {
+    if let Some(why) = ip_fault(text) {
+        errors.push(FieldError::invalid_text(path, text, why));
+    }
+}
+
+/// Checks names, DNS and namespaces of a pod.
+pub(super) fn check_host(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
+    if spec.rest.is_empty() {
+        return;
+    }
+    let text = |field: &str| spec.rest.get(field).and_then(Value::as_str).unwrap_or("");
+    let is = |field: &str, value: bool| spec.rest.get(field) == Some(&value.into());
+    for field in ["hostname", "subdomain"] {
+        let name = text(field);
+        if !name.is_empty() && !is_dns1123_label(name) {
+            no_label(format!("{path}.{field}"), name, errors);
+        }
+    }
+    for (place, alias) in items(spec.rest.get("hostAliases")) {
+        let path = |field: &str| format!("{path}.hostAliases[{place}].{field}");
+        check_ip(alias["ip"].as_str().unwrap_or(""), path("ip"), errors);
+        for (place, name) in items(alias.get("hostnames")) {
+            let name = name.as_str().unwrap_or("");
+            if !is_dns1123_subdomain(name) {
+                let path = path(&format!("hostnames[{place}]"));
+                no_subdomain(path, name, errors);
+            }
+        }
+    }
+    check_dns(text("dnsPolicy"), spec.rest.get("dnsConfig"), path, errors);
+    check_preemption_policy(
+        text("preemptionPolicy"),
+        || format!("{path}.preemptionPolicy"),
+        errors,
+    );
+    if is("hostUsers", false) {
+        // Upstream writes two of them with capitals.
+        let shared = [
+            ("hostNetwork", spec.host_network),
+            ("HostPID", is("hostPID", true)),
+            ("HostIPC", is("hostIPC", true)),
+        ];
+        for (field, _) in shared.iter().filter(|(_, shares)| *shares) {
+            let why = "when `hostUsers` is false";
+            errors.push(FieldError::forbidden(format!("{path}.{field}"), why));
+        }
+    }
+    if is("shareProcessNamespace", true) && is("hostPID", true) {
+        let path = format!("{path}.securityContext.shareProcessNamespace");
+        let why = "ShareProcessNamespace and HostPID cannot both be enabled";
+        errors.push(FieldError::invalid(path, "true", why));
+    }
+    check_override(spec, path, errors);
+}
+
+/// Checks the name that a pod gives itself in place of its own.
+///
+/// Source: kubernetes/kubernetes:pkg/apis/core/validation/validation.go `validatePodHostName`.
+fn check_override(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
+    let Some(name) = spec.rest.get("hostnameOverride").and_then(Value::as_str) else { return };
+    let path = || format!("{path}.hostnameOverride");
+    if spec.rest.get("setHostnameAsFQDN") == Some(&true.into()) {
+        let why = "may not be specified when setHostnameAsFQDN is true";
+        errors.push(FieldError::forbidden(path(), why));
+    }
+    if spec.host_network {
+        let why = "may not be specified when hostNetwork is true";
+        errors.push(FieldError::forbidden(path(), why));
+    }
+    if name.len() > HOSTNAME_LENGTH_MAX {
+        errors.push(FieldError::too_long(path(), HOSTNAME_LENGTH_MAX));
+    }
+    if !is_dns1123_subdomain(name) {
+        no_subdomain(path(), name, errors);
+    }
+}
+
+fn check_dns(policy: &str, config: Option<&Value>, path: &str, errors: &mut Vec<FieldError>) {
+    let known = ["ClusterFirst", "ClusterFirstWithHostNet", "Default", "None"];
+    if !policy.is_empty() && !known.contains(&policy) {
+        errors.push(FieldError::not_supported(format!("{path}.dnsPolicy"), policy, &known));
+    }
+    let path = format!("{path}.dnsConfig");
+    let servers = || items(config.and_then(|own| own.get("nameservers")));
+    if policy == "None" && config.is_none() {
+        let why = "must provide `dnsConfig` when `dnsPolicy` is None";
+        return errors.push(FieldError::required(path, why));
+    }
+    if policy == "None" && servers().next().is_none() {
+        let why = "must provide at least one DNS nameserver when `dnsPolicy` is None";
+        return errors.push(FieldError::required(format!("{path}.nameservers"), why));
+    }
+    if servers().count() > NAMESERVERS_MAX {
+        let why = format!("must not have more than {NAMESERVERS_MAX} nameservers");
+        let all = config.and_then(|own| own.get("nameservers"));
+        errors.push(FieldError::invalid_json(format!("{path}.nameservers"), &all, &why));
+    }
+    for (place, server) in servers() {
+        let path = format!("{path}.nameservers[{place}]");
+        check_ip(server.as_str().unwrap_or(""), path, errors);
+    }
+    check_searches(config, &path, errors);
+    for (place, option) in items(config.and_then(|own| own.get("options"))) {
+        if option["name"].as_str().unwrap_or("").is_empty() {
+            let path = format!("{path}.options[{place}]");
+            errors.push(FieldError::required(path, "must not be empty"));
+        }
+    }
+}
+
+/// Where short names are looked up.
+fn check_searches(config: Option<&Value>, path: &str, errors: &mut Vec<FieldError>) {
+    let all = config.and_then(|own| own.get("searches"));
+    let names: Vec<&str> = items(all).map(|(_, name)| name.as_str().unwrap_or("")).collect();
+    let path = format!("{path}.searches");
+    if names.len() > SEARCHES_MAX {
+        let why = format!("must not have more than {SEARCHES_MAX} search paths");
+        errors.push(FieldError::invalid_json(path.clone(), &names, &why));
+    }
+    if names.iter().map(|name| name.len() + 1).sum::<usize>() > SEARCH_LETTERS_MAX + 1 {
+        let why = format!(
+            "must not have more than {SEARCH_LETTERS_MAX} characters (including spaces) in the search list"
+        );
+        errors.push(FieldError::invalid_json(path.clone(), &names, &why));
+    }
+    // One underscore may begin a part, as names of services do; inside it counts as a letter.
+    let is_part = |part: &str| {
+        let part = part.strip_prefix('_').unwrap_or(part);
+        let outer = |letter: Option<char>| letter.is_some_and(|own| own != '_');
+        let inner = part.replace('_', "a");
+        outer(part.chars().next()) && outer(part.chars().last()) && is_dns1123_subdomain(&inner)
+    };
+    for (place, name) in names.iter().enumerate().filter(|(_, name)| **name != ".") {
+        let name = name.strip_suffix('.').unwrap_or(name);
+        let path = format!("{path}[{place}]");
+        if name.len() > SUBDOMAIN_LENGTH_MAX {
+            let why = format!("must be no more than {SUBDOMAIN_LENGTH_MAX} characters");
+            errors.push(FieldError::invalid_text(path.clone(), name, &why));
+        }
+        if !name.split('.').all(is_part) {
+            errors.push(FieldError::invalid_text(path, name, SEARCH));
+        }
+    }
+}

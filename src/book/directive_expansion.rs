@@ -1,0 +1,321 @@
+//! Expands directives to HTML that is readable without scripts and by screen readers.
+
+use std::fmt::Write as _;
+
+use crate::course::course_note_corrections::{Correction, Verdict};
+use crate::course::exercise_schema::parse;
+use crate::dashboard::default_key_bindings::BINDINGS;
+use crate::dashboard::views::VIEWS;
+use crate::texts::{Lang, fold};
+
+use super::directive_parser::{Directive, Part, parts, words};
+use super::interactive_widgets;
+use super::quiz_html::question;
+use super::source_loader::{Chapter, Shelf};
+use super::worksheet::sheets;
+
+/// A chapter as Markdown that mdBook understands.
+#[must_use]
+pub fn page(chapter: &Chapter, shelf: &Shelf) -> String {
+    let body = chapter.text.split_once("-->").map_or("", |(_, body)| body);
+    let (title, rest) = body.trim_start().split_once('\n').unwrap_or((body, ""));
+    format!("{title}\n\n{}\n{}", imprint(chapter, shelf), carried_out(rest, shelf))
+}
+
+/// Number, length and what should be read before.
+fn imprint(chapter: &Chapter, shelf: &Shelf) -> String {
+    let front = &chapter.front;
+    let number = chapter.number();
+    let mut out = format!("<p class=\"kunye\">{number}. bölüm · yaklaşık {} dakika", front.minutes);
+    if front.draft {
+        out.push_str(" · <strong>taslak: henüz bitmedi</strong>");
+    }
+    let before = shelf.chapters.iter().filter(|one| front.needs.contains(&one.front.id));
+    for (place, one) in before.enumerate() {
+        let joint = if place == 0 { " · önce" } else { "," };
+        let (id, title) = (escape(&one.front.id), escape(&one.front.title));
+        // Writing to a String cannot fail.
+        let _ = write!(out, "{joint} <a href=\"{id}.html\">{title}</a>");
+    }
+    out + "</p>\n"
+}
+
+/// A text with its directives carried out.
+#[must_use]
+pub fn carried_out(text: &str, shelf: &Shelf) -> String {
+    let mut out = String::with_capacity(text.len() * 2);
+    for part in parts(text) {
+        match part {
+            Part::Text(text) => out.push_str(text),
+            Part::Directive(directive) => out.push_str(&directive_html(&directive, shelf)),
+        }
+    }
+    out
+}
+
+fn directive_html(directive: &Directive<'_>, shelf: &Shelf) -> String {
+    let args = words(directive.args);
+    let first = args.first().map(String::as_str).unwrap_or_default();
+    match directive.word {
+        "an" => moment(&args, shelf),
+        "iddia" => {
+            let body = directive.body.unwrap_or_default();
+            claim(directive, &carried_out(body, shelf))
+        }
+        "sayi" => {
+            let written = directive.body.unwrap_or_default();
+            let renewed = shelf.played.phrase(first, written).and_then(Result::ok);
+            renewed.unwrap_or_else(|| written.to_owned())
+        }
+        "elle" => carried_out(directive.body.unwrap_or_default(), shelf),
+        "tahmin" => {
+            interactive_widgets::bet(first, &carried_out(directive.body.unwrap_or_default(), shelf))
+        }
+        "sahne" => {
+            // Other pages lead here, also where nothing was played.
+            let place = || format!("<span id=\"sahne-{}\"></span>", escape(first));
+            shelf.played.stages.get(first).cloned().unwrap_or_else(place)
+        }
+        "ayar" => shelf.played.dials.get(first).cloned().unwrap_or_default(),
+        "cizim" => {
+            let place = || format!("<span id=\"cizim-{}\"></span>", escape(first));
+            shelf.played.drawings.get(first).cloned().unwrap_or_else(place)
+        }
+        "duzeltmeler" => corrections(&args, shelf),
+        "kagitlar" => sheets(shelf),
+        "terim" => term(directive.args, shelf),
+        "duzeltme" => correction(first, shelf),
+        "sinama" => {
+            shelf.questions.iter().find(|one| one.id == first).map(question).unwrap_or_default()
+        }
+        "alistirma" => exercise(first, shelf),
+        "tuslar" => keys(),
+        _ => String::new(),
+    }
+}
+
+/// A word of the glossary: it leads to its row and shows what is written there.
+fn term(word: &str, shelf: &Shelf) -> String {
+    let glossary = shelf.appendices.iter().find(|page| page.file.ends_with("sozluk.md"));
+    let rows = glossary.into_iter().flat_map(|page| page.text.lines()).filter_map(glossary_row);
+    let asked = fold(word);
+    // `kesinleşir` means the row `kesinleşmek`: what begins alike the longest way.
+    let alike = |row: &[&str; 3]| {
+        let row = fold(row[1]);
+        asked.chars().zip(row.chars()).take_while(|(one, two)| one == two).count()
+    };
+    let found = rows.max_by_key(|row| (alike(row), std::cmp::Reverse(row[1].len())));
+    let found =
+        found.filter(|row| alike(row) >= row[1].chars().count().min(asked.chars().count() * 3 / 4));
+    let (place, means) = found.map_or_else(Default::default, |row| {
+        (format!("#{}", row_id(row[0])), format!(" title=\"{}\"", escape(row[2])))
+    });
+    format!("<a class=\"terim\" href=\"sozluk.html{place}\"{means}>{}</a>", escape(word))
+}
+
+/// English, Turkish and meaning of a row of the glossary.
+fn glossary_row(line: &str) -> Option<[&str; 3]> {
+    let mut cells = line.strip_prefix("| ")?.split('|').map(str::trim);
+    Some([cells.next()?, cells.next()?, cells.next()?])
+}
+
+/// The place of a row, by its English word.
+fn row_id(english: &str) -> String {
+    format!("t-{}", fold(english).replace(|sign: char| !sign.is_ascii_alphanumeric(), "-"))
+}
+
+/// The glossary with a place for every row; the heading of its table has none.
+#[must_use]
+pub fn with_places(glossary: &str) -> String {
+    let placed = |line: &str| match glossary_row(line) {
+        Some([english, ..]) if english != "İngilizce" && !english.starts_with('-') => {
+            let id = row_id(english);
+            line.replacen("| ", &format!("| <span id=\"{id}\" lang=\"en\">"), 1).replacen(
+                " |",
+                "</span> |",
+                1,
+            )
+        }
+        Some(_) | None => line.to_owned(),
+    };
+    glossary.lines().map(placed).collect::<Vec<_>>().join("\n")
+}
+
+/// The badge before a passage that belongs to a moment.
+fn moment(args: &[String], shelf: &Shelf) -> String {
+    let [scenario, mark, ..] = args else { return String::new() };
+    // Other pages lead here.
+    let place = fold(&format!("{scenario}-{mark}")).replace(' ', "-");
+    let shown = shelf.played.moments.get(&(scenario.clone(), mark.clone()));
+    let (scenario, mark) = (escape(scenario), escape(mark));
+    let words = match shown {
+        Some((stage, look)) => {
+            format!("<a href=\"#sahne-{stage}\" data-i=\"{look}\">{mark}: sahnede göster</a>")
+        }
+        None => format!("<code>{scenario}</code> senaryosunda <strong>{mark}</strong> anı"),
+    };
+    format!("<p class=\"an\" id=\"an-{}\">{words}</p>\n", escape(&place))
+}
+
+fn claim(directive: &Directive<'_>, body: &str) -> String {
+    let scenario = directive.args.split_once(':').map_or("", |(name, _)| name.trim());
+    format!(
+        "<span title=\"{} senaryosunda sınandı\">{body} <b role=\"img\" aria-label=\"sınandı\">✔</b></span>",
+        escape(scenario)
+    )
+}
+
+/// In what way a note is not right.
+fn verdict(correction: &Correction) -> &'static str {
+    match correction.verdict {
+        Verdict::Wrong => "yanlış",
+        Verdict::Outdated => "eski",
+        Verdict::Missing => "eksik",
+        Verdict::Imprecise => "yarısı doğru",
+        Verdict::Right => "doğru",
+    }
+}
+
+fn correction(id: &str, shelf: &Shelf) -> String {
+    let Some(one) = shelf.corrections.iter().find(|one| one.id == id) else {
+        return String::new();
+    };
+    let noted = format!("Notunuzda ({}):", verdict(one));
+    let [noted, why, truth] = match one.verdict {
+        // Of what is missing nobody can say that it was written.
+        Verdict::Missing => ["Notlarda eksikti:", "Neden atlanır?", "Tamamı:"],
+        Verdict::Right => [&*noted, "Neden yerinde?", "Ekleyelim:"],
+        Verdict::Wrong | Verdict::Outdated | Verdict::Imprecise => {
+            [&*noted, "Neden akla yatkın?", "Doğrusu:"]
+        }
+    };
+    let mut out = format!("\n\n<div class=\"duzeltme\" id=\"{id}\">");
+    for (head, text) in [(noted, &one.claim), (why, &one.natural), (truth, &one.truth)] {
+        let _ = write!(out, "<p><b>{head}</b> {}</p>", escape(text));
+    }
+    let run = Some(&one.scenario).filter(|name| !name.is_empty());
+    let run = run.map(|name| format!("Deneyin: <code>prova run {}</code>", escape(name)));
+    let source = Some(&one.reference).filter(|place| !place.is_empty()).map(|place| {
+        let host = place.split('/').next().unwrap_or_default();
+        format!("Kaynak: <a href=\"https://{}\">{}</a>", escape(place), escape(host))
+    });
+    let more: Vec<String> = run.into_iter().chain(source).collect();
+    if !more.is_empty() {
+        let _ = write!(out, "<p class=\"kaynak\">{}</p>", more.join(" · "));
+    }
+    out + "</div>\n\n"
+}
+
+/// Sentences of the notes; each leads to its correction in its chapter.
+fn corrections(ids: &[String], shelf: &Shelf) -> String {
+    let mut out = String::from("\n\n<ul class=\"notlar\">");
+    for one in ids.iter().filter_map(|id| shelf.corrections.iter().find(|one| one.id == *id)) {
+        let named = format!("{{{{#duzeltme {}}}}}", one.id);
+        let chapter = shelf.chapters.iter().find(|chapter| chapter.text.contains(&named));
+        let page = chapter.map_or("ek-duzeltmeler", |chapter| &chapter.front.id);
+        let (id, claim, verdict) = (&one.id, escape(&one.claim), verdict(one));
+        let _ = write!(out, "<li><a href=\"{page}.html#{id}\">{claim}</a> ({verdict})</li>");
+    }
+    out + "</ul>\n\n"
+}
+
+fn exercise(id: &str, shelf: &Shelf) -> String {
+    let folder = shelf.root.join(format!("scenarios/exercises/{id}"));
+    let read = |name: &str| std::fs::read_to_string(folder.join(name)).unwrap_or_default();
+    let title = parse("exercise.ron", &read("exercise.ron")).value.map(|one| one.title);
+    let text = read("text.md");
+    // The title stands on the box already.
+    let lines = text.lines().filter(|line| !line.starts_with("# "));
+    let text: Vec<String> = lines.map(sentence).collect();
+    let text = text.join("\n");
+    let short = id.splitn(3, '-').take(2).collect::<Vec<_>>().join("-");
+    let title = escape(&title.unwrap_or_default());
+    format!(
+        "\n\n<section class=\"alistirma\">\n\n\
+         ### Alıştırma {short}: {title}\n\n{text}\n\nBaşlamak için: `prova learn {short}`\n\n\
+         </section>\n\n"
+    )
+}
+
+/// The keys of the dashboard, from the table that the dashboard itself obeys.
+fn keys() -> String {
+    let lang = Lang::Tr;
+    let mut out = String::from(
+        "\n\n<div class=\"table-wrapper\">\n<table class=\"tuslar\">\
+         <caption>Gösterge panelinin tuşları</caption><thead><tr>\
+         <th scope=\"col\">Tuş</th><th scope=\"col\">Komut</th><th scope=\"col\">Ne yapar?</th>\
+         </tr></thead><tbody>\n",
+    );
+    let mut row = |keys: String, name: &str, help: &str| {
+        // Writing to a String cannot fail.
+        let _ = writeln!(
+            out,
+            "<tr><td>{keys}</td><th scope=\"row\">{}</th><td>{}</td></tr>",
+            escape(name),
+            escape(help)
+        );
+    };
+    for view in VIEWS {
+        row(
+            view.key.map_or_else(|| "paletten".to_owned(), |key| kbd(&key.to_string())),
+            view.name.template(lang),
+            "Bu görünümü açar",
+        );
+    }
+    for binding in BINDINGS {
+        let shown: Vec<String> = binding.keys.iter().map(|key| kbd(&key.to_string())).collect();
+        let shown = if shown.is_empty() { "paletten".to_owned() } else { shown.join(" ") };
+        row(shown, binding.name.template(lang), binding.help.template(lang));
+    }
+    out + "</tbody></table>\n</div>\n\n"
+}
+
+fn kbd(key: &str) -> String {
+    format!("<kbd>{}</kbd>", escape(key))
+}
+
+/// A line that begins with a number and a full stop is a sentence here, not an item of a list.
+fn sentence(line: &str) -> String {
+    let rest = line.trim_start_matches(|letter: char| letter.is_ascii_digit());
+    match rest.strip_prefix(". ") {
+        Some(after) if rest.len() < line.len() => {
+            format!("{}\\. {after}", &line[..line.len() - rest.len()])
+        }
+        Some(_) | None => line.to_owned(),
+    }
+}
+
+/// Text for HTML.
+#[must_use]
+pub fn escape(text: &str) -> String {
+    let text = crate::texts::terminal_and_shell_escaping::printable(text);
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::course::quiz::{Quiz, QuizKind};
+
+    #[test]
+    fn directives_become_boxes_and_front_matter_goes() {
+        let text = "<!-- ders\n(id: \"x\", title: \"X\", minutes: 1)\n-->\n# X\n{{#an node-failure \"çökme\"}}\n{{#iddia a: b}}Evet.{{/iddia}}\n{{#sinama 1-1}}";
+        let ask = Quiz {
+            id: "1-1".to_owned(),
+            ask: "3 > 2 mi?".to_owned(),
+            kind: QuizKind::Short(vec!["evet".to_owned()]),
+            why: "çünkü".to_owned(),
+        };
+        let shelf = Shelf { questions: vec![ask], ..Shelf::default() };
+        let parsed = crate::course::chapter::parse("x.md", text).value.expect("readable");
+        let (file, front) = ("x.md".to_owned(), parsed.head);
+        let chapter = Chapter { file, front, text: text.to_owned() };
+        let out = page(&chapter, &shelf);
+        assert!(!out.contains("ders") && out.contains("# X"), "{out}");
+        assert!(
+            out.contains("çökme") && out.contains("Evet.") && out.contains("3 &gt; 2"),
+            "{out}"
+        );
+        assert!(out.contains("<details>") && !out.contains("{{#"), "{out}");
+    }
+}

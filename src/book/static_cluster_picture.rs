@@ -1,0 +1,205 @@
+//! Draws a static picture of one point in time of a run, in the page's own fonts and colours.
+//!
+//! It is HTML, so it follows the width of a phone and is its own text for a screen reader.
+
+use std::fmt::Write as _;
+
+use serde::Deserialize;
+
+use crate::api::{Kind, Object, ObjectKey, Pod, Time};
+use crate::cluster::{Machine, Role};
+use crate::kernel::{ActorState, SimTime, Slot};
+use crate::lab::{Run, aboard};
+use crate::observe::is_of_system;
+use crate::scenario::plan::Plan;
+use crate::scenario::scalar_types::Duration;
+
+use super::dashboard_view_tables::{View, tables};
+use super::directive_expansion::escape;
+use super::interactive_widgets::figure;
+use super::scenario_measurements::{begin, eventually, moment};
+use super::sequence_diagram::{Talk, talk};
+
+/// A picture of one moment.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+pub struct Drawing {
+    /// Its name in `{{#cizim …}}`.
+    pub id: String,
+    /// What to see.
+    pub title: String,
+    /// The scenario.
+    pub run: String,
+    /// The moment: a time, or the name of a bookmark.
+    pub at: String,
+    /// What is drawn.
+    pub shows: Drawn,
+    /// What the text beside it speaks of: without these words in the picture the build fails.
+    pub says: Vec<String>,
+}
+
+/// What a picture can show.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Drawn {
+    /// Machines with what runs on them.
+    Machines(Machines),
+    /// Who said what to whom, up to the moment.
+    Talk(Talk),
+    /// etcd's keys that begin like one of these.
+    Keys(Vec<String>),
+    /// Tables of a view of the dashboard.
+    View(View),
+}
+
+/// Machines with what runs on them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(default)]
+pub struct Machines {
+    /// Which. Default: the workers.
+    pub named: Vec<String>,
+    /// With Kubernetes' own processes.
+    pub processes: bool,
+}
+
+/// Where `kubectl get` has the status of a pod, and of a node.
+const STATUS: (usize, usize) = (2, 1);
+
+/// The picture as HTML.
+///
+/// Errors: the run cannot begin, the moment never comes, or it does not show what it is said to.
+pub fn draw(plan: Plan, drawing: &Drawing) -> Result<String, String> {
+    let Drawing { id, title, run: name, at, shows, says } = drawing;
+    let wrong = |why: String| format!("`{id}` çizimi: {why}");
+    let until = moment_of(&plan, at).map_err(wrong)?;
+    let played = |plan: Plan| {
+        let mut run = begin(plan, Vec::new())?;
+        run.play_until(until);
+        Ok(run)
+    };
+    let picture = match shows {
+        Drawn::Machines(which) => played(plan).map(|run| machines(&run, which)),
+        Drawn::Keys(prefixes) => played(plan).map(|run| keys(&run, prefixes)),
+        Drawn::Talk(which) => begin(plan, Vec::new()).and_then(|run| talk(run, which, until)),
+        Drawn::View(view) => tables(plan, at, view),
+    };
+    let picture = picture.map_err(wrong)?;
+    if let Some(lacks) = says.iter().find(|words| !picture.contains(&escape(words))) {
+        return Err(wrong(format!("“{lacks}” görünmüyor")));
+    }
+    let at = if at.contains(' ') { format!("\"{at}\"") } else { at.clone() };
+    Ok(format!(
+        "{}{picture}\n\
+         <p class=\"kaynak\">Panelde açın: <code>prova dashboard {} --at {}</code></p></figure>\n\n",
+        figure(("cizim", id), "", title),
+        escape(name),
+        escape(&at)
+    ))
+}
+
+/// A time, or when a bookmark is reached.
+fn moment_of(plan: &Plan, at: &str) -> Result<SimTime, String> {
+    let Some(number) = plan.bookmarks.iter().position(|one| one.name.value == at) else {
+        return at.parse().map(moment).map_err(|_| format!("`{at}` ne bir an ne de bir yer imi"));
+    };
+    // Bookmarks that wait for something are looked at when an expectation is.
+    let first = plan.bookmarks[number].first.iter();
+    let first = first.map(|first| eventually(&first.value, Duration::default())).collect();
+    let reached = begin(plan.clone(), first)?.finish().bookmarks.get(&number).copied();
+    reached.ok_or_else(|| format!("`{at}` anı hiç gelmedi"))
+}
+
+fn machines(run: &Run, which: &Machines) -> String {
+    let directory = run.sim().world().directory();
+    let has = |machine: &Machine, is: fn(Role) -> bool| {
+        machine.slots.iter().any(|slot| directory.role(*slot).is_some_and(is))
+    };
+    let is_meant = |machine: &&Machine| match which.named.as_slice() {
+        [] => {
+            has(machine, |role| matches!(role, Role::Runtime(_)))
+                && !has(machine, |role| matches!(role, Role::ApiServer(_)))
+        }
+        named => named.iter().any(|name| machine.name == name.as_str()),
+    };
+    let mut out = String::from("<div class=\"makineler\">");
+    for machine in directory.machines().iter().filter(is_meant) {
+        let name = machine.name.as_str();
+        let node =
+            run.seen().and_then(|seen| seen.model.get(Kind::Node, &ObjectKey::new("", name)));
+        let known = node.map(|node| status(node, STATUS.1)).unwrap_or_default();
+        let is_off = machine.slots.iter().all(|slot| run.sim().state(*slot) == ActorState::Crashed);
+        let truth = if is_off { " · makine kapalı" } else { "" };
+        let mut items = programs(run, name);
+        if which.processes {
+            items.extend(machine.slots.iter().filter_map(|slot| process(run, *slot)));
+        }
+        let list = if items.is_empty() { items } else { format!("<ul>{items}</ul>") };
+        // Writing to a String cannot fail.
+        let _ = write!(out, "<div><p><b>{}</b> {known}{truth}</p>{list}</div>", escape(name));
+    }
+    let waiting = programs(run, "");
+    if !waiting.is_empty() {
+        let _ = write!(out, "<div><p><b>düğümü yok</b></p><ul>{waiting}</ul></div>");
+    }
+    out + "</div>"
+}
+
+fn status(object: &Object, column: usize) -> String {
+    escape(object.cells(Time::default()).get(column).map_or("", String::as_str))
+}
+
+/// The pods of a node as Kubernetes knows them; before Kubernetes, the containers of a machine.
+fn programs(run: &Run, node: &str) -> String {
+    let item = |name: &str, word: &str| {
+        let tone = match word {
+            "Running" | "çalışıyor" => "iyi",
+            "Pending" | "ContainerCreating" => "bekler",
+            "Terminating" => "bos",
+            _ => "kotu",
+        };
+        format!("<li class=\"{tone}\">{} <i>{word}</i></li>", escape(name))
+    };
+    if let Some(by_hand) = &run.plan().by_hand {
+        let down = aboard(run, node).down;
+        let own = by_hand.containers.iter().filter(|own| own.machine == node);
+        let word = |name| if down.contains(name) { "durdu" } else { "çalışıyor" };
+        return own.map(|own| item(&own.name, word(&own.name))).collect();
+    }
+    let is_here = |object: &&Object| {
+        object.as_kind::<Pod>().is_some_and(|pod| pod.spec.node_name == node && !is_of_system(pod))
+    };
+    let pods = run.seen().into_iter().flat_map(|seen| seen.model.all(Kind::Pod));
+    pods.filter(is_here).map(|pod| item(&pod.meta().name, &status(pod, STATUS.0))).collect()
+}
+
+/// A process of Kubernetes, by the name that the book has for it.
+fn process(run: &Run, slot: Slot) -> Option<String> {
+    let name = match run.sim().world().directory().role(slot)? {
+        Role::ApiServer(_) => "API sunucusu",
+        Role::Etcd(_) => "etcd",
+        Role::Scheduler(_) => "zamanlayıcı",
+        Role::Controllers(_) => "denetleyici yöneticisi",
+        Role::Kubelet(_) => "kubelet",
+        Role::Runtime(_) => "çalışma zamanı",
+        Role::Proxy(_) => "kube-proxy",
+        Role::Kubectl
+        | Role::Balancer
+        | Role::Metrics
+        | Role::Traffic(_)
+        | Role::Autoscaler
+        | Role::Authorizer
+        | Role::Cloud => return None,
+    };
+    let state = if run.sim().state(slot) == ActorState::Running { "" } else { " <i>durdu</i>" };
+    Some(format!("<li class=\"surec\">{name}{state}</li>"))
+}
+
+fn keys(run: &Run, prefixes: &[String]) -> String {
+    let mut out = String::from(
+        "<table><thead><tr><th scope=\"col\">Anahtar</th><th scope=\"col\">Sürüm</th></tr></thead><tbody>",
+    );
+    for pair in prefixes.iter().flat_map(|prefix| run.sim().world().stored_pairs(prefix)) {
+        let key = escape(&pair.key).replace('/', "/<wbr>");
+        let _ = write!(out, "<tr><td>{key}</td><td>{}</td></tr>", pair.mod_revision);
+    }
+    out + "</tbody></table>"
+}

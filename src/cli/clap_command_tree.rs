@@ -1,0 +1,184 @@
+//! The clap tree of all commands with the global options, and the builders of commands and options:
+//! English names with Turkish aliases, and help in both languages.
+
+use clap::builder::{PossibleValue, PossibleValuesParser};
+use clap::{Arg, ArgAction, value_parser};
+
+use crate::texts::cli_help_and_errors::Help;
+use crate::texts::{Key, Lang};
+
+use super::commands::VERBS;
+
+/// The whole tree of commands.
+pub(super) fn tree(lang: Lang) -> clap::Command {
+    let parts = |name: &'static str, words: &str| usage(lang, name, words);
+    clap::Command::new("prova")
+        .version(env!("CARGO_PKG_VERSION"))
+        .about(Help::About.text(lang))
+        .after_help(Help::Examples.text(lang))
+        .disable_help_subcommand(true)
+        .disable_help_flag(true)
+        .disable_version_flag(true)
+        .subcommand_help_heading(Help::Commands.text(lang))
+        .next_help_heading(Help::Options.text(lang))
+        .help_template(template(lang))
+        .override_usage(parts("prova", &format!("[{}]", Help::Command.text(lang))))
+        .args(common(lang))
+        .arg(version_flag(lang))
+        .subcommands(VERBS.iter().map(|verb| verb.definition(lang)))
+}
+
+/// What stands for a value in the help, in Turkish and in English.
+const PLACES: &[(&str, &str)] = &[
+    ("DOSYA", "FILE"),
+    ("KLASÖR", "FOLDER"),
+    ("AD=DEĞER", "NAME=VALUE"),
+    ("AD", "NAME"),
+    ("NESNE", "OBJECT"),
+    ("BÖLÜM", "CHAPTER"),
+    ("ALIŞTIRMA", "EXERCISE"),
+    ("KABUK", "SHELL"),
+    ("KOMUT", "COMMAND"),
+    ("SÜZGEÇ", "FILTER"),
+    ("acik|kapali", "on|off"),
+];
+
+/// A word that stands for a value, in the reader's language.
+pub(super) fn place(lang: Lang, word: &'static str) -> &'static str {
+    let english = PLACES.iter().find(|(turkish, _)| *turkish == word && lang == Lang::En);
+    english.map_or(word, |(_, english)| english)
+}
+
+fn usage(lang: Lang, name: &str, words: &str) -> String {
+    let of_lang = |all: String, (turkish, english): &(&str, &str)| all.replace(turkish, english);
+    let words = match lang {
+        Lang::Tr => words.to_owned(),
+        Lang::En => PLACES.iter().fold(words.to_owned(), of_lang),
+    };
+    format!("{} [{}]", format!("{name} {words}").trim_end(), Help::OptionsWord.text(lang))
+}
+
+fn template(lang: Lang) -> String {
+    format!("{{about}}\n\n{} {{usage}}\n\n{{all-args}}{{after-help}}", Help::Usage.text(lang))
+}
+
+/// A command with the options that all commands take; `words` are its arguments in the usage line.
+pub(super) fn sub(
+    lang: Lang,
+    (name, turkish): (&'static str, &'static str),
+    about: impl Key,
+    words: &str,
+) -> clap::Command {
+    clap::Command::new(name)
+        .alias(turkish)
+        .about(with_alias(lang, about, turkish))
+        .disable_help_flag(true)
+        .next_help_heading(Help::Options.text(lang))
+        .help_template(template(lang))
+        .override_usage(usage(lang, &format!("prova {name}"), words))
+        .args(common(lang))
+}
+
+/// A description. Turkish aliases work in both languages, but only the Turkish help names them.
+fn with_alias(lang: Lang, help: impl Key, turkish: &str) -> String {
+    let text = help.text(lang);
+    match lang {
+        Lang::Tr => format!("{text} ({})", Help::Alias.fill(lang, &[("alias", turkish)])),
+        Lang::En => text.to_owned(),
+    }
+}
+
+/// The help of an option, with its Turkish alias if it has one.
+pub(super) fn described(lang: Lang, help: impl Key, turkish: Option<&'static str>) -> String {
+    match turkish {
+        Some(name) => with_alias(lang, help, &format!("--{name}")),
+        None => help.text(lang).to_owned(),
+    }
+}
+
+/// A switch.
+pub(super) fn flag(
+    lang: Lang,
+    name: &'static str,
+    turkish: Option<&'static str>,
+    help: impl Key,
+) -> Arg {
+    let arg = Arg::new(name).long(name).action(ArgAction::SetTrue);
+    arg.aliases(turkish).help(described(lang, help, turkish))
+}
+
+/// An option with a value.
+pub(super) fn option(
+    lang: Lang,
+    (name, turkish): (&'static str, &'static str),
+    value: &'static str,
+    help: impl Key,
+) -> Arg {
+    let arg = Arg::new(name).long(name).alias(turkish).value_name(place(lang, value));
+    arg.help(described(lang, help, Some(turkish)))
+}
+
+/// An option whose value is a `u64`.
+pub(super) fn number(lang: Lang, names: (&'static str, &'static str), help: impl Key) -> Arg {
+    option(lang, names, "N", help).value_parser(value_parser!(u64))
+}
+
+/// An option that may be repeated.
+pub(super) fn many(
+    lang: Lang,
+    names: (&'static str, &'static str),
+    value: &'static str,
+    help: impl Key,
+) -> Arg {
+    option(lang, names, value, help).action(ArgAction::Append)
+}
+
+/// The values of an option. The Turkish ones work in both languages, but English does not offer them.
+pub(super) fn choices(
+    lang: Lang,
+    english: &[&'static str],
+    turkish: &[&'static str],
+) -> PossibleValuesParser {
+    let turkish = turkish.iter().map(|name| PossibleValue::new(*name).hide(lang == Lang::En));
+    PossibleValuesParser::new(english.iter().map(|name| PossibleValue::new(*name)).chain(turkish))
+}
+
+/// An argument without an option name.
+pub(super) fn positional(
+    lang: Lang,
+    name: &'static str,
+    value: &'static str,
+    help: impl Key,
+) -> Arg {
+    let arg = Arg::new(name).value_name(place(lang, value));
+    arg.help(help.text(lang)).help_heading(Help::Arguments.text(lang))
+}
+
+/// What every command understands.
+fn common(lang: Lang) -> [Arg; 8] {
+    let colours = choices(lang, &["auto", "always", "never"], &["otomatik", "her-zaman", "asla"]);
+    [
+        option(lang, ("lang", "dil"), "tr|en", Help::Lang)
+            .value_parser(["tr", "en"])
+            .hide_possible_values(true),
+        option(lang, ("color", "renk"), "…", Help::Color)
+            .value_parser(colours)
+            .hide_possible_values(true),
+        option(lang, ("course", "kurs"), "KLASÖR", Help::Course),
+        super::catalog_option::option(lang),
+        flag(lang, "quiet", Some("sessiz"), Help::Quiet).short('q'),
+        flag(lang, "verbose", Some("ayrinti"), Help::Verbose).short('v'),
+        flag(lang, "plain", Some("duz"), Help::Plain),
+        Arg::new("help")
+            .short('h')
+            .long("help")
+            .alias("yardim")
+            .action(ArgAction::Help)
+            .help(Help::ShowHelp.text(lang)),
+    ]
+}
+
+fn version_flag(lang: Lang) -> Arg {
+    let arg = Arg::new("version").short('V').long("version").alias("surum");
+    arg.action(ArgAction::Version).help(Help::ShowVersion.text(lang))
+}

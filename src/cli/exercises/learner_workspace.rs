@@ -1,0 +1,297 @@
+//! The learner's workspace: working copies, which are never overwritten, progress and key bindings.
+
+use std::io::ErrorKind;
+use std::path::Path;
+
+use crate::course::embedded_assets;
+use crate::course::exercise_schema::{Exercise, spoken};
+use crate::course::learner_progress::{Progress, Record, State, parse};
+use crate::dashboard::effective_keymap::Keymap;
+use crate::dashboard::key_bindings_parser;
+use crate::scenario::render_diagnostics::in_one_line;
+use crate::texts::Key as _;
+use crate::texts::Lang;
+use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::course::Course;
+
+use crate::cli::exit_codes::Exit;
+use crate::cli::load_and_start_run::show_errors;
+use crate::cli::output::atomic_write;
+use crate::cli::output::console::Screen;
+use crate::cli::output::io_error_messages::reason;
+
+/// Where a reader writes other keys for the dashboard.
+const KEYS: &str = ".prova/tuslar.ron";
+/// Where the progress is kept.
+pub(in crate::cli) const PROGRESS: &str = ".prova/ilerleme.ron";
+/// What is put behind its name when it cannot be read.
+const ASIDE: &str = ".bozuk";
+
+/// A file that cannot be read or written, and why.
+#[derive(Debug)]
+pub(in crate::cli) struct Trouble {
+    name: String,
+    /// What was tried: to read, or to write.
+    tried: Talk,
+    why: std::io::Error,
+}
+
+impl Trouble {
+    /// As a sentence.
+    pub(in crate::cli) fn text(&self, lang: Lang) -> String {
+        let args = [("file", self.name.clone()), ("reason", reason(&self.why, lang))];
+        self.tried.fill(lang, &args)
+    }
+
+    /// Says it where errors are said.
+    pub(in crate::cli) fn told(&self, screen: &mut Screen) -> Exit {
+        let text = self.text(screen.lang);
+        screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+        Exit::Files
+    }
+}
+
+pub(in crate::cli) fn trouble(name: &str) -> impl Fn(std::io::Error) -> Trouble {
+    move |why| Trouble { name: name.to_owned(), tried: Talk::FileUnwritable, why }
+}
+
+/// A file that cannot be read.
+pub(in crate::cli) fn unreadable(name: &str, why: std::io::Error) -> Trouble {
+    Trouble { name: name.to_owned(), tried: Talk::FileUnreadable, why }
+}
+
+/// Lays out what is not there yet: the start and the task.
+pub(in crate::cli) fn lay_out(exercise: &Exercise) -> Result<(), Trouble> {
+    let task = format!("{}/{}/text.md", embedded_assets::DESK, exercise.id);
+    crate::cli::exercises::started_revision::record(exercise, &exercise.desk_file(), &task);
+    let texts = [(exercise.desk_file(), exercise.start_text()), (task, exercise.text().to_owned())];
+    for (name, text) in texts {
+        let created = inside(&name).and_then(|path| atomic_write::create(path, text.as_bytes()));
+        if let Some(why) = created.err().filter(|why| why.kind() != ErrorKind::AlreadyExists) {
+            return Err(trouble(&name)(why));
+        }
+    }
+    Ok(())
+}
+
+/// The start again; what the learner had is kept under another name, which is returned.
+pub(in crate::cli) fn reset(exercise: &Exercise) -> Result<Option<String>, Trouble> {
+    let kept = put_away(&exercise.desk_file())?;
+    lay_out(exercise)?;
+    Ok(kept)
+}
+
+/// Gives a file another name, which is returned; nothing where there is none.
+pub(in crate::cli) fn put_away(name: &str) -> Result<Option<String>, Trouble> {
+    match inside(name).and_then(|path| renamed(path, &format!("{name}.eski"))) {
+        Ok(old) => Ok(Some(old)),
+        Err(why) if why.kind() == ErrorKind::NotFound => Ok(None),
+        Err(why) => Err(trouble(name)(why)),
+    }
+}
+
+/// Renames a file to `wanted`, numbered if that name is taken; gives the new name.
+fn renamed(path: &Path, wanted: &str) -> std::io::Result<String> {
+    std::fs::symlink_metadata(path)?;
+    let (mut name, mut number) = (wanted.to_owned(), 1_u64);
+    loop {
+        match atomic_write::rename(path, Path::new(&name)) {
+            Err(why) if why.kind() == ErrorKind::AlreadyExists => number += 1,
+            done => return done.map(|()| name),
+        }
+        name = format!("{wanted}-{number}");
+    }
+}
+
+/// What lies where the progress is kept.
+enum Kept {
+    /// Nothing.
+    Nothing,
+    /// A progress.
+    Known(Progress),
+    /// A file that cannot be read as one.
+    Broken,
+}
+
+/// Reads the progress as it is on the disk now.
+fn kept() -> Result<Kept, Trouble> {
+    let bytes = match crate::cli::read_text_file::read(PROGRESS).map(String::into_bytes) {
+        Ok(bytes) => bytes,
+        Err(why) if why.kind() == ErrorKind::NotFound => return Ok(Kept::Nothing),
+        Err(why) => return Err(unreadable(PROGRESS, why)),
+    };
+    crate::cli::newer_format_files::refuse_progress(PROGRESS, &bytes)?;
+    let text = String::from_utf8(bytes).ok();
+    let known = text.and_then(|text| parse(PROGRESS, &text).value);
+    Ok(known.map_or(Kept::Broken, Kept::Known))
+}
+
+/// Puts a progress that cannot be read aside, under a name that no file has; gives the name.
+fn set_aside(_lock: &atomic_write::Lock) -> Result<String, Trouble> {
+    renamed(Path::new(PROGRESS), &format!("{PROGRESS}{ASIDE}")).map_err(trouble(PROGRESS))
+}
+
+/// The progress on the disk; where it cannot be read, an empty one and the name under which the
+/// file was set aside.
+pub(in crate::cli) fn readable() -> Result<(Progress, Option<String>), Trouble> {
+    // Reading takes no lock, so that it works in a read-only folder and creates nothing.
+    match kept()? {
+        Kept::Nothing => Ok((Progress::default(), None)),
+        Kept::Known(progress) => Ok((progress, None)),
+        Kept::Broken => readable_under(&atomic_write::lock().map_err(trouble(PROGRESS))?),
+    }
+}
+
+fn readable_under(lock: &atomic_write::Lock) -> Result<(Progress, Option<String>), Trouble> {
+    match kept()? {
+        Kept::Nothing => Ok((Progress::default(), None)),
+        Kept::Known(progress) => Ok((progress, None)),
+        Kept::Broken => Ok((Progress::default(), Some(set_aside(lock)?))),
+    }
+}
+
+/// The progress so far; a file that cannot be read is set aside, which is said and given back, for
+/// those who see a whole screen only.
+pub(in crate::cli) fn progress(screen: &mut Screen) -> Result<(Progress, Option<String>), Exit> {
+    let (progress, aside) = readable().map_err(|it| it.told(screen))?;
+    let told = aside.map(|aside| {
+        Course::SetAside.fill(screen.lang, &[("file", PROGRESS), ("aside", aside.as_str())])
+    });
+    if let Some(told) = &told {
+        screen.complain(told);
+    }
+    Ok((progress, told))
+}
+
+/// The files that were set aside, the oldest name first.
+pub(in crate::cli) fn asides() -> Result<Vec<String>, Trouble> {
+    let path = Path::new(PROGRESS);
+    let (folder, lead) = (path.parent().unwrap_or(path), format!("{PROGRESS}{ASIDE}"));
+    let entries = match std::fs::read_dir(folder) {
+        Ok(entries) => entries,
+        Err(why) if why.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
+        Err(why) => return Err(unreadable(&folder.display().to_string(), why)),
+    };
+    let mut found: Vec<(u64, String)> = Vec::new();
+    for entry in entries {
+        let entry = entry.map_err(|why| unreadable(PROGRESS, why))?;
+        let name = format!("{}/{}", folder.display(), entry.file_name().to_string_lossy());
+        let number = match name.strip_prefix(&lead) {
+            Some("") => Some(1),
+            Some(rest) => rest.strip_prefix('-').and_then(|number| number.parse().ok()),
+            None => None,
+        };
+        found.extend(number.map(|number| (number, name)));
+    }
+    found.sort_unstable();
+    Ok(found.into_iter().map(|(_, name)| name).collect())
+}
+
+/// The bytes of a file.
+pub(in crate::cli) fn bytes(name: &str) -> Result<Vec<u8>, Trouble> {
+    crate::cli::read_text_file::read(name)
+        .map(String::into_bytes)
+        .map_err(|why| unreadable(name, why))
+}
+
+/// Whether the learner has written something into the file of an exercise: it is there, and it is
+/// not the start, whatever an editor does to the ends of its lines.
+pub(in crate::cli) fn is_edited(exercise: &Exercise) -> bool {
+    let starts = [Lang::Tr, Lang::En].map(|lang| {
+        let spoken = spoken(&exercise.id, lang).and_then(|loaded| loaded.value);
+        spoken.map(|exercise| exercise.start_text()).unwrap_or_default()
+    });
+    let own = crate::cli::read_text_file::read(exercise.desk_file()).map(String::into_bytes).ok();
+    own.is_some_and(|own| {
+        let own = String::from_utf8_lossy(&own).replace("\r\n", "\n");
+        starts.iter().all(|start| own.trim_end() != start.trim_end())
+    })
+}
+
+/// The reader's own keys. What is wrong with their file is said and given back, for those who see a
+/// whole screen only; then the keys are those of the table.
+pub(in crate::cli) fn keys(screen: &mut Screen) -> (Keymap, Option<String>) {
+    let lang = screen.lang;
+    let text = match crate::cli::read_text_file::read(KEYS) {
+        Ok(text) => text,
+        Err(why) if why.kind() == ErrorKind::NotFound => return (Keymap::default(), None),
+        Err(why) => {
+            let trouble = unreadable(KEYS, why);
+            trouble.told(screen);
+            return (Keymap::default(), Some(trouble.text(lang)));
+        }
+    };
+    let loaded = key_bindings_parser::parse(KEYS, &text);
+    if let Some(keys) = loaded.value {
+        return (keys, None);
+    }
+    show_errors(&loaded.diagnostics, &loaded.files, false, screen);
+    let first = loaded.diagnostics.first().map(|one| in_one_line(one, &loaded.files, lang));
+    let args = [("file", KEYS.to_owned()), ("why", first.unwrap_or_default())];
+    (Keymap::default(), Some(Talk::DefaultKeys.fill(lang, &args)))
+}
+
+/// Changes the progress as it is on the disk now. Other programs wait meanwhile, so that none
+/// writes over what another has added.
+fn update(change: impl FnOnce(&mut Progress)) -> Result<(), Trouble> {
+    let lock = atomic_write::lock().map_err(trouble(PROGRESS))?;
+    let (mut known, _) = readable_under(&lock)?;
+    change(&mut known);
+    put(PROGRESS, &known.to_text()).map_err(trouble(PROGRESS))
+}
+
+/// Merges the record of one exercise into the progress on the disk.
+pub(in crate::cli) fn save_one(progress: &Progress, id: &str) -> Result<(), Trouble> {
+    update(|known| {
+        // The file was lost or set aside while this program still knew its records.
+        if *known == Progress::default() {
+            known.clone_from(progress);
+        } else if let Some(own) = progress.exercises.get(id) {
+            let other = std::mem::take(known.of(id));
+            *known.of(id) = merged(own.clone(), other);
+        }
+    })
+}
+
+/// This program's record of an exercise with what another program has written meanwhile.
+fn merged(mut own: Record, other: Record) -> Record {
+    if !other.first.is_empty() {
+        own.first.clone_from(&other.first);
+    }
+    // The record with more attempts has seen the later file.
+    if other.attempts > own.attempts {
+        own.prediction.clone_from(&other.prediction);
+        if other.state == State::Done {
+            own.seeds = other.seeds;
+            own.solved_by.clone_from(&other.solved_by);
+        }
+    }
+    own.take_what_it_lacks(other);
+    own
+}
+
+/// Writes these records into the progress as it is on the disk now, wherever they are better.
+pub(in crate::cli) fn save_better(progress: &Progress) -> Result<(), Trouble> {
+    update(|known| {
+        for (id, record) in &progress.exercises {
+            known.take_better(id, record.clone());
+        }
+        known.take_rest(&progress.rest);
+    })
+}
+
+/// Replaces a file below the current folder, whole or not at all.
+///
+/// Errors: it cannot be written.
+pub(in crate::cli) fn put(name: &str, text: &str) -> std::io::Result<()> {
+    atomic_write::replace(inside(name)?, text.as_bytes())
+}
+
+/// The path of a name that was built from the id of an exercise.
+fn inside(name: &str) -> std::io::Result<&Path> {
+    if atomic_write::stays_inside(name) {
+        Ok(Path::new(name))
+    } else {
+        Err(ErrorKind::InvalidFilename.into())
+    }
+}

@@ -1,0 +1,122 @@
+//! The kubeconfig file of a server: where it may be written, and how another window finds it.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use prova_http::{Client, Kubeconfig};
+use prova_protocol::message::Request;
+
+use crate::scenario::diagnostic::Diagnostics;
+use crate::scenario::source::Files;
+use crate::scenario::yaml;
+use crate::texts::serve_clock_kubectl::Serve;
+use crate::texts::{Key as _, Lang};
+
+use super::clock_endpoints::CLOCK;
+use super::owner_only_file;
+use crate::cli::argument_parsing::variable;
+use crate::cli::exercises::learner_workspace::trouble;
+use crate::cli::output::atomic_write;
+use crate::cli::read_text_file;
+
+/// The kubeconfig when none is named.
+pub(in crate::cli) const DEFAULT: &str = ".prova/kubeconfig";
+
+/// The absolute path at which the kubeconfig `name` may be written.
+///
+/// Errors: a sentence, for kubectl's default file, a foreign file and that of a running server.
+pub(in crate::cli) fn destination(name: &str, lang: Lang) -> Result<PathBuf, String> {
+    let refuse = |why: Serve| Err(why.fill(lang, &[("file", name)]));
+    let given = std::path::absolute(name).map_err(|why| trouble(name)(why).text(lang))?;
+    let path = atomic_write::resolved(&given);
+    let default =
+        std::env::home_dir().map(|home| atomic_write::resolved(&home.join(".kube/config")));
+    let is_default = [&given, &path].iter().any(|path| path.ends_with(".kube/config"));
+    if is_default || default.as_ref() == Some(&path) {
+        return refuse(Serve::DefaultKubeconfig);
+    }
+    let is_empty = std::fs::metadata(&path).is_ok_and(|it| it.is_file() && it.len() == 0);
+    if atomic_write::is_taken(&path) && !is_empty {
+        match read(&path) {
+            None => return refuse(Serve::ForeignKubeconfig),
+            Some(former) if is_served(&former) => return refuse(Serve::KubeconfigInUse),
+            Some(_) => {}
+        }
+    }
+    // Resolved paths of Windows have a prefix that shells do not know.
+    Ok(if given.is_symlink() { path } else { given })
+}
+
+/// Whether the server of a kubeconfig still runs: only it can finish the TLS handshake.
+fn is_served(kubeconfig: &Kubeconfig) -> bool {
+    Client::new(kubeconfig).is_ok_and(|mut client| {
+        client.timeout = Some(Duration::from_secs(5));
+        client.send(&Request::new("GET", CLOCK)).is_ok()
+    })
+}
+
+/// Writes a kubeconfig to its [`destination`].
+///
+/// Errors: a sentence with the system's reason.
+pub(in crate::cli) fn write(
+    path: &Path,
+    kubeconfig: &Kubeconfig,
+    lang: Lang,
+) -> Result<(), String> {
+    let written = owner_only_file::replace(path, kubeconfig.to_yaml().as_bytes());
+    written.map_err(|why| trouble(&path.to_string_lossy())(why).text(lang))
+}
+
+/// The kubeconfig that is named; else the first of ours in `KUBECONFIG`; else the default one.
+pub(in crate::cli) fn find(named: Option<&str>) -> Option<Kubeconfig> {
+    if let Some(name) = named {
+        return read(Path::new(name));
+    }
+    let listed = std::env::var_os("KUBECONFIG").unwrap_or_default();
+    std::env::split_paths(&listed).chain([PathBuf::from(DEFAULT)]).find_map(|path| read(&path))
+}
+
+/// A kubeconfig that a server wrote, even if kubectl has rewritten it since.
+fn read(path: &Path) -> Option<Kubeconfig> {
+    let text = path.is_file().then(|| read_text_file::read(path))?.ok()?;
+    let mut files = Files::new();
+    let id = files.add("kubeconfig", text);
+    let file = files.get(id)?;
+    let documents = yaml::read(file, (id, file.whole()), &mut Diagnostics::new());
+    let [document] = documents.as_slice() else { return None };
+    Kubeconfig::from_json(&document.root.json())
+}
+
+/// The lines that set `KUBECONFIG`, one for each shell that the user may be in.
+pub(in crate::cli) fn lines_to_paste(path: &Path) -> Vec<String> {
+    let [sh, powershell, cmd] = assignments(&path.to_string_lossy());
+    if cfg!(windows) && variable("SHELL").is_none() {
+        vec![powershell, cmd]
+    } else if !cfg!(windows) && variable("PSModulePath").is_some() {
+        vec![sh, powershell]
+    } else {
+        vec![sh]
+    }
+}
+
+/// For sh, PowerShell and cmd.
+fn assignments(path: &str) -> [String; 3] {
+    [
+        format!("export KUBECONFIG='{}'", path.replace('\'', r"'\''")),
+        format!("$env:KUBECONFIG = '{}'", path.replace('\'', "''").replace('’', "’’")),
+        format!("set \"KUBECONFIG={path}\""),
+    ]
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn each_shell_gets_its_own_quoting() {
+        let expected = [
+            r"export KUBECONFIG='/Ali'\''nin $i & k'",
+            "$env:KUBECONFIG = '/Ali''nin $i & k'",
+            "set \"KUBECONFIG=/Ali'nin $i & k\"",
+        ];
+        assert_eq!(super::assignments("/Ali'nin $i & k"), expected);
+    }
+}

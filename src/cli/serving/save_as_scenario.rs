@@ -1,0 +1,195 @@
+//! Saves a served timeline, and the branches that it has left, as scenarios.
+
+use std::io::ErrorKind;
+use std::path::{Component, Path};
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use crate::kernel::SimTime;
+use crate::lab::{Run, Timeline};
+use crate::scenario::Overrides;
+use crate::scenario::insert_source_entry::{moved, with_field};
+use crate::scenario::load::load;
+use crate::scenario::source::{ReadError, Sources as _};
+use crate::scenario::source_from_arguments::{Written, written};
+use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::serve_clock_kubectl::Serve;
+use crate::texts::{Key as _, Lang};
+
+use super::owner_only_file;
+use crate::cli::commands::new::wrong_ending;
+use crate::cli::exercises::learner_workspace::trouble;
+use crate::cli::input_sources::Shelf;
+use crate::cli::load_and_start_run::Prepared;
+use crate::cli::output::atomic_write;
+
+/// What a saved session needs besides the timeline.
+#[derive(Debug)]
+pub(in crate::cli) struct Session {
+    /// The scenario without the session's steps; none where no text plays the same.
+    scenario: Option<Written>,
+    /// The scenario's own end. A session ends no earlier, so that all of the scenario stays valid.
+    until: SimTime,
+    /// The furthest state of each branch that was left.
+    branches: Vec<Run>,
+}
+
+/// A file that was written.
+#[derive(Debug, Deserialize, Serialize)]
+pub(in crate::cli) struct Saved {
+    file: String,
+    /// What `prova run` gives for it.
+    digest: String,
+    /// False when the file needs a correction before it plays.
+    valid: bool,
+}
+
+impl Saved {
+    pub(super) fn to_json(&self) -> Value {
+        json!(self)
+    }
+
+    /// The line that reports it.
+    pub(in crate::cli) fn text(&self, lang: Lang) -> String {
+        let key = if self.valid { Serve::Saved } else { Serve::SavedInvalid };
+        key.fill(lang, &[("file", &self.file), ("digest", &self.digest)])
+    }
+}
+
+impl Session {
+    pub(in crate::cli) fn new(prepared: &Prepared) -> Session {
+        let names: Vec<&str> = prepared.names.iter().map(String::as_str).collect();
+        let scenario = written(&names, &prepared.overrides, &prepared.plan, &prepared.shelf);
+        Session { scenario, until: prepared.plan.until, branches: Vec::new() }
+    }
+
+    /// The name from which the scenario sees its manifests.
+    pub(super) fn name(&self) -> &str {
+        self.scenario.as_ref().map_or("", |scenario| &scenario.name)
+    }
+
+    /// Keeps a future that is about to be replaced, unless it is only the scenario's own.
+    pub(super) fn keep_branch(&mut self, timeline: &Timeline) {
+        if !timeline.actions().is_empty() {
+            self.branches.push(timeline.known().clone());
+        }
+    }
+
+    /// How many branches are kept.
+    pub(super) fn branches(&self) -> usize {
+        self.branches.len()
+    }
+
+    /// Whether anything was done that the scenario does not hold.
+    pub(in crate::cli) fn is_changed(&self, timeline: &Timeline) -> bool {
+        !timeline.actions().is_empty() || !self.branches.is_empty()
+    }
+
+    /// Checks that a session can be saved under this name.
+    ///
+    /// Errors: a sentence.
+    pub(in crate::cli) fn check(
+        &self,
+        timeline: &Timeline,
+        file: &str,
+        lang: Lang,
+    ) -> Result<(), String> {
+        if let Some(why) = wrong_ending(file, lang) {
+            return Err(why);
+        }
+        if let Some(file) = self.files(file).find(|file| atomic_write::is_taken(Path::new(file))) {
+            return Err(Talk::FileThere.fill(lang, &[("file", file)]));
+        }
+        self.text(timeline.known(), file, lang).map(drop)
+    }
+
+    /// A name under `.prova` that is free.
+    pub(in crate::cli) fn free_name(&self) -> String {
+        let is_free =
+            |name: &String| !self.files(name).any(|it| atomic_write::is_taken(Path::new(&it)));
+        let mut names = (1..=u32::MAX).map(|number| format!(".prova/serve-{number}.ron"));
+        names.find(is_free).unwrap_or_default()
+    }
+
+    /// Writes the session to `file` and each branch beside it. Requests may hold Secrets, so only
+    /// the owner can read the files.
+    ///
+    /// Errors: a sentence.
+    pub(in crate::cli) fn save(
+        &self,
+        timeline: &Timeline,
+        file: &str,
+        lang: Lang,
+    ) -> Result<Vec<Saved>, String> {
+        self.check(timeline, file, lang)?;
+        let runs = std::iter::once(timeline.known()).chain(&self.branches);
+        let mut written = Vec::new();
+        for (run, file) in runs.zip(self.files(file)) {
+            let text = self.text(run, &file, lang)?;
+            owner_only_file::create(Path::new(&file), text.as_bytes()).map_err(|why| {
+                if why.kind() == ErrorKind::AlreadyExists {
+                    Talk::FileThere.fill(lang, &[("file", &file)])
+                } else {
+                    trouble(&file)(why).text(lang)
+                }
+            })?;
+            written.push((run, file, text));
+        }
+        // Playing to the end can take long, so every file is written first.
+        let saved = |(run, file, text): (&Run, String, String)| {
+            let mut run = run.clone();
+            run.play_until(self.end(&run));
+            let valid = loads(&as_typed(&file), &text, lang);
+            Saved { file, digest: run.sim().digest().to_string(), valid }
+        };
+        Ok(written.into_iter().map(saved).collect())
+    }
+
+    /// The names of the session and of its branches.
+    fn files(&self, file: &str) -> impl Iterator<Item = String> + use<> {
+        let stem = Path::new(file).with_extension("").to_string_lossy().into_owned();
+        let branches = (1..=self.branches.len()).map(move |it| format!("{stem}-branch-{it}.ron"));
+        std::iter::once(file.to_owned()).chain(branches)
+    }
+
+    fn end(&self, run: &Run) -> SimTime {
+        run.actions().iter().map(|(at, _)| at).fold(run.now().max(self.until), SimTime::max)
+    }
+
+    /// A run as the text of the scenario `file`.
+    fn text(&self, run: &Run, file: &str, lang: Lang) -> Result<String, String> {
+        let unsavable = || Serve::Unsavable.text(lang).to_owned();
+        let Written { name, text } = self.scenario.as_ref().ok_or_else(unsavable)?;
+        let until = format!("\"{}\"", self.end(run).since(SimTime::ZERO));
+        let text = with_field(text, &["until"], &until);
+        let text = text.and_then(|text| run.actions().written_into(&text)).ok_or_else(unsavable)?;
+        let file = as_typed(file);
+        // From outside the working folder, manifests can be named by absolute paths only.
+        let absolute =
+            std::path::absolute(name).ok().filter(|_| !atomic_write::stays_inside(&file));
+        let name = absolute.map_or_else(|| name.clone(), |path| with_slashes(&path));
+        moved(&text, &name, &file).ok_or_else(unsavable)
+    }
+}
+
+/// A path relative to the working folder if it lies inside, as `prova run` would be given it.
+fn as_typed(file: &str) -> String {
+    let folder = std::env::current_dir().unwrap_or_default();
+    let path = Path::new(file).strip_prefix(folder).unwrap_or(Path::new(file));
+    let parts = path.components().filter(|part| *part != Component::CurDir);
+    with_slashes(&parts.collect::<std::path::PathBuf>())
+}
+
+fn with_slashes(path: &Path) -> String {
+    path.to_string_lossy().replace(std::path::MAIN_SEPARATOR, "/")
+}
+
+/// Whether a scenario of this name and text is valid.
+fn loads(file: &str, text: &str, lang: Lang) -> bool {
+    let shelf = Shelf::new(lang);
+    let sources = |name: &str| -> Result<String, ReadError> {
+        if name == file { Ok(text.to_owned()) } else { shelf.read(name) }
+    };
+    load(&[file], &Overrides::default(), &sources).value.is_some()
+}

@@ -1,0 +1,102 @@
+//! The options that several commands share, and functions that read parsed arguments.
+//!
+//! The readers accept a name that the command does not define: `prova` alone runs `run` or
+//! `dashboard` with the matches of the top level.
+
+use clap::{Arg, ArgAction, ArgMatches};
+
+use crate::scenario::Overrides;
+use crate::scenario::load::KUSTOMIZED;
+use crate::texts::cli_help_and_errors::Help;
+use crate::texts::{Key as _, Lang};
+
+use super::clap_command_tree::{choices, described, flag, many, number, option, place};
+use super::commands::bug_option;
+use super::input_sources;
+
+/// The options that override a scenario's fields; [`overrides`] reads them.
+pub(super) fn override_args(lang: Lang) -> [Arg; 6] {
+    let bug = many(lang, ("bug", "kusur"), "AD", Help::Bug);
+    let help = format!(
+        "{}: {}",
+        described(lang, Help::Bug, Some("kusur")),
+        bug_option::names().join(", ")
+    );
+    [
+        flag(lang, "create-namespace", Some("ad-alani-yarat"), Help::CreateNamespace),
+        number(lang, ("seed", "tohum"), Help::Seed),
+        number(lang, ("nodes", "dugum"), Help::Nodes),
+        option(lang, ("until", "bitis"), "10m", Help::Until),
+        many(lang, ("set", "ayar"), "AD=DEĞER", Help::Set).allow_hyphen_values(true),
+        bug.help(help).value_parser(bug_option::names()).hide_possible_values(true),
+    ]
+}
+
+/// `-k`; [`files`] reads it.
+pub(super) fn kustomize_arg(lang: Lang) -> Arg {
+    let arg = Arg::new("kustomize").short('k').long("kustomize").value_name(place(lang, "KLASÖR"));
+    arg.action(ArgAction::Append).help(Help::Kustomize.text(lang))
+}
+
+/// Where the dashboard opens and how it looks.
+pub(super) fn display_args(lang: Lang) -> [Arg; 4] {
+    let [theme, ascii] = theme_args(lang);
+    [
+        option(lang, ("at", "an"), "55s", Help::FrameAt),
+        theme,
+        ascii,
+        option(lang, ("lesson", "ders"), "BÖLÜM", Help::Lesson),
+    ]
+}
+
+pub(super) fn theme_args(lang: Lang) -> [Arg; 2] {
+    [option(lang, ("theme", "tema"), "AD", Help::Theme), flag(lang, "ascii", None, Help::Ascii)]
+}
+
+pub(super) fn mouse_arg(lang: Lang) -> Arg {
+    option(lang, ("mouse", "fare"), "acik|kapali", Help::Mouse)
+        .value_parser(choices(lang, &["on", "off"], &["acik", "kapali"]))
+        .hide_possible_values(true)
+}
+
+pub(super) fn overrides(matches: &ArgMatches) -> Overrides {
+    let bugs = texts(matches, "bug").into_iter().filter_map(|name| bug_option::setting(&name));
+    Overrides {
+        seed: integer(matches, "seed"),
+        until: text(matches, "until"),
+        nodes: integer(matches, "nodes").map(|count| u32::try_from(count).unwrap_or(u32::MAX)),
+        settings: bugs.chain(texts(matches, "set")).collect(),
+        namespaces: is_set(matches, "create-namespace"),
+        folders: Vec::new(),
+    }
+}
+
+/// The inputs: the names as given, then the folders for kustomize.
+pub(super) fn files(matches: &ArgMatches) -> Vec<String> {
+    let folders =
+        texts(matches, "kustomize").into_iter().map(|folder| format!("{KUSTOMIZED}{folder}"));
+    texts(matches, "files").into_iter().chain(folders).collect()
+}
+
+/// The inputs, or the default scenario if there are none.
+pub(super) fn files_or_default(matches: &ArgMatches) -> Vec<String> {
+    let files = files(matches);
+    if files.is_empty() { vec![input_sources::DEFAULT.to_owned()] } else { files }
+}
+
+pub(super) fn is_set(matches: &ArgMatches, name: &str) -> bool {
+    matches.try_get_one::<bool>(name).ok().flatten() == Some(&true)
+}
+
+pub(super) fn integer(matches: &ArgMatches, name: &str) -> Option<u64> {
+    matches.try_get_one::<u64>(name).ok().flatten().copied()
+}
+
+pub(super) fn text(matches: &ArgMatches, name: &str) -> Option<String> {
+    matches.try_get_one::<String>(name).ok().flatten().cloned()
+}
+
+pub(super) fn texts(matches: &ArgMatches, name: &str) -> Vec<String> {
+    let found = matches.try_get_many::<String>(name).ok().flatten();
+    found.map(|values| values.cloned().collect()).unwrap_or_default()
+}

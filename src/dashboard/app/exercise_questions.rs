@@ -1,0 +1,139 @@
+//! Prompts for the answers to an exercise's questions and writes them into the learner's file.
+
+use crate::course::exercise_schema::{Question, Truth};
+use crate::course::prediction_checks::offered;
+use crate::dashboard::exercise_panel::Standing;
+use crate::dashboard::page_model::{Role, Text};
+use crate::kernel::OrderedSet;
+use crate::scenario::scalar_types::Duration;
+use crate::texts::Key as _;
+use crate::texts::dashboard::exercise_panel::Task as Say;
+
+use super::open_exercise::Sitting;
+use super::prompt_overlay::Ask;
+use super::{App, Effect};
+
+impl App {
+    /// Whether a question of the exercise waits for its answer.
+    pub(super) fn is_unanswered(&self) -> bool {
+        let standing = self.sitting.as_ref().map(|sitting| &sitting.standing);
+        let Some(Standing::Judged(attempt)) = standing else { return false };
+        !attempt.verdict.open.is_empty()
+    }
+
+    /// Whether the exercise asks questions.
+    pub(super) fn has_answers(&self) -> bool {
+        self.sitting.as_ref().is_some_and(|sitting| sitting.exercise.kind.answers())
+    }
+
+    /// What a question of the open exercise is called in this file of answers.
+    #[must_use]
+    pub fn question_in<'a>(&'a self, name: &'a str, file: &str) -> &'a str {
+        self.sitting.as_ref().map_or(name, |sitting| sitting.exercise.name_in(name, file))
+    }
+
+    /// A question is answered in a line of input; the answer goes into the learner's file.
+    pub(super) fn ask_answer(&mut self, name: &str) {
+        let lang = self.look.lang;
+        let question = |sitting: &Sitting| {
+            sitting.exercise.questions.iter().find(|question| question.name == name).cloned()
+        };
+        let Some(question) = self.sitting.as_deref().and_then(question) else { return };
+        let how = match question.is {
+            Truth::Measure(_) | Truth::Count(_) | Truth::Near(_) if question.unit.is_empty() => {
+                Say::AnswerCount
+            }
+            Truth::First(_) | Truth::Measure(_) | Truth::Count(_) | Truth::Near(_) => {
+                Say::AnswerNumber
+            }
+            Truth::Text(_) => Say::AnswerWord,
+            Truth::Order(_) => Say::AnswerOrder,
+        };
+        let (title, label) = (Say::AnswerTitle.text(lang), Say::AnswerLabel.text(lang));
+        self.ask_titled(Ask::Answer(question.name.clone()), title, Some(label), Vec::new());
+        if let Some(overlay) = &mut self.overlay {
+            overlay.text = vec![Text::plain(question.ask.as_str())];
+            if let Truth::Order(ordered) = &question.is {
+                let offered = offered(&ordered.is).into_iter().enumerate();
+                let line = |(place, word): (usize, String)| {
+                    let args = [("number", (place + 1).to_string()), ("word", word)];
+                    Text::plain(Say::Offered.fill(lang, &args))
+                };
+                overlay.text.extend(offered.map(line));
+            }
+            overlay.text.push(Text::new(Role::Faint, how.text(lang)));
+        }
+    }
+
+    /// Errors: there is no such question, or it wants another kind of answer.
+    pub(super) fn answer_question(&mut self, name: &str, typed: &str) -> Result<(), String> {
+        let lang = self.look.lang;
+        let Some(sitting) = &self.sitting else { return Ok(()) };
+        let unwritable = || self.words().text(Say::AnswerUnwritable);
+        let question = sitting.exercise.questions.iter().find(|question| question.name == name);
+        let question = question.ok_or_else(unwritable)?;
+        let value = value_of(question, typed).map_err(|say| {
+            let wanted = match &question.is {
+                Truth::Order(ordered) => ordered.is.len(),
+                Truth::First(_)
+                | Truth::Measure(_)
+                | Truth::Count(_)
+                | Truth::Near(_)
+                | Truth::Text(_) => 1,
+            };
+            say.fill(lang, &[("count", wanted.to_string())])
+        })?;
+        let (file, name) = (sitting.exercise.desk_file(), name.to_owned());
+        self.effects.push(Effect::Answer { file, name, value });
+        if let Some(sitting) = &mut self.sitting {
+            sitting.answers = true;
+        }
+        Ok(())
+    }
+}
+
+/// A typed answer as the learner's file writes it.
+///
+/// Errors: what kind of answer the question wants instead.
+fn value_of(question: &Question, typed: &str) -> Result<String, Say> {
+    let quoted =
+        |word: &str| format!("\"{}\"", word.trim().replace('\\', "\\\\").replace('"', "\\\""));
+    match &question.is {
+        Truth::Order(ordered) => {
+            let offered = offered(&ordered.is);
+            // A number stands for the word that was offered with it.
+            let word = |part: &str| {
+                let number = part.trim().parse::<usize>().ok().and_then(|one| one.checked_sub(1));
+                number.map_or_else(|| Some(part.trim().to_owned()), |it| offered.get(it).cloned())
+            };
+            // Numbers need no comma: `3 1 2`, and `312` where there are fewer than ten.
+            let spaced: String = match typed.split_whitespace().collect::<Vec<_>>().as_slice() {
+                _ if !typed.chars().all(|one| one.is_ascii_digit() || one == ' ') => typed.into(),
+                [one] if offered.len() < 10 => {
+                    one.chars().map(String::from).collect::<Vec<_>>().join(",")
+                }
+                many => many.join(","),
+            };
+            let words: Option<Vec<String>> = spaced.split(',').map(word).collect();
+            let words = words.ok_or(Say::WantsWords)?;
+            let each: OrderedSet<&String> = words.iter().collect();
+            if words.len() != ordered.is.len() || each.len() != words.len() {
+                return Err(Say::WantsWords);
+            }
+            let words: Vec<String> = words.iter().map(|word| quoted(word)).collect();
+            Ok(format!("[{}]", words.join(", ")))
+        }
+        Truth::Text(_) => Ok(quoted(typed)),
+        Truth::First(_) | Truth::Measure(_) | Truth::Count(_) | Truth::Near(_) => {
+            // People write a decimal comma.
+            let number = typed.trim().replace(',', ".");
+            let span = number.parse::<Duration>();
+            match number.parse::<f64>() {
+                Ok(value) if value.is_finite() && value >= 0.0 => Ok(number),
+                Ok(_) => Err(Say::WantsNumber),
+                Err(_) if span.is_ok() => Ok(quoted(&number)),
+                Err(_) => Err(Say::WantsNumber),
+            }
+        }
+    }
+}

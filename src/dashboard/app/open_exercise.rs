@@ -1,0 +1,480 @@
+//! The open exercise: the host's updates about the learner's file, and the exercise's keys.
+//!
+//! The host watches the file, judges it away from the screen and tells the [`News`]; the runs that
+//! the verdict speaks of open as branches of one stage, so that every key of a scenario works on
+//! them: a violation is a moment to go to, a passing seed is another branch to compare with.
+
+use std::sync::Arc;
+
+use crate::course::exercise_attempt::FIRST_SEED;
+use crate::course::exercise_revision::Revision;
+use crate::course::exercise_schema::{Kind, Part, spoken};
+use crate::course::grading::{Line, Work};
+use crate::course::{Attempt, Exercise, State, Stretch, embedded_assets};
+use crate::dashboard::exercise_panel::{Place, Seeds, Standing, Task, next_after};
+use crate::dashboard::page_model::{Block, Page, Role, Text};
+use crate::dashboard::selectable_lines::Stop;
+use crate::kernel::SimTime;
+use crate::lab::{Options, Timeline, UserAction};
+use crate::scenario::insert_source_entry::{reads, with_entries, with_field};
+use crate::scenario::steps::Action;
+use crate::texts::Key as _;
+use crate::texts::Lang;
+use crate::texts::course::Course;
+use crate::texts::dashboard::exercise_panel::Task as Say;
+use crate::texts::learner_program::Program;
+use crate::texts::version_compatibility::Compatibility;
+
+use super::open_scenario_state::{Branch, Focus, Opened, Stage};
+use super::prompt_actions::Doing;
+use super::prompt_overlay::{Ask, Item, Overlay};
+use super::selection::Pane;
+use super::{App, Effect};
+
+/// What the host tells of the learner's file.
+#[derive(Clone, Debug)]
+pub enum News {
+    /// It changed and is being judged.
+    Judging,
+    /// It cannot be read, or the exercise is broken: the reason in words.
+    Wrong(String),
+    /// It was judged.
+    Judged {
+        /// The file's text.
+        text: String,
+        /// What became of it.
+        attempt: Box<Attempt>,
+        /// The learner has just saved it, so it counts.
+        saved: bool,
+    },
+    /// A further seed was played, and passed or not; the first that fails comes with its lines.
+    Seed {
+        /// The seed.
+        seed: u64,
+        /// Its lines.
+        lines: Vec<Line>,
+    },
+}
+
+/// An exercise that is open.
+#[derive(Debug)]
+pub(super) struct Sitting {
+    pub(super) exercise: Exercise,
+    pub(super) standing: Standing,
+    pub(super) seeds: Seeds,
+    /// The learner's text as it was judged.
+    text: String,
+    /// Where the reader stands in the task while no run is open.
+    pub(super) pane: Pane,
+    /// An answer was typed here, and is being judged.
+    pub(super) answers: bool,
+    /// The revision of the exercise that the learner's folder shows.
+    folder: Revision,
+    /// The same with what the last save shows.
+    revision: Revision,
+}
+
+impl App {
+    /// Opens an exercise; the host is asked to lay out its files and to watch them.
+    ///
+    /// Errors: there is none of this id, or its own file is broken, in words.
+    pub fn sit(&mut self, id: &str) -> Result<(), String> {
+        let lang = self.look.lang;
+        let loaded =
+            spoken(id, lang).ok_or_else(|| Course::NoExercise.fill(lang, &[("id", id)]))?;
+        let wrong = crate::course::ron_loader::errors(&loaded, lang);
+        let exercise = loaded.value.ok_or(wrong)?;
+        if exercise.program.is_some() {
+            return Err(Program::InTerminal.fill(lang, &[("id", id)]));
+        }
+        self.stage = None;
+        self.overlay = None;
+        self.cache = super::build_screen::Cache::default();
+        self.sitting = Some(Box::new(Sitting {
+            exercise,
+            standing: Standing::default(),
+            seeds: Seeds::default(),
+            text: String::new(),
+            pane: Pane::default(),
+            answers: false,
+            folder: Revision::Current,
+            revision: Revision::Current,
+        }));
+        self.effects.push(Effect::Sit(id.to_owned()));
+        Ok(())
+    }
+
+    /// The revision of the exercise that the learner's folder shows, before its file is judged.
+    #[doc(hidden)]
+    pub fn set_revision(&mut self, folder: Revision) {
+        let Some(sitting) = &mut self.sitting else { return };
+        (sitting.folder, sitting.revision) = (folder, folder.with_work(&sitting.exercise, None));
+    }
+
+    /// What became of the learner's file; news of an exercise that is no longer open is dropped by
+    /// the host.
+    pub fn news(&mut self, news: News) {
+        let Some(sitting) = &mut self.sitting else { return };
+        self.cache = super::build_screen::Cache::default();
+        match news {
+            News::Judging => {
+                sitting.standing = Standing::Judging;
+                sitting.seeds = Seeds::default();
+            }
+            News::Wrong(why) => {
+                let told = Say::SavedWrong
+                    .fill(self.look.lang, &[("why", in_short(&why, self.look.lang))]);
+                sitting.standing = Standing::Wrong(why);
+                sitting.seeds = Seeds::default();
+                self.tell(Role::Bad, told);
+                self.close_hint(true);
+            }
+            News::Judged { text, mut attempt, saved } => {
+                let mut revision = sitting.folder.with_work(&sitting.exercise, Some(&attempt.work));
+                let failed = !attempt.verdict.passed();
+                if failed {
+                    let record = self.progress.exercises.get(&sitting.exercise.id);
+                    revision = revision.with_failure(record, &text);
+                }
+                revision.remove_blame(&mut attempt.verdict, self.look.lang);
+                sitting.revision = revision;
+                self.judged(text, attempt, saved);
+                if failed && revision != Revision::Current && (saved || self.notice.is_none()) {
+                    self.tell(Role::Warning, self.words().text(Compatibility::OtherRevision));
+                }
+            }
+            News::Seed { seed, lines } => self.further(seed, lines),
+        }
+    }
+
+    fn judged(&mut self, text: String, attempt: Box<Attempt>, saved: bool) {
+        let lang = self.look.lang;
+        let Some(sitting) = &mut self.sitting else { return };
+        let id = sitting.exercise.id.clone();
+        let verdict = &attempt.verdict;
+        if saved {
+            self.notice = None;
+        }
+        // A save that changed nothing is no attempt.
+        if saved && text != sitting.text && sitting.revision.counts(verdict) {
+            self.progress.tried(&id, &attempt.work, verdict);
+            self.effects.push(Effect::Progress(id.clone()));
+        }
+        // Answers have one seed only; scenarios must pass the further seeds, too.
+        if verdict.passed() && sitting.exercise.kind.answers() {
+            self.progress.solved(&id, &text, 0);
+            self.effects.push(Effect::Progress(id.clone()));
+        }
+        let first = verdict.lines.iter().position(|line| !line.held).map(Place::Line);
+        let unanswered = verdict.open.first().cloned();
+        let open = unanswered.clone().map(Place::Question);
+        // Behind what is solved stand its reasons, then the way on: all that comes into sight.
+        let solved = verdict.passed() && sitting.exercise.kind.answers();
+        let next = next_after(&id, |id| self.progress.state(id)).filter(|_| solved);
+        let place = first.or(open).or(next.map(|next| Place::Exercise(next.to_owned())));
+        // Who has just come reads the task first.
+        let chosen = place.filter(|_| saved).map(|place| Stop::On(place.target()));
+        let opened = opened(&sitting.exercise, &text, &attempt);
+        let (passed, toast) = (verdict.passed(), toast(&attempt, lang));
+        let cases: Vec<_> = attempt.runs.iter().skip(1).cloned().collect();
+        let answers = std::mem::take(&mut sitting.answers);
+        sitting.text = text;
+        sitting.seeds = Seeds::default();
+        sitting.standing = Standing::Judged(attempt);
+        sitting.pane = Pane::default();
+        sitting.pane.chosen = chosen;
+        let old = self.stage.take();
+        self.close_what_was_of_the_old_run();
+        if let Some(opened) = opened {
+            self.set_the_stage(opened, (old, cases), passed);
+        }
+        if saved {
+            // Wherever the reader looks, a save is answered.
+            let solved = passed && self.is_done();
+            let toast =
+                if solved { (Role::Good, self.words().text(Say::SolvedNow)) } else { toast };
+            self.tell(toast.0, toast.1);
+            self.close_hint(solved);
+        }
+        // Who predicts goes from question to question: there is nothing to look at in between.
+        if let Some(name) = unanswered.filter(|_| answers && self.stage.is_none()) {
+            self.ask_answer(&name);
+        }
+    }
+
+    /// The runs of a verdict as branches; the reader goes on where the old ones were left.
+    fn set_the_stage(
+        &mut self,
+        opened: Opened,
+        (old, cases): (Option<Box<Stage>>, Vec<Stretch>),
+        passed: bool,
+    ) {
+        let Some(sitting) = &mut self.sitting else { return };
+        match Stage::new(opened) {
+            Ok(mut stage) => {
+                stage.task_pane = sitting.pane.clone();
+                stage.focus = Focus::Task;
+                for case in cases {
+                    let name = case.case.clone().unwrap_or_default();
+                    let given = Some((case.case, FIRST_SEED));
+                    // The judge has built this very plan: it is not refused here.
+                    if let Ok(timeline) = Timeline::new(case.plan, Options::default()) {
+                        stage.branches.push(Branch { name, text: None, timeline, given });
+                    }
+                }
+                // What is asked is not told by marks and notes.
+                stage.secret = sitting.exercise.kind.answers() && !passed;
+                stage.asks = stage.secret;
+                let began = old.is_none();
+                if let Some(old) = old {
+                    stage.succeed(*old);
+                }
+                self.stage = Some(Box::new(stage));
+                self.opened += 1;
+                if began {
+                    self.show_first_violation();
+                }
+            }
+            Err(why) => sitting.standing = Standing::Wrong(why.to_string()),
+        }
+    }
+
+    /// A list of the old run's branches or moments means nothing on the new one; what is being
+    /// answered or read stays open.
+    fn close_what_was_of_the_old_run(&mut self) {
+        let stays = |overlay: &Overlay| {
+            matches!(
+                overlay.ask,
+                Ask::Answer(_)
+                    | Ask::Text
+                    | Ask::Hint
+                    | Ask::Exercises
+                    | Ask::Again
+                    | Ask::Palette
+                    | Ask::Help
+            )
+        };
+        self.overlay = self.overlay.take().filter(stays);
+    }
+
+    /// A run that opens beside its verdict shows the moment of what went wrong first.
+    fn show_first_violation(&mut self) {
+        let there = self.meant().is_some_and(|(_, line)| !line.held && line.at.is_some());
+        // What was said at the beginning is not talked over.
+        let said = self.notice.take();
+        if there {
+            self.go_to_meant();
+        }
+        self.notice = said;
+        if let Some(stage) = &mut self.stage {
+            stage.focus = Focus::Task;
+        }
+    }
+
+    fn further(&mut self, seed: u64, lines: Vec<Line>) {
+        let Some(sitting) = &mut self.sitting else { return };
+        let Standing::Judged(attempt) = &sitting.standing else { return };
+        let (first, seeds) = (attempt.verdict.passed(), &mut sitting.seeds);
+        seeds.played += 1;
+        if lines.iter().all(|line| line.held) {
+            seeds.passed.push(seed);
+            // They come in any order; what is shown must not depend on it.
+            seeds.passed.sort_unstable();
+        } else if first && seeds.broken.as_ref().is_none_or(|(before, _)| seed < *before) {
+            seeds.broken = Some((seed, lines));
+        }
+        if let Some((seed, _)) = seeds.broken.as_ref().filter(|_| seeds.is_done()) {
+            let record = self.progress.exercises.get(&sitting.exercise.id);
+            sitting.revision = sitting.revision.with_failure(record, &sitting.text);
+            // The save was answered with what the first seed said.
+            let told = Say::SeedBroken.fill(self.look.lang, &[("seed", seed.to_string())]);
+            return self.tell(Role::Bad, told);
+        }
+        if first && seeds.is_done() {
+            let id = sitting.exercise.id.clone();
+            self.progress.solved(&id, &sitting.text, Seeds::all());
+            let next = next_after(&id, |id| self.progress.state(id));
+            let next = next.map(|next| Stop::On(Place::Exercise(next.to_owned()).target()));
+            if let Some(stage) = &mut self.stage {
+                stage.task_pane.chosen = next;
+            }
+            self.effects.push(Effect::Progress(id));
+            self.tell(Role::Good, self.words().text(Say::SolvedNow));
+            self.close_hint(true);
+        }
+    }
+
+    /// A hint must not lie over the reasons of what is solved, nor over an error in the file.
+    fn close_hint(&mut self, covers: bool) {
+        self.overlay = self.overlay.take().filter(|overlay| !covers || overlay.ask != Ask::Hint);
+    }
+
+    /// The progress, for the host to write.
+    #[must_use]
+    pub fn progress(&self) -> &crate::course::Progress {
+        &self.progress
+    }
+
+    /// Whether the exercise was solved.
+    pub(super) fn is_done(&self) -> bool {
+        let id = self.sitting.as_ref().map(|sitting| sitting.exercise.id.as_str());
+        id.is_some_and(|id| self.progress.state(id) == State::Done)
+    }
+
+    /// What stands on top while no run is open.
+    pub(super) fn why_no_run(&self) -> Say {
+        let bets = self.sitting.as_ref().is_some_and(|it| it.exercise.kind == Kind::T);
+        if bets { Say::NoRun } else { Say::NoRunYet }
+    }
+
+    /// The task panel's page.
+    pub(super) fn task_page(&self) -> Page {
+        let Some(sitting) = &self.sitting else { return Page::default() };
+        let id = sitting.exercise.id.as_str();
+        let none = crate::course::Record::default();
+        let before = |one: &&str| {
+            let chapter = |id: &str| id.split('-').next().unwrap_or_default().to_owned();
+            chapter(one) < chapter(id) && self.progress.state(one) == State::Skipped
+        };
+        let skipped: Vec<&str> =
+            embedded_assets::exercise_ids().into_iter().filter(before).collect();
+        let task = Task {
+            skipped: &skipped,
+            exercise: &sitting.exercise,
+            record: self.progress.exercises.get(id).unwrap_or(&none),
+            standing: &sitting.standing,
+            seeds: &sitting.seeds,
+            next: next_after(id, |id| self.progress.state(id)),
+            words: self.words(),
+            ascii: self.look.ascii,
+        };
+        let mut page = task.page();
+        if let Some(notice) = sitting.revision.notice() {
+            let notice = Text::state(Role::Warning, notice.text(self.look.lang), self.look.ascii);
+            let offer = Text::plain(self.words().text(Compatibility::ResetKey));
+            page.blocks.insert(0, Block::Prose(vec![notice, offer]));
+        }
+        page
+    }
+
+    /// Whether the last save solved the exercise.
+    pub(super) fn is_solved(&self) -> bool {
+        let standing = self.sitting.as_ref().map(|sitting| &sitting.standing);
+        let Some(Standing::Judged(attempt)) = standing else { return false };
+        attempt.verdict.passed() && self.is_done()
+    }
+
+    /// Enter in the task answers: a question in a line, a repair in the learner's file. What is
+    /// solved is followed by the next exercise.
+    pub(super) fn go_in_task(&mut self) {
+        let Some(sitting) = &self.sitting else { return };
+        let pane = self.stage.as_ref().map_or(&sitting.pane, |stage| &stage.task_pane);
+        let chosen = pane.chosen.as_ref().and_then(|stop| Place::of(stop.target()?));
+        if let Some(Place::Exercise(id)) = chosen {
+            return self.sit_or_tell(&id);
+        }
+        if self.is_solved() {
+            let next = next_after(&sitting.exercise.id, |id| self.progress.state(id));
+            return match next {
+                Some(id) => self.sit_or_tell(id),
+                None => self.tell(Role::Good, self.words().text(Say::AllSolved)),
+            };
+        }
+        let first = |sitting: &Sitting| match &sitting.standing {
+            Standing::Judged(attempt) => attempt.verdict.open.first().cloned(),
+            Standing::Judging | Standing::Wrong(_) => None,
+        };
+        let asked = match chosen {
+            Some(Place::Question(name)) => Some(name),
+            Some(Place::Line(_) | Place::Seed(_) | Place::Exercise(_)) | None => first(sitting)
+                .or_else(|| {
+                    self.meant().filter(|(_, line)| line.sides.is_some()).map(|it| it.1.name)
+                }),
+        };
+        match asked {
+            Some(name) => self.ask_answer(&name),
+            None => self.edit(),
+        }
+    }
+
+    /// What was done on the map may become a step of the learner's file, where steps are theirs to
+    /// write.
+    pub(super) fn offer_to_write(&mut self, at: SimTime, action: &UserAction) {
+        let lang = self.look.lang;
+        let Some(sitting) = &self.sitting else { return };
+        let exercise = &sitting.exercise;
+        let open = !exercise.kind.answers() && !exercise.keep.contains(&Part::Steps);
+        // A manifest is found from another place by another name.
+        if !open || matches!(action.action, Action::Apply(_)) {
+            return;
+        }
+        let millis = at.as_nanos().div_ceil(1_000_000);
+        let step = format!("(at: \"{millis}ms\", do: {})", action.words);
+        let text = with_entries(&sitting.text, "steps", std::iter::once(step));
+        let Some(text) = text.filter(|text| reads(text)) else { return };
+        let file = exercise.desk_file();
+        let yes = Say::WriteYes.fill(lang, &[("file", file.as_str())]);
+        let items = vec![
+            Item::new(Text::plain(yes), Text::default(), Doing::Write(file, text)),
+            Item::new(Text::plain(Say::WriteNo.text(lang)), Text::default(), Doing::Nothing),
+        ];
+        self.ask_titled(Ask::Menu, Say::WriteTitle.text(lang), None, items);
+    }
+
+    pub(super) fn sit_or_tell(&mut self, id: &str) {
+        if self.warned() {
+            return;
+        }
+        if let Err(why) = self.sit(id) {
+            self.tell(Role::Bad, why);
+        }
+    }
+}
+
+/// The first error of a file in a line: where it is, and what is wrong.
+fn in_short(why: &str, lang: Lang) -> String {
+    let first = why.lines().find(|line| !line.trim().is_empty()).unwrap_or_default().trim();
+    let says = first.split_once("]: ").map_or(first, |(_, says)| says);
+    let place = why.lines().find_map(|line| line.trim().strip_prefix("--> "));
+    let line = place
+        .and_then(|place| place.rsplit(':').nth(1))
+        .filter(|line| !line.is_empty() && line.chars().all(|digit| digit.is_ascii_digit()));
+    match line {
+        Some(line) => Say::AtLine.fill(lang, &[("line", line), ("why", says)]),
+        None => says.to_owned(),
+    }
+}
+
+/// What a save is answered with.
+fn toast(attempt: &Attempt, lang: Lang) -> (Role, String) {
+    let verdict = &attempt.verdict;
+    if !verdict.open.is_empty() {
+        let args = [("count", verdict.open.len().to_string())];
+        return (Role::Waiting, Say::SavedOpen.fill(lang, &args));
+    }
+    let held = verdict.lines.iter().filter(|line| line.held).count();
+    let args = vec![("held", held.to_string()), ("all", verdict.lines.len().to_string())];
+    match verdict.lines.iter().find(|line| !line.held) {
+        None => (Role::Good, Say::SavedHeld.fill(lang, &args)),
+        Some(line) => {
+            let args = [args, vec![("demand", line.demand.clone())]].concat();
+            (Role::Bad, Say::SavedFailed.fill(lang, &args))
+        }
+    }
+}
+
+/// What is opened for a verdict: the plain run with the learner's text, so that a session of it can
+/// be saved.
+fn opened(exercise: &Exercise, text: &str, attempt: &Attempt) -> Option<Opened> {
+    let first = attempt.runs.first()?;
+    let file = exercise.desk_file();
+    let (name, text) = match &attempt.work {
+        Work::Scenario(_) => (file, with_field(text, &["seed"], &FIRST_SEED.to_string())),
+        Work::Answers(_) => {
+            let text = embedded_assets::text(&first.file).map(str::to_owned);
+            (first.file.clone(), text)
+        }
+    };
+    let lesson = Some(exercise.chapter.clone());
+    Some(Opened { name, text, plan: Arc::clone(&first.plan), lesson })
+}

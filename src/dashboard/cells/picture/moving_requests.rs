@@ -1,0 +1,75 @@
+//! Draws requests moving from the clients to a machine.
+
+use crate::dashboard::color_palette::Tint;
+use crate::observe::Answers;
+
+use super::canvas::Canvas;
+
+/// The same number in 0..1000 for the same key: a picture must not depend on a clock.
+fn chance(key: [usize; 4]) -> usize {
+    let mut value: u32 = 2_166_136_261;
+    for part in key {
+        let part = u32::try_from(part % 1_000_003).unwrap_or(0) + 77;
+        value = (value ^ part).wrapping_mul(16_777_619);
+        value ^= value >> 13;
+    }
+    usize::try_from(value % 1_000).unwrap_or(0)
+}
+
+/// The dots of a braille cell, from top to bottom, in its left and right column.
+const DOTS: [[u32; 4]; 2] = [[1, 2, 4, 64], [8, 16, 32, 128]];
+
+/// How long a streak is \[dots\].
+const STREAK: usize = 3;
+
+/// Draws what became of the requests of the last three seconds: more of them make more lanes and
+/// closer streaks, and as many are red as were lost.
+pub(super) fn rain(
+    canvas: &mut Canvas<'_>,
+    middle: usize,
+    (top, bottom): (usize, usize),
+    room: usize,
+    answers: Answers,
+) {
+    let rate = usize::try_from(answers.all()).unwrap_or(0).div_ceil(3);
+    if rate == 0 {
+        return;
+    }
+    let lost = usize::try_from(answers.lost).unwrap_or(0) * 1_000;
+    let lost = lost / usize::try_from(answers.all()).unwrap_or(1);
+    let lanes = (3 + rate * 2 / 7).min(room.saturating_sub(2));
+    let pitch = 14_usize.saturating_sub(rate / 7).max(6);
+    let left = middle.saturating_sub(lanes / 2);
+    let tick = usize::try_from(canvas.motion.frame % 1_000_000).unwrap_or(0);
+    for lane in 0..lanes {
+        let half = usize::from(chance([middle, lane, 9, 0]) < 500);
+        let shift = chance([middle, lane, 5, 0]) * pitch / 1_000 + tick;
+        for row in top..bottom {
+            let (mut dots, mut red) = (0, false);
+            for (dot, bit) in DOTS[half].iter().enumerate() {
+                let place = (row - top) * 4 + dot + shift;
+                let start = chance([middle, lane, place / pitch, 1]) * (pitch - STREAK) / 1_000;
+                if (start..start + STREAK).contains(&(place % pitch)) {
+                    dots |= bit;
+                    red |= chance([middle, lane, place / pitch, 3]) < lost;
+                }
+            }
+            if let Some(sign) = char::from_u32(0x2800 + dots).filter(|_| dots > 0) {
+                let tint = if red { Tint::Lost } else { Tint::Live };
+                canvas.put(left + lane, row, &sign.to_string(), tint);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn chance_is_spread_and_repeats() {
+        let sum: usize = (0..1_000).map(|key| chance([key, 1, 2, 3])).sum();
+        assert!((400_000..600_000).contains(&sum), "{sum}");
+        assert_eq!(chance([1, 2, 3, 4]), chance([1, 2, 3, 4]));
+    }
+}

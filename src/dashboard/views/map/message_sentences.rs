@@ -1,0 +1,233 @@
+//! Selects the sentence that describes a message or a timer, by its name in the message log.
+
+use crate::api::Kind;
+use crate::cluster::{Directory, Role as Seat};
+use crate::kernel::Slot;
+use crate::observe::Delivery;
+use crate::texts::dashboard::views::last_step_sentences::Step as W;
+
+/// The sentence of a delivery.
+pub(super) fn of(directory: &Directory, delivery: &Delivery) -> W {
+    let role = |slot: Slot| directory.role(slot);
+    let about = delivery.object.as_ref();
+    let from_node = matches!(role(delivery.from), Some(Seat::Kubelet(_)));
+    let renews = about.is_some_and(|(kind, _)| *kind == Kind::Lease) && from_node;
+    let known = |words: &[(&str, W)], word: &str| {
+        words.iter().find(|(known, _)| *known == word).map(|(_, sentence)| *sentence)
+    };
+    if delivery.lost.is_some() {
+        return W::Lost;
+    }
+    if delivery.is_timer() {
+        return known(CHORES, delivery.chore).unwrap_or(W::OnTimer);
+    }
+    // Some questions and their answers have one name: a kubelet is told, a machine is asked.
+    let told = matches!(role(delivery.to), Some(Seat::Kubelet(_)));
+    match (delivery.word, about) {
+        ("update" | "patch", _) if renews => W::Heartbeat,
+        ("list", _) => W::List,
+        ("get", Some((_, key))) if key.name.is_empty() => W::List,
+        ("Response", None) => W::Done,
+        ("ImageStatus", _) if told => W::ImageTold,
+        ("NodeUse", _) if told => W::RoomTold,
+        ("Refused", _) if matches!(role(delivery.to), Some(Seat::Traffic(_))) => W::CallRefused,
+        (word, _) => known(WORDS, word).unwrap_or(W::Other),
+    }
+}
+
+/// Messages between processes.
+const WORDS: &[(&str, W)] = &[
+    ("get", W::Read),
+    ("create", W::Create),
+    ("update", W::Update),
+    ("patch", W::Update),
+    ("delete", W::Delete),
+    ("watch", W::Watch),
+    ("StopWatch", W::Unwatch),
+    ("Open", W::Hello),
+    ("Close", W::Goodbye),
+    ("Opened", W::Welcome),
+    ("Ping", W::Alive),
+    ("Healthz", W::Alive),
+    ("CheckHealth", W::Alive),
+    ("DnsQuery", W::DnsQuery),
+    ("DnsAnswer", W::DnsAnswer),
+    ("Resolving", W::Resolving),
+    ("AdmissionReview", W::Review),
+    ("AdmissionAnswer", W::Reviewed),
+    ("SubjectAccessReview", W::AccessReview),
+    ("AccessAnswer", W::AccessReviewed),
+    ("Pong", W::Healthy),
+    ("Healthy", W::Healthy),
+    ("Connect", W::WhichServer),
+    ("Connected", W::ThisServer),
+    ("Response", W::Answer),
+    ("ErrorResponse", W::Refuse),
+    ("Refused", W::TurnedDown),
+    ("EtcdRefused", W::TurnedDown),
+    ("EtcdPeerRefused", W::TurnedDown),
+    ("WatchAdded", W::ToldNew),
+    ("WatchModified", W::ToldChange),
+    ("WatchDeleted", W::ToldGone),
+    ("WatchSeveral", W::ToldSeveral),
+    ("WatchBookmark", W::ToldNothing),
+    ("WatchExpired", W::ToldLate),
+    ("WatchClosed", W::ToldClosed),
+    ("EtcdRequest", W::EtcdAsk),
+    ("EtcdResponse", W::EtcdAnswer),
+    ("EtcdWatchRequest", W::EtcdWatch),
+    ("EtcdWatch", W::EtcdTold),
+    ("EtcdForward", W::EtcdForward),
+    ("EtcdForwarded", W::EtcdForwarded),
+    ("AppendEntries", W::Append),
+    ("AppendAccepted", W::Appended),
+    ("AppendRejected", W::AppendNo),
+    ("Heartbeat", W::Remind),
+    ("HeartbeatResponse", W::Reminded),
+    ("InstallSnapshot", W::Snapshot),
+    ("TimeoutNow", W::Succeed),
+    ("TransferLeader", W::HandOver),
+    ("Propose", W::Propose),
+    ("ReadIndex", W::ReadIndex),
+    ("ReadIndexResponse", W::ReadIndexIs),
+    ("RequestPreVote", W::Would),
+    ("PreVoteGranted", W::WouldYes),
+    ("PreVoteRefused", W::WouldNo),
+    ("RequestVote", W::Vote),
+    ("VoteGranted", W::VoteYes),
+    ("VoteRefused", W::VoteNo),
+    ("RunPodSandbox", W::Sandbox),
+    ("SandboxRunning", W::SandboxReady),
+    ("StopPodSandbox", W::SandboxStop),
+    ("SandboxStopped", W::SandboxStopped),
+    ("RemovePodSandbox", W::SandboxRemove),
+    ("ListPodSandbox", W::SandboxList),
+    ("SandboxList", W::SandboxListed),
+    ("ImageStatus", W::ImageAsk),
+    ("PullImage", W::Pull),
+    ("ImagePulled", W::Pulled),
+    ("CreateContainer", W::Make),
+    ("ContainerCreated", W::Made),
+    ("StartContainer", W::Start),
+    ("ContainerStarted", W::Started),
+    ("StopContainer", W::Stop),
+    ("ContainerChanged", W::Changed),
+    ("RemoveContainer", W::Remove),
+    ("Probe", W::Probe),
+    ("ProbeResult", W::Probed),
+    ("RunHook", W::Hook),
+    ("HookEnded", W::Hooked),
+    ("ListPodSandboxStats", W::UseAsk),
+    ("Stats", W::UseTold),
+    ("Scrape", W::UseAsk),
+    ("Samples", W::UseTold),
+    ("MetricsQuery", W::UseAsk),
+    ("Metrics", W::UseTold),
+    ("NodeUse", W::RoomAsk),
+    ("Scarce", W::Scarce),
+    ("RuntimeUnavailable", W::NoRuntime),
+    ("RuntimeAvailable", W::RuntimeBack),
+    ("PrepareForShutdown", W::PowerOff),
+    ("Fault", W::Struck),
+    ("Rules", W::Rules),
+    ("PodCalls", W::PodCalls),
+    ("Listed", W::Listed),
+    ("DescribeGroups", W::GroupsAsk),
+    ("NodeGroups", W::GroupsTold),
+    ("IncreaseSize", W::GroupGrows),
+    ("DeleteNodes", W::GroupShrinks),
+    ("NodeLeaves", W::NodeLeaves),
+    ("NodeStays", W::NodeStays),
+    ("ProcessStarted", W::ProxyStarted),
+    ("ProcessEnded", W::ProxyEnded),
+    ("Dial", W::Dial),
+    ("Routed", W::Routed),
+    ("Serve", W::Serve),
+    ("Served", W::Served),
+    ("SetRate", W::Rate),
+    ("kubectl", W::Command),
+];
+
+/// What processes remind themselves of.
+const CHORES: &[(&str, W)] = &[
+    ("send", W::OnSend),
+    ("check connection", W::OnConnection),
+    ("connect", W::OnConnect),
+    ("list again", W::OnRelist),
+    ("resync", W::OnResync),
+    ("lead", W::OnLead),
+    ("write event", W::OnEvent),
+    ("proceed", W::OnProceed),
+    ("check calls", W::OnCalls),
+    ("check watches", W::OnWatches),
+    ("ask etcd again", W::OnEtcd),
+    ("compact", W::OnCompact),
+    ("renew endpoint", W::OnRenewEndpoint),
+    ("tell watchers", W::OnGathered),
+    ("check servers", W::OnServers),
+    ("work", W::OnWork),
+    ("look around", W::OnLook),
+    ("wake", W::OnWake),
+    ("restart", W::OnRestart),
+    ("tick", W::OnTick),
+    ("synced", W::OnSynced),
+    ("check requests", W::OnRequests),
+    ("check leases", W::OnLeases),
+    ("report progress", W::OnProgress),
+    ("serve", W::OnServe),
+    ("check snapshot", W::OnSnapshot),
+    ("go on", W::OnCommand),
+    ("renew", W::OnRenew),
+    ("report", W::OnReport),
+    ("register", W::OnRegister),
+    ("relist", W::OnContainers),
+    ("pod", W::OnPod),
+    ("probe", W::OnProbe),
+    ("write statuses", W::OnStatuses),
+    ("check room", W::OnRoom),
+    ("shut down", W::OnShutDown),
+    ("renew the certificate", W::OnCertificate),
+    ("scrape", W::OnScrape),
+    ("rules", W::OnRules),
+    ("exit", W::OnExit),
+    ("served", W::OnServed),
+    ("pulled", W::OnPulled),
+    ("cycle", W::OnCycle),
+    ("flush", W::OnFlush),
+    ("call", W::OnCall),
+    ("give up", W::OnGiveUp),
+    ("check webhooks", W::OnWebhooks),
+    ("check nodes", W::OnNodes),
+];
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use super::*;
+    use crate::course::embedded_assets::Shelf;
+    use crate::lab::{Options, Run};
+    use crate::scenario::{Overrides, load};
+
+    /// Whatever is sent in these runs, and whoever reminds himself of something, has a sentence.
+    #[test]
+    fn no_step_is_told_in_general_words() {
+        for name in ["first-pod", "leader-election", "node-shutdown", "scale-up", "runtime-stopped"]
+        {
+            let file = format!("scenarios/{name}.ron");
+            let plan = load(&[&file], &Overrides::default(), &Shelf).value.expect("a plan");
+            let mut run = Run::new(Arc::new(plan), Options::default()).expect("a run");
+            let mut last = None;
+            while run.step() {
+                let seen = run.seen().expect("it is observed");
+                let Some(delivery) = seen.tape.deliveries().next_back() else { continue };
+                if last == Some(delivery.id) {
+                    continue;
+                }
+                last = Some(delivery.id);
+                let told = of(&seen.directory, delivery);
+                assert!(!matches!(told, W::Other | W::OnTimer), "{name}: {delivery:?}");
+            }
+        }
+    }
+}

@@ -1,0 +1,81 @@
+//! Serves writes from clients outside the simulation, on the same path as every other write.
+
+use std::sync::Arc;
+
+use crate::api::Object;
+use crate::kernel::Slot;
+use crate::wire::Cx;
+use crate::wire::api::{ApiCall, ApiOk, Status};
+use crate::wire::external_writes::{ExternalResult, ExternalWrite};
+use crate::wire::observer_notes::Notice;
+
+use super::actor::ApiServer;
+use super::admission::Told;
+use super::in_flight_requests::Call;
+use super::registry::{self, Env, Outcome};
+
+/// Results that nobody collects, because the client timed out, are dropped beyond this number.
+const RESULTS_MAX: usize = 1_024;
+
+impl ApiServer {
+    pub(super) fn external_write(&mut self, cx: &mut Cx<'_>, write: Arc<ExternalWrite>) {
+        let mut call = Call::new(cx, Some(Slot::OUTSIDE), Box::new(write.request.clone()));
+        call.external = Some(write);
+        self.enter(cx, call);
+    }
+
+    /// Keeps the response to an external write until the client collects it.
+    pub(super) fn keep_result(&mut self, call: &Call, result: Result<ApiOk, Status>) {
+        let warning = |notice: &Notice| {
+            if let Notice::Warning(text) = notice { Some(text.clone()) } else { None }
+        };
+        let warnings = call.notices().filter_map(warning).collect();
+        self.external_results.insert(call.request.id, ExternalResult { result, warnings });
+        if self.external_results.len() > RESULTS_MAX {
+            self.external_results.pop_first();
+        }
+    }
+
+    /// Whether the external write with this number has been answered.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_result(&self, id: u64) -> bool {
+        self.external_results.contains_key(&id)
+    }
+
+    /// Collects the response to an external write.
+    #[doc(hidden)]
+    pub fn take_result(&mut self, id: u64) -> Option<ExternalResult> {
+        self.external_results.remove(&id)
+    }
+}
+
+impl Call {
+    pub(super) fn is_dry_run(&self) -> bool {
+        self.external.as_ref().is_some_and(|write| write.dry_run)
+    }
+
+    /// An empty list for the notes of admission plugins, if anyone reads them: an observer, or an
+    /// external client, which gets the warnings.
+    pub(super) fn admission_notes(&self, cx: &Cx<'_>) -> Told {
+        (cx.tells_details() || self.external.is_some()).then(Vec::new)
+    }
+
+    /// What this call does to the stored object.
+    pub(super) fn outcome(
+        &mut self,
+        env: &mut Env<'_>,
+        current: Option<&Object>,
+    ) -> Result<Outcome, Status> {
+        if let (Some(write), Some(current)) = (&self.external, current)
+            && let Some(updated) = &write.updated
+        {
+            let desired = updated.updated(current, env.now)?;
+            if let ApiCall::Update { object, part } = &mut self.request.call {
+                *object = desired;
+                return registry::update_external(current, object, *part, write.includes_status);
+            }
+        }
+        registry::change(env, &self.request.call, current)
+    }
+}

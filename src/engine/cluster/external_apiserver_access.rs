@@ -1,0 +1,38 @@
+//! The API servers, as clients outside the simulation reach them.
+
+use crate::apiserver::ApiServer;
+use crate::kernel::Slot;
+use crate::wire::external_writes::{Credentials, ExternalResult};
+
+use super::actor_directory::Role;
+use super::message_dispatch::Cluster;
+
+impl Cluster {
+    /// The API servers in the order in which an outside client tries them: first those that the load
+    /// balancer considers healthy.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn api_servers_by_health(&self) -> Vec<(Slot, &ApiServer)> {
+        let slots = (0..).map(|number| self.directory.slot(Role::ApiServer(number)));
+        let servers = self.api_servers.iter().zip(slots).map(|(server, slot)| (slot, &**server));
+        let mut servers: Vec<(Slot, &ApiServer)> = servers.collect();
+        servers.sort_by_key(|(slot, _)| !self.balancer.healthy().any(|healthy| healthy == *slot));
+        servers
+    }
+
+    /// Collects the response to an external write from the API server in `slot`.
+    #[doc(hidden)]
+    pub fn take_external_result(&mut self, slot: Slot, id: u64) -> Option<ExternalResult> {
+        let Role::ApiServer(number) = self.directory.role(slot)? else { return None };
+        let server = self.api_servers.get_mut(number as usize)?;
+        // Looking first does not copy a server that is shared with a checkpoint.
+        if server.has_result(id) { server.take_result(id) } else { None }
+    }
+
+    /// The credentials of kubectl's current context.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn current_context(&self) -> Credentials<'_> {
+        self.kubectl.credentials()
+    }
+}

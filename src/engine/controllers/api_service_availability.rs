@@ -1,0 +1,140 @@
+//! APIService availability controller: sets the condition Available of every APIService from the
+//! Service and the endpoints behind it.
+//!
+//! Soft state: none.
+//!
+//! Simplified: upstream it runs inside the API server, and also calls the discovery endpoint; here a
+//! ready endpoint is taken to answer. The aggregated API itself is not served.
+//! Source: kubernetes/kube-aggregator:pkg/controllers/status/{local,remote}.
+
+use serde_json::{Value, json};
+
+use crate::api::service::{SERVICE_NAME_LABEL, ServiceType};
+use crate::api::well_known_constants::AVAILABLE;
+use crate::api::{Condition, Conditions, EndpointSlice, Kind, Object, ObjectKey, Service, Stored};
+use crate::api::{ConditionStatus, Str};
+
+use super::config::Config;
+use super::controller_trait::{Controller, Plan, Queue, View, write_status};
+use super::informers::{Caches, Change};
+
+/// The default of `spec.service.port`.
+const HTTPS_PORT: i64 = 443;
+
+/// The APIService availability controller.
+#[derive(Clone, Debug)]
+pub(super) struct ApiServiceController;
+
+impl Controller for ApiServiceController {
+    /// An APIService.
+    type Key = ObjectKey;
+    type Progress = ();
+
+    const NAME: &'static str = "apiservice-available-controller";
+    const ACCOUNT: &'static str = "kube-aggregator";
+    const KINDS: &'static [Kind] = &[Kind::APIService, Kind::Service, Kind::EndpointSlice];
+
+    fn new(_config: &Config) -> Self {
+        ApiServiceController
+    }
+
+    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+        if change.kind() == Kind::APIService {
+            return queue.add(change.key());
+        }
+        let meta = change.object().meta();
+        for api in all(view.caches) {
+            let name = meta.labels.get(&SERVICE_NAME_LABEL);
+            let name = name.filter(|_| change.kind() == Kind::EndpointSlice).unwrap_or(&meta.name);
+            if backend(api).is_some_and(|key| key.namespace == meta.namespace && key.name == *name)
+            {
+                queue.add(api.metadata.key());
+            }
+        }
+    }
+
+    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
+        let Some(Object::Stored(api)) = view.caches.object(Kind::APIService, key) else {
+            return Plan::done();
+        };
+        let (holds, reason, message) = match backend(&api) {
+            None => (true, "Local", "Local APIServices are always available".to_owned()),
+            Some(service) => match check(view.caches, &api, &service) {
+                Ok(()) => (true, "Passed", "all checks passed".to_owned()),
+                Err((reason, message)) => (false, reason, message),
+            },
+        };
+        let available = Condition::new(AVAILABLE, holds, reason.into(), message.into());
+        let mut conditions = conditions(&api);
+        if !conditions.set(available, view.now) {
+            return Plan::done();
+        }
+        Plan::last(vec![write_status(&api, json!({"conditions": conditions}))])
+    }
+}
+
+/// The group versions whose APIService is not available, sorted: `metrics.k8s.io/v1beta1`.
+pub(super) fn unavailable(caches: &Caches) -> Vec<String> {
+    let is_down =
+        |api: &&Stored| conditions(api).status(&AVAILABLE) == Some(ConditionStatus::False);
+    let name =
+        |api: &Stored| format!("{}/{}", text(api, "/spec/group"), text(api, "/spec/version"));
+    let mut names: Vec<String> = all(caches).filter(is_down).map(name).collect();
+    names.sort();
+    names
+}
+
+fn all(caches: &Caches) -> impl Iterator<Item = &Stored> {
+    caches.all_stored(Kind::APIService).filter_map(|object| {
+        if let Object::Stored(api) = object { Some(api.as_ref()) } else { None }
+    })
+}
+
+fn text(api: &Stored, pointer: &str) -> Str {
+    api.at(pointer).and_then(Value::as_str).unwrap_or_default().into()
+}
+
+fn conditions(api: &Stored) -> Conditions {
+    let written = api.at("/status/conditions");
+    written.and_then(|list| crate::api::json_deserializer::read(list).ok()).unwrap_or_default()
+}
+
+/// The Service that serves the API; none when the API server does so itself.
+fn backend(api: &Stored) -> Option<ObjectKey> {
+    api.at("/spec/service")?;
+    Some(ObjectKey::new(text(api, "/spec/service/namespace"), text(api, "/spec/service/name")))
+}
+
+/// Checks that the Service has a ready endpoint for the port of the APIService.
+///
+/// Errors: the reason and the message of the condition.
+fn check(caches: &Caches, api: &Stored, key: &ObjectKey) -> Result<(), (&'static str, String)> {
+    let subject = format!("service/{} in \"{}\"", key.name, key.namespace);
+    let Some(service) = caches.get::<Service>(key) else {
+        return Err(("ServiceNotFound", format!("{subject} is not present")));
+    };
+    if service.spec.kind == ServiceType::ExternalName {
+        return Ok(());
+    }
+    let number = api.at("/spec/service/port").and_then(Value::as_i64).unwrap_or(HTTPS_PORT);
+    let Some(port) = service.spec.ports.iter().find(|port| i64::from(port.port) == number) else {
+        return Err(("ServicePortError", format!("{subject} is not listening on port {number}")));
+    };
+    let slices = caches.in_namespace::<EndpointSlice>(&key.namespace);
+    let mut slices = slices
+        .filter(|slice| slice.metadata.labels.get(&SERVICE_NAME_LABEL) == Some(&key.name))
+        .peekable();
+    if slices.peek().is_none() {
+        return Err(("EndpointsNotFound", format!("cannot find endpointslices for {subject}")));
+    }
+    let name = &port.name;
+    let answers = slices.any(|slice| {
+        slice.ports.iter().any(|port| port.name == *name)
+            && slice.endpoints.iter().any(|endpoint| endpoint.conditions.ready)
+    });
+    if answers {
+        return Ok(());
+    }
+    let why = format!("endpointslices for {subject} have no addresses with port name \"{name}\"");
+    Err(("MissingEndpoints", why))
+}

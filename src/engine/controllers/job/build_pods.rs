@@ -1,0 +1,71 @@
+//! Builds the pods of a Job.
+//!
+//! Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go (`manageJob`) and
+//! indexed_job_utils.go (`addCompletionIndexEnvVariables`).
+
+use std::sync::Arc;
+
+use crate::api::job::CompletionMode;
+use crate::api::pod_env_and_volumes::{EnvVar, EnvVarSource, FieldSelector};
+use crate::api::{Container, Job, Kind, ObjectMeta, Pod, PodSpec, Str};
+
+use super::super::controller_ref_manager::owner_reference;
+use super::backoff_per_index;
+use super::completion_indexes::{COMPLETION_INDEX, generate_name};
+use super::sync_plan::FINALIZER;
+
+/// The environment variable with a pod's index.
+const INDEX_VARIABLE: Str = arcstr::literal!("JOB_COMPLETION_INDEX");
+
+/// A pod of the Job but for its index; made once for all of them.
+#[must_use]
+pub(super) fn mould(job: &Job) -> Pod {
+    let template = &job.spec.template;
+    let metadata = ObjectMeta {
+        generate_name: format!("{}-", job.metadata.name).into(),
+        namespace: job.metadata.namespace.clone(),
+        labels: template.metadata.labels.clone(),
+        annotations: template.metadata.annotations.clone(),
+        owner_references: vec![owner_reference(Kind::Job, &job.metadata)].into(),
+        finalizers: vec![FINALIZER].into(),
+        ..ObjectMeta::default()
+    };
+    let mut spec = template.spec.clone();
+    if job.spec.completion_mode == CompletionMode::Indexed {
+        let spec: &mut PodSpec = &mut spec;
+        for list in [&mut spec.containers, &mut spec.init_containers] {
+            let all: Vec<Container> = list.iter().map(with_index).collect();
+            *list = all.into();
+        }
+    }
+    Pod { metadata, spec, ..Pod::default() }
+}
+
+/// The container with a variable for the pod's index, unless it has one of that name.
+fn with_index(container: &Container) -> Container {
+    let mut container = container.clone();
+    if !container.env.iter().any(|known| known.name == INDEX_VARIABLE) {
+        let field_path = format!("metadata.labels['{COMPLETION_INDEX}']").into();
+        let field = FieldSelector { field_path, ..FieldSelector::default() };
+        let from = EnvVarSource { field_ref: Some(field), ..EnvVarSource::default() };
+        let value_from = Some(Arc::new(from));
+        container.env.push(EnvVar { name: INDEX_VARIABLE, value_from, ..EnvVar::default() });
+    }
+    container
+}
+
+/// The pod with its index, which may take the place of a failed one.
+#[must_use]
+pub(super) fn with(mould: &Pod, job: &Job, index: Option<i32>, last: Option<&Arc<Pod>>) -> Pod {
+    let mut pod = mould.clone();
+    let Some(index) = index else { return pod };
+    let (meta, name) = (&mut pod.metadata, &job.metadata.name);
+    meta.generate_name = generate_name(name, index).into();
+    meta.labels = meta.labels.with(COMPLETION_INDEX, index.to_string());
+    meta.annotations = meta.annotations.with(COMPLETION_INDEX, index.to_string());
+    if job.spec.backoff_limit_per_index.is_some() {
+        meta.annotations = backoff_per_index::annotate(job, meta.annotations.clone(), last);
+    }
+    pod.spec.rest.set("hostname", Some(format!("{name}-{index}").into()));
+    pod
+}

@@ -1,0 +1,41 @@
+//! Maintenance requests to one member: status, defragmentation, leadership transfer.
+//!
+//! Source: etcd-io/etcd:server/etcdserver/api/v3rpc/maintenance.go.
+
+use super::Member;
+use super::pending_requests::Client;
+use crate::raft::NodeId;
+use crate::wire::Cx;
+use crate::wire::etcd::{EtcdRequest, EtcdResponse, ResponseHeader, StatusResponse, member_number};
+
+impl Member {
+    pub(super) fn operate(&mut self, cx: &mut Cx<'_>, client: Client, request: &EtcdRequest) {
+        if let EtcdRequest::Member(change) = request {
+            self.change_members(cx, client, *change);
+        } else if let EtcdRequest::MoveLeader(to) = request {
+            self.transfer(cx, client, NodeId(self.store.id_of(*to)));
+        } else if matches!(request, EtcdRequest::Defragment) {
+            self.defragment(cx, client);
+        } else {
+            let status = self.status();
+            self.reply(cx, client, Ok(EtcdResponse::Status(status)));
+        }
+    }
+
+    pub(super) fn reply_transferred(&mut self, cx: &mut Cx<'_>, client: Client) {
+        let header = ResponseHeader::at(self.store.revision());
+        self.reply(cx, client, Ok(EtcdResponse::MoveLeader(header)));
+    }
+
+    fn status(&self) -> StatusResponse {
+        StatusResponse {
+            header: ResponseHeader::at(self.store.revision()),
+            db_size: self.store.db_size(),
+            db_size_in_use: self.store.db_size_in_use(),
+            leader: self.node.leader().map_or(0, |leader| member_number(leader.0)),
+            raft_index: self.node.commit(),
+            raft_applied_index: self.node.applied_index(),
+            errors: self.store.alarms().copied().collect(),
+        }
+    }
+}

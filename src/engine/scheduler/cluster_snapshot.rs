@@ -1,0 +1,416 @@
+//! The scheduler's snapshot of the cluster: nodes with their bound and assumed pods.
+//!
+//! Upstream keeps a cache and copies what changed into a snapshot before every cycle, since events
+//! arrive while plugins run in parallel. Here events and cycles never overlap, so the cache is the
+//! snapshot. Every event costs the same, however large the cluster is.
+//!
+//! An *assumed* pod counts on its node from the moment of the decision, long before the binding
+//! is confirmed; otherwise the next cycles would give its place away again.
+
+use std::sync::Arc;
+
+use crate::api::{Labels, Node, Pod, Str, Uid};
+use crate::kernel::{FixedMap, OrderedMap, OrderedSet};
+
+use super::default_spread_selectors::Selectors;
+use super::devices::Devices;
+use super::image_index::Images;
+use super::node_info::{NodeId, NodeInfo, PodInfo};
+use super::plugins::inter_pod_affinity::{has_likings, keeps_others_away};
+use super::spread_count_index::{ClassId, GroupId, SpreadIndex};
+use super::topology_interning::{KeyId, Topology, ValueId};
+use super::volume_binder::Claims;
+use super::zone_round_robin::NodeOrder;
+use crate::api::LabelSelector;
+
+/// A pod on a node.
+#[derive(Clone, Debug)]
+struct Placed {
+    info: Arc<PodInfo>,
+    node: NodeId,
+    class: Option<ClassId>,
+    assumed: bool,
+}
+
+/// The picture.
+#[derive(Clone, Debug, Default)]
+pub struct Snapshot {
+    /// Whether no kubelet declares features yet, as before 1.36.
+    pub(super) ignores_declared_features: bool,
+    /// Whether FailedScheduling leaves out which taints a pod does not tolerate.
+    pub(super) hides_taints: bool,
+    nodes: Vec<NodeInfo>,
+    /// How often each of them has changed, from 1 on.
+    changes: Vec<u32>,
+    by_name: FixedMap<Str, NodeId>,
+    free: Vec<NodeId>,
+    order: NodeOrder,
+    pods: FixedMap<Uid, Placed>,
+    pod_count: usize,
+    has_seen_mild_taints: bool,
+    topology: Topology,
+    spread: SpreadIndex,
+    images: Images,
+    /// How many pods there are of each priority.
+    priorities: OrderedMap<i32, usize>,
+    /// Pods on nodes that keep others away.
+    keeping_away: OrderedSet<Uid>,
+    /// Pods on nodes that like or dislike others.
+    with_likings: OrderedSet<Uid>,
+    /// The labels of the namespaces.
+    namespaces: OrderedMap<Str, Labels>,
+    /// Services and ReplicaSets, for the default constraints.
+    pub selectors: Selectors,
+    /// Claims to storage, and volumes.
+    pub claims: Claims,
+    /// Devices, and the claims to them.
+    pub devices: Devices,
+}
+
+impl Snapshot {
+    /// A node came or changed.
+    pub fn set_node(&mut self, node: Arc<Node>) {
+        let id = self.place(&node.metadata.name);
+        let values = self.topology.values_of(&node.metadata.labels);
+        self.has_changed(id);
+        let info = &mut self.nodes[id.index()];
+        let old = info.node.clone();
+        self.images.update(id, old.as_deref(), Some(&node));
+        match &old {
+            Some(old) => self.order.update(id, old, &node),
+            None => self.order.add(id, &node),
+        }
+        if old.is_none() || info.values() != values {
+            if old.is_some() {
+                self.topology.count_node(info.values(), false);
+                self.spread.count_node(info, false);
+            }
+            self.topology.place_node(id, &values);
+            info.set_values(values);
+            self.topology.count_node(info.values(), true);
+            self.spread.count_node(info, true);
+        }
+        info.set_node(node);
+        self.has_seen_mild_taints |= info.has_mild_taints;
+    }
+
+    /// Whether a node has ever had a taint with the effect `PreferNoSchedule`; in most clusters none has.
+    #[must_use]
+    pub const fn has_seen_mild_taints(&self) -> bool {
+        self.has_seen_mild_taints
+    }
+
+    /// A node went. Its pods stay accounted for until they go too.
+    pub fn remove_node(&mut self, name: &str) {
+        let Some(id) = self.by_name.get(name).copied() else { return };
+        self.has_changed(id);
+        let info = &mut self.nodes[id.index()];
+        let Some(old) = info.node.take() else { return };
+        self.topology.count_node(info.values(), false);
+        self.spread.count_node(info, false);
+        self.images.update(id, Some(&old), None);
+        self.order.remove(id, &old);
+        info.allocatable = Default::default();
+        info.allowed_pods = 0;
+        self.free_if_empty(id);
+    }
+
+    /// A pod is on the node that its spec names (or has changed there). Replaces what was known
+    /// of it, an assumption too.
+    pub fn set_pod(&mut self, pod: Arc<Pod>) {
+        if let Some(placed) = self.pods.get_mut(&pod.metadata.uid)
+            && !placed.assumed
+            && placed.info.differs_only_in_status(&pod)
+        {
+            Arc::make_mut(&mut placed.info).pod = pod;
+            return;
+        }
+        let node = pod.spec.node_name.clone();
+        let known = self.pods.get(&pod.metadata.uid).map(|placed| &placed.info);
+        let info = match known {
+            Some(known) => known.renewed(pod),
+            None => PodInfo::of(pod),
+        };
+        self.put(Arc::new(info), &node, false);
+    }
+
+    /// The scheduler has decided: from now on the pod counts on `node`.
+    pub fn assume(&mut self, info: Arc<PodInfo>, node: NodeId) {
+        let name = self.nodes[node.index()].name.clone();
+        self.put(info, &name, true);
+    }
+
+    /// A pod that was taken off its node for a trial is on it again.
+    pub(super) fn put_back(&mut self, info: Arc<PodInfo>) {
+        let name = info.pod.spec.node_name.clone();
+        self.put(info, &name, false);
+    }
+
+    /// What the pod asks for counts as taken on the node, without the pod being there.
+    pub(super) fn reserve(&mut self, info: &PodInfo, node: NodeId) {
+        self.has_changed(node);
+        self.nodes[node.index()].add_pod(info);
+    }
+
+    /// Takes a [`Snapshot::reserve`] back.
+    pub(super) fn release(&mut self, info: &PodInfo, node: NodeId) {
+        self.has_changed(node);
+        self.nodes[node.index()].remove_pod(info);
+    }
+
+    /// Whether any pod on a node keeps others away.
+    #[must_use]
+    pub(super) fn is_anybody_kept_away(&self) -> bool {
+        !self.keeping_away.is_empty()
+    }
+
+    /// Whether the pod is on a node only by decision, not yet by its spec.
+    #[must_use]
+    pub fn is_assumed(&self, uid: Uid) -> bool {
+        self.pods.get(&uid).is_some_and(|placed| placed.assumed)
+    }
+
+    /// The pod is on no node any more. Whether it was on one.
+    pub fn remove_pod(&mut self, uid: Uid) -> bool {
+        let Some(placed) = self.pods.remove(&uid) else { return false };
+        self.keeping_away.remove(&uid);
+        self.with_likings.remove(&uid);
+        self.pod_count -= 1;
+        let priority = placed.info.pod.spec.priority;
+        if let Some(count) = self.priorities.get_mut(&priority) {
+            *count -= 1;
+            if *count == 0 {
+                self.priorities.remove(&priority);
+            }
+        }
+        self.has_changed(placed.node);
+        let info = &mut self.nodes[placed.node.index()];
+        if let Some(class) = placed.class {
+            self.spread.remove(class, info);
+        }
+        info.remove_pod(&placed.info);
+        self.free_if_empty(placed.node);
+        true
+    }
+
+    fn put(&mut self, info: Arc<PodInfo>, node: &Str, assumed: bool) {
+        let uid = info.pod.metadata.uid;
+        if let Some(known) = self.pods.get_mut(&uid)
+            && self.nodes[known.node.index()].name == *node
+            && known.info.requests == info.requests
+            && known.info.ports == info.ports
+            && known.info.pod.metadata.labels == info.pod.metadata.labels
+            && known.info.pod.metadata.is_terminating() == info.pod.metadata.is_terminating()
+        {
+            known.info = info;
+            known.assumed = assumed;
+            return;
+        }
+        self.remove_pod(uid);
+        let id = self.place(node);
+        self.has_changed(id);
+        let meta = &info.pod.metadata;
+        let at = &mut self.nodes[id.index()];
+        let counts = !meta.is_terminating();
+        let class = counts.then(|| self.spread.add(&meta.namespace, &meta.labels, at));
+        at.add_pod(&info);
+        if keeps_others_away(&info.pod) {
+            self.keeping_away.insert(uid);
+        }
+        if has_likings(&info.pod) {
+            self.with_likings.insert(uid);
+        }
+        *self.priorities.entry(info.pod.spec.priority).or_default() += 1;
+        self.pods.insert(uid, Placed { info, node: id, class, assumed });
+        self.pod_count += 1;
+    }
+
+    /// The place of the node called `name`, made if need be.
+    fn place(&mut self, name: &Str) -> NodeId {
+        if let Some(known) = self.by_name.get(name) {
+            return *known;
+        }
+        let id = match self.free.pop() {
+            Some(id) => {
+                self.nodes[id.index()] = NodeInfo::named(id, name.clone());
+                id
+            }
+            None => {
+                let id =
+                    NodeId(u32::try_from(self.nodes.len()).expect("nodes are fewer than 2^32"));
+                self.nodes.push(NodeInfo::named(id, name.clone()));
+                self.changes.push(1);
+                id
+            }
+        };
+        self.by_name.insert(name.clone(), id);
+        id
+    }
+
+    /// What was said of the node counts no more.
+    fn has_changed(&mut self, id: NodeId) {
+        self.changes[id.index()] += 1;
+    }
+
+    fn free_if_empty(&mut self, id: NodeId) {
+        let info = &self.nodes[id.index()];
+        if info.node.is_none() && info.pods.is_empty() {
+            self.by_name.remove(&info.name);
+            self.free.push(id);
+        }
+    }
+
+    /// The nodes in the order in which they are looked at.
+    pub fn order(&mut self) -> &[NodeId] {
+        self.order.refresh();
+        self.order.list()
+    }
+
+    /// The order, as of the last [`Snapshot::order`].
+    #[must_use]
+    pub fn listed(&self) -> &[NodeId] {
+        self.order.list()
+    }
+
+    /// A node.
+    #[inline]
+    #[must_use]
+    pub fn node(&self, id: NodeId) -> &NodeInfo {
+        &self.nodes[id.index()]
+    }
+
+    /// How often what the node has and what is taken of it has changed: with the same number it is
+    /// the same. Never 0.
+    #[inline]
+    #[must_use]
+    pub fn changes_of(&self, id: NodeId) -> u32 {
+        self.changes[id.index()]
+    }
+
+    /// One more than the highest place of a node.
+    #[must_use]
+    pub fn places(&self) -> usize {
+        self.nodes.len()
+    }
+
+    /// A present node, by name.
+    #[must_use]
+    pub fn find(&self, name: &str) -> Option<&NodeInfo> {
+        let id = self.by_name.get(name)?;
+        Some(self.node(*id)).filter(|info| info.node.is_some())
+    }
+
+    /// Every present node, by its place.
+    pub fn present(&self) -> impl Iterator<Item = &NodeInfo> {
+        self.nodes.iter().filter(|info| info.node.is_some())
+    }
+
+    /// A pod that is on a node.
+    #[must_use]
+    pub fn pod(&self, uid: Uid) -> Option<&Arc<PodInfo>> {
+        self.pods.get(&uid).map(|placed| &placed.info)
+    }
+
+    /// The pods on nodes that keep others away.
+    #[must_use]
+    pub fn keeping_away(&self) -> Vec<Uid> {
+        self.keeping_away.iter().copied().collect()
+    }
+
+    /// The pods on nodes that like or dislike others.
+    #[must_use]
+    pub fn with_likings(&self) -> Vec<Uid> {
+        self.with_likings.iter().copied().collect()
+    }
+
+    /// The node that the pod is on, if it is present.
+    #[must_use]
+    pub fn present_node_of(&self, uid: Uid) -> Option<NodeId> {
+        let node = self.pods.get(&uid)?.node;
+        self.node(node).node.is_some().then_some(node)
+    }
+
+    /// The value of a topology key on the node that the pod is on.
+    #[must_use]
+    pub fn value_of(&self, uid: Uid, key: KeyId) -> Option<ValueId> {
+        let value = self.node(self.present_node_of(uid)?).value(key);
+        (value != ValueId::MISSING).then_some(value)
+    }
+
+    /// A namespace came or changed (`labels` missing: it went).
+    pub fn set_namespace(&mut self, name: &Str, labels: Option<&Labels>) {
+        match labels {
+            Some(labels) => drop(self.namespaces.insert(name.clone(), labels.clone())),
+            None => drop(self.namespaces.remove(name)),
+        }
+    }
+
+    /// The labels of a namespace.
+    #[must_use]
+    pub fn namespace_labels(&self, name: &str) -> Option<&Labels> {
+        self.namespaces.get(name)
+    }
+
+    /// The name of the node that the pod is on.
+    #[must_use]
+    pub fn node_of(&self, uid: Uid) -> Option<&Str> {
+        self.pods.get(&uid).map(|placed| &self.node(placed.node).name)
+    }
+
+    /// Whether there are pods on nodes that are less important.
+    #[must_use]
+    pub fn has_pods_below(&self, priority: i32) -> bool {
+        self.priorities.first_key_value().is_some_and(|(lowest, _)| *lowest < priority)
+    }
+
+    /// How many pods are on nodes.
+    #[must_use]
+    pub const fn pod_count(&self) -> usize {
+        self.pod_count
+    }
+
+    /// Images on nodes.
+    #[must_use]
+    pub const fn images(&self) -> &Images {
+        &self.images
+    }
+
+    /// Topology keys and values.
+    #[must_use]
+    pub const fn topology(&self) -> &Topology {
+        &self.topology
+    }
+
+    /// Counts of pods by selector.
+    #[must_use]
+    pub const fn spread(&self) -> &SpreadIndex {
+        &self.spread
+    }
+
+    /// The number of a topology key; the first use gives every node its value.
+    pub fn topology_key(&mut self, name: &Str) -> KeyId {
+        if let Some(known) = self.topology.key(name) {
+            return known;
+        }
+        let id = self.topology.register(name);
+        for info in &mut self.nodes {
+            if let Some(node) = &info.node {
+                let values = self.topology.values_of(&node.metadata.labels);
+                self.topology.count_node_in(id, values[id.index()]);
+                self.topology.place_node(info.id, &values);
+                info.set_values(values);
+            }
+        }
+        id
+    }
+
+    /// The group of pods of `namespace` that `selector` selects.
+    pub fn spread_group(&mut self, namespace: &Str, selector: &LabelSelector) -> GroupId {
+        self.spread.group(namespace, selector, &self.nodes)
+    }
+
+    /// How many pods of the group are in each value of the key, over all present nodes.
+    pub fn spread_by_value(&mut self, group: GroupId, key: KeyId) -> &[u32] {
+        self.spread.by_value(group, key, &self.nodes)
+    }
+}

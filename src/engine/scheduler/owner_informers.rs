@@ -1,0 +1,58 @@
+//! The selectors of StatefulSets and ReplicationControllers, by which their pods are spread. (The
+//! scheduler watches ReplicaSets itself.)
+
+use crate::api::{Kind, LabelSelector, ReplicationController, StatefulSet};
+use crate::client::{ApiClient, Feed, Informer, InformerId};
+use crate::wire::Cx;
+
+use super::actor::Tag;
+use super::default_spread_selectors::Selectors;
+
+const STATEFUL_SETS: InformerId = InformerId(20);
+const REPLICATION_CONTROLLERS: InformerId = InformerId(21);
+
+/// The informers.
+#[derive(Clone, Debug)]
+pub(super) struct Owners {
+    stateful_sets: Informer<StatefulSet>,
+    replication_controllers: Informer<ReplicationController>,
+}
+
+impl Owners {
+    pub(super) fn new() -> Owners {
+        Owners {
+            stateful_sets: Informer::new(STATEFUL_SETS),
+            replication_controllers: Informer::new(REPLICATION_CONTROLLERS),
+        }
+    }
+
+    pub(super) fn start(&self, cx: &mut Cx<'_>, client: &mut ApiClient<Tag>) {
+        client.inform(cx, &self.stateful_sets);
+        client.inform(cx, &self.replication_controllers);
+    }
+
+    pub(super) fn crash(&mut self) {
+        self.stateful_sets.crash();
+        self.replication_controllers.crash();
+    }
+
+    pub(super) fn has_synced(&self) -> bool {
+        self.stateful_sets.has_synced() && self.replication_controllers.has_synced()
+    }
+
+    /// Takes what came from one of the informers.
+    pub(super) fn apply(&mut self, from: InformerId, feed: Feed, selectors: &mut Selectors) {
+        if from == STATEFUL_SETS {
+            for delta in self.stateful_sets.apply(feed) {
+                let selector = delta.new.as_ref().map(|set| &set.spec.selector);
+                selectors.set_owner(Kind::StatefulSet, &delta.key(), selector);
+            }
+        } else if from == REPLICATION_CONTROLLERS {
+            for delta in self.replication_controllers.apply(feed) {
+                let new = delta.new.as_ref();
+                let selector = new.map(|it| LabelSelector::of(it.spec.selector.clone()));
+                selectors.set_owner(Kind::ReplicationController, &delta.key(), selector.as_ref());
+            }
+        }
+    }
+}

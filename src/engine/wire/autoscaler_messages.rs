@@ -1,0 +1,54 @@
+//! Messages to the cluster autoscaler.
+
+use std::sync::Arc;
+
+use crate::kernel::{Digest, Ticket};
+
+use super::api::{ApiReply, ClientTimer};
+use super::cloud_provider_messages::GroupShown;
+
+/// The inbox of the cluster autoscaler.
+#[derive(Clone, Debug)]
+pub enum AutoscalerIn {
+    /// From the API server or the balancer.
+    Api(ApiReply),
+    /// A timer of the API client (see `client`).
+    Client(ClientTimer),
+    /// From the cloud: how its node groups are.
+    Groups(Arc<[GroupShown]>),
+    /// Time to look at the cluster again.
+    Scan(Ticket),
+    /// Time to go on with nodes that are being removed.
+    Removal(Ticket),
+}
+
+impl AutoscalerIn {
+    /// The message's name, as traces and diagrams show it.
+    #[must_use]
+    pub fn label(&self) -> &'static str {
+        match self {
+            AutoscalerIn::Api(reply) => reply.label(),
+            AutoscalerIn::Client(_) => "ClientTimer",
+            AutoscalerIn::Groups(_) => "NodeGroups",
+            AutoscalerIn::Scan(_) => "Scan",
+            AutoscalerIn::Removal(_) => "Removal",
+        }
+    }
+
+    /// Folds what tells this message from another.
+    pub fn digest(&self, digest: &mut Digest) {
+        match self {
+            AutoscalerIn::Api(reply) => reply.digest(digest),
+            AutoscalerIn::Client(timer) => timer.digest(digest),
+            AutoscalerIn::Groups(groups) => {
+                for group in groups.iter() {
+                    let sizes = u64::from(group.target) << 32 | u64::from(group.failed);
+                    digest.fold(sizes);
+                    digest.fold((group.machines.len() as u64) << 8 | 0xf1);
+                }
+            }
+            AutoscalerIn::Scan(ticket) => digest.fold(u64::from(ticket.0) << 8 | 0xf2),
+            AutoscalerIn::Removal(ticket) => digest.fold(u64::from(ticket.0) << 8 | 0xf3),
+        }
+    }
+}

@@ -1,0 +1,143 @@
+//! Accepts connections, and ends those that stall or that the owner gives up.
+
+use std::future::poll_fn;
+use std::io::{self, ErrorKind};
+use std::pin::{Pin, pin};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::task::{Context, Poll, ready};
+use std::time::Duration;
+
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper_util::rt::{TokioIo, TokioTimer};
+use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt as _, ReadBuf};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
+use tokio::time::{Sleep, sleep, timeout};
+use tokio_rustls::TlsAcceptor;
+
+use crate::request_handler::{Shared, serve};
+use crate::server_limits;
+
+/// What a refused request gets.
+///
+/// Simplified: a dead API server closes its port, but this port also serves the clock. A reset would
+/// make client-go retry every request ten times. This head is malformed on purpose: Go fails at once
+/// with a transport error that quotes the line, and kubectl prints its usual "The connection to the
+/// server … was refused". Lenient clients see a 503.
+///
+/// Source: kubernetes/kubectl:pkg/cmd/util/helpers.go `StandardErrorMessage`.
+pub(crate) const REFUSAL: &[u8] = b"HTTP/1.1 503 Service Unavailable\r\nconnection refused\r\n\r\n";
+
+/// The signal that ends a connection from outside.
+#[derive(Debug, Default)]
+pub(crate) struct Hangup {
+    signal: Notify,
+    is_refusal: AtomicBool,
+}
+
+impl Hangup {
+    pub(crate) fn close(&self) {
+        self.signal.notify_one();
+    }
+
+    pub(crate) fn refuse(&self) {
+        self.is_refusal.store(true, Ordering::SeqCst);
+        self.close();
+    }
+}
+
+pub(crate) async fn accept(listener: TcpListener, tls: Option<TlsAcceptor>, shared: Arc<Shared>) {
+    let connections = Arc::new(Semaphore::new(server_limits::CONNECTIONS));
+    while let Ok(permit) = connections.clone().acquire_owned().await {
+        let Ok((stream, _)) = listener.accept().await else {
+            // Out of file descriptors, until another connection ends.
+            sleep(Duration::from_millis(50)).await;
+            continue;
+        };
+        let _ = stream.set_nodelay(true);
+        let socket = Socket { stream, stalled: None, _permit: permit };
+        let (tls, shared) = (tls.clone(), shared.clone());
+        tokio::spawn(async move {
+            let Some(tls) = tls else { return converse(Box::new(socket), shared).await };
+            if let Ok(Ok(stream)) = timeout(server_limits::HANDSHAKE, tls.accept(socket)).await {
+                converse(Box::new(stream), shared).await;
+            }
+        });
+    }
+}
+
+/// A connection with or without TLS, so that hyper is compiled once.
+trait Transport: AsyncRead + AsyncWrite + Unpin + Send {}
+
+impl<T: AsyncRead + AsyncWrite + Unpin + Send> Transport for T {}
+
+async fn converse(transport: Box<dyn Transport>, shared: Arc<Shared>) {
+    let hangup = Arc::new(Hangup::default());
+    let own = hangup.clone();
+    let service = service_fn(move |request| Box::pin(serve(request, shared.clone(), own.clone())));
+    let mut connection = http1::Builder::new()
+        .timer(TokioTimer::new())
+        .header_read_timeout(server_limits::IDLE)
+        .max_buf_size(server_limits::HEAD_BYTES)
+        .title_case_headers(true)
+        .serve_connection(TokioIo::new(transport), service)
+        .with_upgrades();
+    let mut signal = pin!(hangup.signal.notified());
+    poll_fn(|cx| match signal.as_mut().poll(cx) {
+        Poll::Ready(()) => Poll::Ready(()),
+        // A client's protocol error ends its own connection and concerns nobody else.
+        Poll::Pending => Pin::new(&mut connection).poll(cx).map(drop),
+    })
+    .await;
+    if hangup.is_refusal.load(Ordering::SeqCst)
+        && let Some(mut transport) = connection.into_parts().map(|parts| parts.io.into_inner())
+    {
+        let _ = transport.write_all(REFUSAL).await;
+        let _ = transport.shutdown().await;
+    }
+}
+
+/// A socket whose writes fail when the client has accepted nothing for [`server_limits::STALL`].
+struct Socket {
+    stream: TcpStream,
+    stalled: Option<Pin<Box<Sleep>>>,
+    /// Held here so that it also covers a connection that became a WebSocket.
+    _permit: OwnedSemaphorePermit,
+}
+
+impl AsyncRead for Socket {
+    fn poll_read(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        buffer: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.stream).poll_read(cx, buffer)
+    }
+}
+
+impl AsyncWrite for Socket {
+    fn poll_write(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        bytes: &[u8],
+    ) -> Poll<io::Result<usize>> {
+        let written = Pin::new(&mut self.stream).poll_write(cx, bytes);
+        if written.is_ready() {
+            self.stalled = None;
+            return written;
+        }
+        let deadline = self.stalled.get_or_insert_with(|| Box::pin(sleep(server_limits::STALL)));
+        ready!(deadline.as_mut().poll(cx));
+        Poll::Ready(Err(ErrorKind::TimedOut.into()))
+    }
+
+    fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.stream).poll_flush(cx)
+    }
+
+    fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.stream).poll_shutdown(cx)
+    }
+}

@@ -1,0 +1,123 @@
+//! A blocking HTTPS client that connects to loopback addresses only.
+
+use std::io::{self, BufRead, BufReader, ErrorKind, Read as _, Write as _};
+use std::net::{SocketAddr, TcpStream};
+use std::sync::Arc;
+use std::time::Duration;
+
+use prova_protocol::message::{Request, Response};
+use rustls::pki_types::pem::PemObject as _;
+use rustls::pki_types::{CertificateDer, ServerName};
+use rustls::{ClientConfig, ClientConnection, RootCertStore, StreamOwned};
+
+use crate::kubeconfig::Kubeconfig;
+use crate::server_limits;
+
+/// The largest response that [`Client::send`] reads.
+const RESPONSE_BYTES: u64 = 1 << 30;
+
+/// A client of one server. It trusts that server's authority alone.
+#[derive(Clone)]
+pub struct Client {
+    address: SocketAddr,
+    tls: Arc<ClientConfig>,
+    /// The bearer token, at first the administrator's; empty for none.
+    pub token: String,
+    /// How long the server may be silent; none for no limit.
+    pub timeout: Option<Duration>,
+}
+
+impl Client {
+    /// A client for the administrator of a kubeconfig.
+    ///
+    /// Errors: `InvalidInput` when the server is not `https://` with a loopback IP address (a name
+    /// could resolve to anything), `InvalidData` when the certificate cannot be read.
+    pub fn new(kubeconfig: &Kubeconfig) -> io::Result<Client> {
+        let address = kubeconfig.server.strip_prefix("https://");
+        let address = address.and_then(|rest| rest.parse::<SocketAddr>().ok());
+        let address = address.filter(|address| address.ip().is_loopback());
+        let address = address.ok_or(ErrorKind::InvalidInput)?;
+        let authority = CertificateDer::from_pem_slice(kubeconfig.authority.as_bytes());
+        let mut roots = RootCertStore::empty();
+        roots.add(authority.map_err(invalid)?).map_err(invalid)?;
+        let tls = ClientConfig::builder_with_provider(crate::tls_certificates::provider())
+            .with_safe_default_protocol_versions()
+            .map_err(io::Error::other)?
+            .with_root_certificates(roots)
+            .with_no_client_auth();
+        let token = kubeconfig.users.first().map(|(_, token)| token.clone()).unwrap_or_default();
+        Ok(Client { address, tls: Arc::new(tls), token, timeout: Some(server_limits::IDLE) })
+    }
+
+    /// Sends a request and reads its whole response. The request's `caller` is not sent.
+    ///
+    /// Errors: the connection fails, or the response is not HTTP.
+    pub fn send(&self, request: &Request) -> io::Result<Response> {
+        let (mut response, body) = self.open(request)?;
+        body.take(RESPONSE_BYTES).read_to_end(&mut response.body)?;
+        Ok(response)
+    }
+
+    /// Sends a request and gives the head of its response with a reader of the body.
+    ///
+    /// Errors: the connection fails, or the response is not HTTP.
+    pub fn open(&self, request: &Request) -> io::Result<(Response, impl BufRead + use<>)> {
+        let Request { method, target, accept, content_type, user_agent, body, .. } = request;
+        let bearer = if self.token.is_empty() { "" } else { "Bearer " };
+        // In HTTP/1.0 a body ends with its connection, so there are no chunks to decode.
+        let head = format!(
+            "{method} {target} HTTP/1.0\r\nHost: {}\r\nAuthorization: {bearer}{}\r\n\
+             Accept: {accept}\r\nContent-Type: {content_type}\r\nUser-Agent: {user_agent}\r\n\
+             Content-Length: {}\r\n\r\n",
+            self.address,
+            self.token,
+            body.len()
+        );
+        let mut stream = self.connect()?;
+        stream.write_all(&[head.as_bytes(), body].concat())?;
+        stream.flush()?;
+        let mut reader = BufReader::new(stream);
+        Ok((read_head(&mut reader)?, reader))
+    }
+
+    pub(crate) fn connect(&self) -> io::Result<StreamOwned<ClientConnection, TcpStream>> {
+        let socket = TcpStream::connect_timeout(&self.address, server_limits::HANDSHAKE)?;
+        socket.set_nodelay(true)?;
+        socket.set_read_timeout(self.timeout)?;
+        socket.set_write_timeout(self.timeout)?;
+        let name = ServerName::from(self.address.ip());
+        let session = ClientConnection::new(self.tls.clone(), name).map_err(io::Error::other)?;
+        Ok(StreamOwned::new(session, socket))
+    }
+}
+
+fn invalid(why: impl ToString) -> io::Error {
+    io::Error::new(ErrorKind::InvalidData, why.to_string())
+}
+
+pub(crate) fn read_head(reader: &mut impl BufRead) -> io::Result<Response> {
+    let mut head = Vec::new();
+    let mut bounded = reader.take(server_limits::HEAD_BYTES as u64);
+    while !head.ends_with(b"\r\n\r\n") {
+        if bounded.read_until(b'\n', &mut head)? == 0 {
+            return Err(ErrorKind::UnexpectedEof.into());
+        }
+    }
+    if head == crate::accept_connections::REFUSAL {
+        return Err(ErrorKind::ConnectionRefused.into());
+    }
+    let mut headers = [httparse::EMPTY_HEADER; 100];
+    let mut parsed = httparse::Response::new(&mut headers);
+    parsed.parse(&head).map_err(invalid)?;
+    let mut response = Response { status: parsed.code.unwrap_or(0), ..Response::default() };
+    for header in parsed.headers.iter() {
+        let value = String::from_utf8_lossy(header.value).into_owned();
+        match header.name.to_ascii_lowercase().as_str() {
+            "content-type" => response.content_type = value,
+            "retry-after" => response.retry_after = value.parse().ok(),
+            "warning" => response.warnings.push(value),
+            _ => {}
+        }
+    }
+    Ok(response)
+}

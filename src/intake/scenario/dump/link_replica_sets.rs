@@ -1,0 +1,76 @@
+//! Gives Deployments the ReplicaSets that were reconstructed from their pods.
+//!
+//! A pod's spec differs from its template by what admission has added. A Deployment would therefore take such
+//! a ReplicaSet for an old revision, and replace every pod.
+
+use std::sync::Arc;
+
+use crate::api::well_known_constants::{ANNOTATION_REVISION, LABEL_POD_TEMPLATE_HASH};
+use crate::api::{
+    Deployment, Kind, Object, ObjectKey, OwnerReference, ReplicaSet, Resource as _, Uid,
+};
+use crate::kernel::{OrderedMap, OrderedSet};
+
+/// Hands the ReplicaSets among `made` to the Deployments among `objects` that they are named after.
+pub(super) fn adopt(made: &mut [Object], objects: &[Object]) {
+    let deployments: OrderedMap<ObjectKey, &Arc<Deployment>> =
+        objects.iter().filter_map(Deployment::of).map(|own| (own.metadata.key(), own)).collect();
+    let mut owned: OrderedMap<Uid, (&Deployment, Vec<&mut ReplicaSet>)> = OrderedMap::new();
+    for object in made {
+        let Object::ReplicaSet(set) = object else { continue };
+        let meta = &set.metadata;
+        let name = meta.name.rsplit_once('-').map_or("", |(name, _)| name);
+        let Some(owner) = deployments.get(&ObjectKey::new(meta.namespace.clone(), name)) else {
+            continue;
+        };
+        if owner.spec.selector.matches(&meta.labels) {
+            let (_, sets) = owned.entry(owner.metadata.uid).or_insert((owner, Vec::new()));
+            sets.push(Arc::make_mut(set));
+        }
+    }
+    for (owner, mut sets) in owned.into_values() {
+        for set in &mut sets {
+            let reference = OwnerReference {
+                kind: Kind::Deployment,
+                name: owner.metadata.name.clone(),
+                uid: owner.metadata.uid,
+                controller: true,
+                block_owner_deletion: true,
+            };
+            set.metadata.owner_references = vec![reference].into();
+        }
+        if let Some(set) = sets
+            .into_iter()
+            .filter(|set| may_be_newest(set, owner))
+            .max_by_key(|set| set.spec.replicas == owner.status.updated_replicas)
+        {
+            take_template(set, owner);
+        }
+    }
+}
+
+/// Whether the pods run the images of the Deployment's template, or its status counts all pods as updated (a
+/// webhook may rewrite images).
+fn may_be_newest(set: &ReplicaSet, owner: &Deployment) -> bool {
+    let runs: OrderedSet<_> =
+        set.spec.template.spec.containers.iter().map(|own| &own.image).collect();
+    let status = &owner.status;
+    owner.spec.template.spec.containers.iter().all(|own| runs.contains(&own.image))
+        || status.updated_replicas > 0 && status.updated_replicas == status.replicas
+}
+
+/// Makes a ReplicaSet the newest revision of its Deployment.
+fn take_template(set: &mut ReplicaSet, owner: &Deployment) {
+    let (mut template, mut selector) = (owner.spec.template.clone(), owner.spec.selector.clone());
+    if let Some(hash) = set.metadata.labels.get(&LABEL_POD_TEMPLATE_HASH) {
+        for labels in [&mut template.metadata.labels, &mut selector.match_labels] {
+            *labels = labels.with(LABEL_POD_TEMPLATE_HASH, hash.clone());
+        }
+    }
+    if let Some(revision) = owner.metadata.annotations.get(&ANNOTATION_REVISION) {
+        let annotations = &mut set.metadata.annotations;
+        *annotations = annotations.with(ANNOTATION_REVISION, revision.clone());
+    }
+    set.metadata.labels = template.metadata.labels.clone();
+    (set.spec.template, set.spec.selector) = (template, selector);
+}

@@ -1,0 +1,142 @@
+//! Every kind that a manifest may hold.
+
+use std::sync::LazyLock;
+
+use prova_protocol::schema::builtin_type_table;
+
+use super::schema_check::{Fits, Type};
+use crate::api::Kind;
+use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
+use crate::scenario::expect::field_path::FieldPath;
+use crate::scenario::source::Files;
+use crate::scenario::syntax_tree::Node;
+use crate::scenario::syntax_tree::deserializer::{self, Cx};
+use crate::scenario::yaml;
+use crate::texts::diagnostics::schema_mismatch::{self, TypeWord};
+
+/// One kind of Kubernetes in one version.
+pub(super) struct KindRow {
+    /// The name in `kind:`.
+    pub(super) kind: &'static str,
+    /// The value of `apiVersion:`.
+    pub(super) api_version: &'static str,
+    /// What its documents look like.
+    pub(super) shape: &'static Type,
+}
+
+impl KindRow {
+    /// The kind that its objects are stored as.
+    pub(super) fn stored_as(&self) -> Kind {
+        // The events of both groups are the same objects.
+        let same = self.api_version == "events.k8s.io/v1";
+        Kind::in_version(if same { "v1" } else { self.api_version }, self.kind)
+    }
+
+    /// Whether a document has the shape of the kind; what is wrong is told.
+    pub(super) fn fits(&'static self, node: &Node, cx: &mut Cx<'_>) -> bool {
+        deserializer::read_as(Fits(self.shape), (node, self.kind), cx).is_some()
+    }
+}
+
+/// Every kind that is read; a kind may have a row per version, the one to recommend first.
+pub(super) fn all() -> &'static [KindRow] {
+    static ROWS: LazyLock<Vec<KindRow>> = LazyLock::new(|| {
+        let kinds = builtin_type_table::kinds().iter().filter(|own| own.is_manifest);
+        kinds
+            .map(|own| KindRow { kind: own.kind, api_version: own.api_version, shape: &own.shape })
+            .collect()
+    });
+    &ROWS
+}
+
+/// The row of a kind in a version; without a version the one to recommend.
+pub(super) fn find(kind: &str, api_version: Option<&str>) -> Option<&'static KindRow> {
+    let fits = |row: &&KindRow| {
+        row.kind == kind && api_version.is_none_or(|version| row.api_version == version)
+    };
+    all().iter().find(fits)
+}
+
+/// Whether objects of a kind can have a field there. Of custom kinds nobody knows.
+///
+/// An object with nothing but that field is read strictly, and must not be refused for its way.
+pub(crate) fn can_have(kind: Kind, path: &FieldPath) -> bool {
+    let Some(row) = find(kind.name(), Some(kind.api_version())) else { return true };
+    let mut files = Files::new();
+    let id = files.add("", path.alone().to_string());
+    let Some(file) = files.get(id).cloned() else { return true };
+    let documents = yaml::read(&file, (id, file.whole()), &mut Diagnostics::new());
+    let Some(document) = documents.first() else { return true };
+    let mut cx = Cx::new(&file, id);
+    cx.yaml = true;
+    row.fits(&document.root, &mut cx);
+    let leads_nowhere = |found: &Diagnostic| {
+        let is_empty = |(name, value): &(&str, Arg)| {
+            *name == "found" && *value == Arg::from(TypeWord::Nothing)
+        };
+        std::ptr::eq(found.code, &schema_mismatch::UNKNOWN_FIELD)
+            || std::ptr::eq(found.code, &schema_mismatch::WRONG_TYPE)
+                && !found.args.iter().any(is_empty)
+    };
+    !cx.found.iter().any(leads_nowhere)
+}
+
+/// Is this an API group that Kubernetes itself has? Others belong to custom resources.
+pub(super) fn is_builtin_group(api_version: &str) -> bool {
+    let group = api_version.split_once('/').map_or("", |(group, _)| group);
+    let old = ["", "extensions", "apps", "batch", "autoscaling", "policy"];
+    old.contains(&group) || all().iter().any(|row| row.api_version.split('/').next() == Some(group))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_kind_has_a_row_with_the_version_and_scope_of_the_api() {
+        for kind in Kind::ALL {
+            let row = find(kind.name(), Some(kind.api_version()));
+            assert_eq!(row.map(KindRow::stored_as), Some(kind), "{kind}");
+        }
+        assert!(all().iter().all(|row| Kind::ALL.contains(&row.stored_as())));
+    }
+
+    #[test]
+    fn a_kind_knows_which_fields_can_exist() {
+        let exists = |path: &str| can_have(Kind::Deployment, &FieldPath::from(path.to_owned()));
+        for path in [
+            "metadata.annotations['deployment.kubernetes.io/revision']",
+            "metadata.labels.app",
+            "status.readyReplicas",
+            "spec.template.spec.containers[0].image",
+            "spec.template.spec.containers[0].resources.limits.cpu",
+            "spec.strategy.rollingUpdate.maxSurge",
+            "status.conditions[0].lastUpdateTime",
+            "spec.paused",
+            "spec",
+            "kind",
+        ] {
+            assert!(exists(path), "{path}");
+        }
+        for path in [
+            "metadata.annotations.deployment.kubernetes.io/revision",
+            "status.readyReplica",
+            "spec.template.spec.containers.image",
+            "spec.template[0]",
+            "spec.paused.x",
+            "metadata.name.first",
+        ] {
+            assert!(!exists(path), "{path}");
+        }
+    }
+
+    #[test]
+    fn kinds_and_versions_are_listed_once() {
+        let mut rows: Vec<_> = all().iter().map(|row| (row.kind, row.api_version)).collect();
+        let count = rows.len();
+        rows.sort_unstable();
+        rows.dedup();
+        assert_eq!(rows.len(), count);
+        assert!(is_builtin_group("extensions/v1beta1") && !is_builtin_group("argoproj.io/v1"));
+    }
+}

@@ -1,0 +1,19 @@
+//! Checks that an object has a name.
+
+use super::{Cx, push};
+use crate::scenario::diagnostic::Diagnostic;
+use crate::scenario::syntax_tree::Node;
+use crate::texts::diagnostics::schema_mismatch;
+
+/// An object has a name, or asks the server for one.
+pub(in super::super) fn check_name(root: &Node, cx: &mut Cx<'_>) {
+    let has = |field| root.at(&["metadata", field]).is_some();
+    if has("name") || has("generateName") {
+        return;
+    }
+    let metadata = root.entry("metadata").map(|entry| entry.key_span);
+    let head = root.entries().first().map_or(root.span, |entry| entry.key_span);
+    let missing =
+        Diagnostic::error(&schema_mismatch::MISSING_FIELD, cx.place(metadata.unwrap_or(head)));
+    push(cx, missing.arg("owner", "metadata").arg("field", "name"));
+}

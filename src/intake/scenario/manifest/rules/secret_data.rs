@@ -1,0 +1,33 @@
+//! Checks the data of Secrets.
+
+use super::{Cx, push};
+use crate::api::base64;
+use crate::scenario::diagnostic::Diagnostic;
+use crate::scenario::syntax_tree::Node;
+use crate::texts::diagnostics::api_validation;
+
+/// Values under `data` are base64; plain text belongs under `stringData`.
+pub(super) fn data(secret: &Node, cx: &mut Cx<'_>) {
+    for entry in secret.get("data").map(Node::entries).unwrap_or_default() {
+        let Some(text) = entry.value.text().filter(|text| !is_base64(text)) else { continue };
+        cx.spoil(&entry.value);
+        let bad = Diagnostic::error(&api_validation::BAD_BASE64, cx.place(entry.value.span));
+        push(cx, bad.arg("path", format!("data.{}", entry.key)).arg("found", text));
+    }
+}
+
+/// Letters of the standard alphabet in groups of four, the last one padded.
+pub(in crate::scenario::manifest) fn is_base64(text: &str) -> bool {
+    base64::decode_wrapped(text).is_some()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::is_base64;
+
+    #[test]
+    fn base64_is_recognised() {
+        assert!(is_base64("") && is_base64("YQ==") && is_base64("YWJj"));
+        assert!(!is_base64("YQ") && !is_base64("gizli!") && !is_base64("Y==="));
+    }
+}

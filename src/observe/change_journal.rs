@@ -1,0 +1,66 @@
+//! The journal of recent changes, from which a reader learns what it must evaluate again.
+
+use std::sync::Arc;
+
+use crate::wire::audit_event::AuditEvent;
+
+use super::committed_state::Change;
+
+/// The journal is emptied between two events once it is this long, so a checkpoint copies little.
+const ENTRIES_MAX: usize = 64;
+
+/// One change to the state that predicates read.
+#[derive(Clone, Debug)]
+pub enum Entry {
+    /// An object was created, updated or deleted.
+    Object(Change),
+    /// The leader of etcd or the holder of a leader-election Lease may have changed.
+    Leaders,
+    /// A command began or was answered.
+    Command,
+    /// An API server wrote an audit event.
+    Audit(Arc<AuditEvent>),
+    /// A container wrote a file.
+    File,
+}
+
+/// The latest changes, numbered from the beginning of the run.
+#[derive(Clone, Debug, Default)]
+pub struct Journal {
+    /// The number of the first entry that is still kept.
+    first: usize,
+    entries: Vec<Entry>,
+}
+
+impl Journal {
+    /// The number of the next entry.
+    #[inline]
+    #[must_use]
+    pub fn position(&self) -> usize {
+        self.first + self.entries.len()
+    }
+
+    /// The entries from `position` on. None if some are gone: then anything may have changed.
+    #[must_use]
+    pub fn since(&self, position: usize) -> Option<&[Entry]> {
+        self.entries.get(position.checked_sub(self.first)?..)
+    }
+
+    pub(super) fn push(&mut self, entry: Entry) {
+        self.entries.push(entry);
+    }
+
+    /// Drops old entries. A reader that reads after every event misses none.
+    pub(super) fn trim(&mut self) {
+        if self.entries.len() >= ENTRIES_MAX {
+            self.first = self.position();
+            self.entries.clear();
+        }
+    }
+
+    /// Tells every reader that anything may have changed.
+    pub(super) fn invalidate(&mut self) {
+        self.first = self.position() + 1;
+        self.entries.clear();
+    }
+}

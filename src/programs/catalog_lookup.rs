@@ -1,0 +1,218 @@
+//! The catalogue: finds the entry of an image among the added and the built-in ones.
+
+use std::fmt;
+use std::sync::{Arc, LazyLock};
+
+use crate::built_in_catalog_files::FILES;
+use crate::catalog_entry::Program;
+use crate::kernel::FixedMap;
+use crate::parse_catalog_entry::{self, Entry};
+use crate::reference::{official, repository};
+use crate::version_ranges_word_lists::Names as _;
+
+/// The built-in entries, and those that a scenario or the command line adds. The default adds none.
+///
+/// It is immutable, and cheap to clone.
+#[derive(Clone, Default)]
+pub struct Catalog {
+    added: Option<Arc<Added>>,
+}
+
+struct Added {
+    index: Index,
+    texts: Vec<String>,
+}
+
+/// Programs by repository, each with its variants joined in.
+#[derive(Default)]
+struct Index {
+    exact: FixedMap<String, Box<Program>>,
+    patterns: Vec<(Pattern, Program)>,
+}
+
+/// A repository with `*` at one end or both.
+enum Pattern {
+    Begins(String),
+    Ends(String),
+    Contains(String),
+}
+
+static BUILT_IN: LazyLock<Index> = LazyLock::new(|| {
+    let mut index = Index::default();
+    for (name, text) in FILES {
+        // Invariant: a test reads every built-in file.
+        index.add(
+            parse_catalog_entry::program(text)
+                .unwrap_or_else(|error| panic!("{name}.ron: {error:?}")),
+        );
+    }
+    index
+});
+
+static UNKNOWN: LazyLock<Program> = LazyLock::new(Program::default);
+
+impl Pattern {
+    fn of(name: &str) -> Option<Pattern> {
+        let text = name.trim_matches('*').to_owned();
+        match (name.starts_with('*'), name.ends_with('*')) {
+            (false, false) => None,
+            (false, true) => Some(Pattern::Begins(text)),
+            (true, false) => Some(Pattern::Ends(text)),
+            (true, true) => Some(Pattern::Contains(text)),
+        }
+    }
+
+    fn matches(&self, name: &str) -> bool {
+        match self {
+            Pattern::Begins(text) => name.starts_with(text.as_str()),
+            Pattern::Ends(text) => name.ends_with(text.as_str()),
+            Pattern::Contains(text) => text.len() <= name.len() && name.contains(text.as_str()),
+        }
+    }
+}
+
+impl Index {
+    fn add(&mut self, mut entry: Program) {
+        let variants = std::mem::take(&mut entry.variants);
+        for name in std::mem::take(&mut entry.repositories) {
+            let mut program = entry.clone();
+            let own = variants.iter().filter(|variant| variant.repositories.has(&name));
+            own.for_each(|variant| program.join(variant));
+            match Pattern::of(&name) {
+                Some(pattern) => self.patterns.push((pattern, program)),
+                None => drop(self.exact.insert(name, Box::new(program))),
+            }
+        }
+    }
+
+    /// An exact name counts before a pattern, and a later entry before an earlier one.
+    fn find(&self, name: &str) -> Option<&Program> {
+        self.exact.get(name).map(Box::as_ref).or_else(|| {
+            let mut patterns = self.patterns.iter().rev();
+            patterns.find(|(pattern, _)| pattern.matches(name)).map(|(_, program)| program)
+        })
+    }
+}
+
+impl Catalog {
+    /// The catalogue without added entries.
+    #[must_use]
+    pub fn built_in() -> &'static Catalog {
+        static PLAIN: Catalog = Catalog { added: None };
+        &PLAIN
+    }
+
+    /// The built-in entries and these. An added entry replaces all that is known of its repositories.
+    #[must_use]
+    pub fn with(entries: impl IntoIterator<Item = Entry>) -> Catalog {
+        let mut added = Added { index: Index::default(), texts: Vec::new() };
+        for Entry { program, text } in entries {
+            added.index.add(program);
+            added.texts.push(text);
+        }
+        Catalog { added: (!added.texts.is_empty()).then(|| Arc::new(added)) }
+    }
+
+    fn added_texts(&self) -> &[String] {
+        self.added.as_ref().map_or(&[], |added| &added.texts)
+    }
+
+    /// The program of a repository; one of which nothing is known if it has no entry.
+    pub(crate) fn named(&self, repository: &str) -> &Program {
+        let added = self.added.as_ref().and_then(|added| added.index.find(repository));
+        added.or_else(|| BUILT_IN.find(repository)).unwrap_or_else(|| &UNKNOWN)
+    }
+
+    /// The program of an image.
+    #[must_use]
+    pub fn program(&self, image: &str) -> &Program {
+        self.named(repository(image))
+    }
+
+    /// The same, where a mirror's path such as `docker/library/NAME` counts as the official image.
+    #[must_use]
+    pub fn mirrored(&self, image: &str) -> &Program {
+        let name = repository(image);
+        self.named(if name.contains('/') { official(image).unwrap_or(name) } else { name })
+    }
+
+    /// The program of an image, and then that of the last part of its name: `shop/nginx` is most probably
+    /// built on `nginx`, and has the same configuration files.
+    pub fn with_origin(&self, image: &str) -> impl Iterator<Item = &Program> {
+        let last = image.rsplit('/').next().unwrap_or_default();
+        let last = last.split([':', '@']).next().unwrap_or_default();
+        [self.program(image), self.named(last)].into_iter()
+    }
+}
+
+impl PartialEq for Catalog {
+    fn eq(&self, other: &Self) -> bool {
+        self.added_texts() == other.added_texts()
+    }
+}
+
+impl Eq for Catalog {}
+
+impl fmt::Debug for Catalog {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Catalog").field("added", &self.added_texts()).finish()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::kernel::OrderedSet;
+
+    fn with(texts: &[&str]) -> Catalog {
+        Catalog::with(texts.iter().map(|text| Entry::parse(text).expect("an entry")))
+    }
+
+    #[test]
+    fn every_built_in_file_is_an_entry_and_no_two_share_a_repository() {
+        let mut seen = OrderedSet::new();
+        for (name, text) in FILES {
+            let program = parse_catalog_entry::program(text)
+                .unwrap_or_else(|error| panic!("{name}: {error:?}"));
+            assert!(text.contains("// Source: "), "{name} names no source");
+            for repository in program.repositories {
+                assert!(seen.insert(repository.clone()), "{repository} is in {name}, too");
+            }
+        }
+    }
+
+    #[test]
+    fn an_added_entry_replaces_what_is_known_of_its_repositories_only() {
+        let catalog = with(&[r#"(repositories: ["nginx"], ports: [8080])"#]);
+        assert_eq!(catalog.program("docker.io/library/nginx:1").ports, [8080]);
+        assert!(catalog.program("nginx").pages.is_none());
+        assert_eq!(catalog.program("httpd").ports, [80]);
+        assert_eq!(Catalog::built_in().program("nginx").ports, [80]);
+        assert_ne!(&catalog, Catalog::built_in());
+        assert_eq!(&with(&[]), Catalog::built_in());
+    }
+
+    #[test]
+    fn an_exact_name_counts_before_a_pattern_and_a_later_entry_before_an_earlier_one() {
+        let catalog = with(&[
+            r#"(repositories: ["shop/web", "shop/db"], ports: [1])"#,
+            r#"(repositories: ["shop/db"], ports: [2])"#,
+            r#"(repositories: ["shop/*"], ports: [3])"#,
+            r#"(repositories: ["*-job"], ports: [4])"#,
+        ]);
+        for (image, port) in
+            [("shop/web", 1), ("shop/db", 2), ("a.io/shop/x:1", 3), ("shop/a-job", 4)]
+        {
+            assert_eq!(catalog.program(image).ports, [port], "{image}");
+        }
+    }
+
+    #[test]
+    fn a_variant_extends_lists_and_replaces_other_values() {
+        let catalog = with(&[r#"(repositories: ["a", "b"], ports: [1], startup_seconds: 5,
+            variants: [(repositories: ["b"], ports: [2], startup_seconds: 9)])"#]);
+        let of =
+            |image| (catalog.program(image).ports.clone(), catalog.program(image).startup_seconds);
+        assert_eq!((of("a"), of("b")), ((vec![1], Some(5)), (vec![1, 2], Some(9))));
+    }
+}

@@ -1,0 +1,71 @@
+//! The default user of an image, as CRI's ImageStatus reports it.
+
+use crate::Catalog;
+use crate::Model;
+use crate::User;
+use crate::catalog_rule_types::UserRule;
+use crate::reference::{may_be_private, tag};
+
+/// The user of an image, if it is known.
+#[must_use]
+pub fn user_of<'c>(catalog: &'c Catalog, image: &str) -> Option<&'c User> {
+    /// The user of the tags `nonroot`. Source: GoogleContainerTools/distroless:README.md.
+    static NONROOT: User = User::Uid(65532);
+    let program = catalog.program(image);
+    if program.is(Model::Distroless) && tag(image).contains("nonroot") {
+        return Some(&NONROOT);
+    }
+    let applies = |rule: &&UserRule| rule.versions.has_tag_of(image);
+    let anywhere = program.users.iter().filter(|rule| !rule.public_only).find(applies);
+    let public = || {
+        let rules = catalog.mirrored(image).users.iter();
+        rules.filter(|rule| rule.public_only && !may_be_private(image)).find(applies)
+    };
+    anywhere.or_else(public).map(|rule| &rule.user)
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::aliases::image_user::{ImageUser, official, user_of};
+
+    #[test]
+    fn an_image_is_official_under_all_its_names() {
+        for image in
+            ["nginx", "nginx:1.27", "docker.io/library/nginx:1", "registry.k8s.io/nginx@sha256:0"]
+        {
+            assert_eq!(official(image), Some("nginx"), "{image}");
+            assert_eq!(user_of(image), Some(ImageUser::Root), "{image}");
+        }
+        for (image, user) in [
+            ("memcached:1.6", ImageUser::Named("memcache")),
+            ("nginxinc/nginx-unprivileged:1.27", ImageUser::Number(101)),
+            ("docker.io/bitnami/redis", ImageUser::Number(1001)),
+            ("confluentinc/cp-kafka:7.6.0", ImageUser::Named("appuser")),
+            ("ghcr.io/dexidp/dex:v2.44.0", ImageUser::Number(1001)),
+            ("ghcr.io/dexidp/dex:v2.45.1", ImageUser::Named("dex")),
+            ("dpage/pgadmin4:8.14", ImageUser::Named("pgadmin")),
+            ("dpage/pgadmin4", ImageUser::Number(5050)),
+            ("gcr.io/distroless/static:nonroot", ImageUser::Number(65532)),
+            ("quay.io/jetstack/cert-manager-webhook:v1.16.2", ImageUser::Number(1000)),
+            ("quay.io/jetstack/cert-manager-webhook:v1.20.0", ImageUser::Number(65532)),
+            ("quay.io/argoproj/argo-rollouts:v1.8.0", ImageUser::Number(999)),
+            ("quay.io/argoproj/workflow-controller:v3.6.2", ImageUser::Number(8737)),
+            ("quay.io/strimzi/operator:0.45.0", ImageUser::Number(1001)),
+            ("quay.io/calico/calico:v3.32.0", ImageUser::Number(10001)),
+            ("ghcr.io/rabbitmq/cluster-operator:2.12.0", ImageUser::Number(1000)),
+            ("ghcr.io/kedacore/keda:2.17.0", ImageUser::Number(65532)),
+            ("registry.k8s.io/descheduler/descheduler:v0.36.0", ImageUser::Number(1000)),
+            ("docker.io/istio/examples-bookinfo-details-v1:1.20.3", ImageUser::Number(1000)),
+            (
+                "registry.istio.io/release/examples-bookinfo-reviews-v3:1.20.3",
+                ImageUser::Number(1001),
+            ),
+            ("bitnamilegacy/redis:7.2", ImageUser::Number(1001)),
+        ] {
+            assert_eq!(user_of(image), Some(user), "{image}");
+        }
+        for image in ["shop/nginx", "quay.io/shop/nginx:1", "localhost:5000/shop/nginx"] {
+            assert_eq!((official(image), user_of(image)), (None, None), "{image}");
+        }
+    }
+}

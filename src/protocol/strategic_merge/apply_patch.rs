@@ -1,0 +1,261 @@
+//! Applies a strategic merge patch, with its directives.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::mem::{discriminant, take};
+
+use serde_json::Value;
+
+use super::list_order::{Positions, arrange, identity, is_deletion, positions};
+use super::{DELETE_FROM_LIST, Object, PATCH, RETAIN_KEYS, SET_ORDER};
+use crate::go_formatting;
+use crate::schema::Shape;
+
+/// How often a patch may name one item. Each time costs as much as the item is large.
+///
+/// Simplified: the real API server has no limit.
+const REPEATS_MAX: usize = 16;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Merge {
+    /// Directives and nulls take effect.
+    IntoObject,
+    /// Two patches are combined, so directives and nulls are kept.
+    IntoPatch,
+}
+
+impl Merge {
+    pub(super) fn maps(
+        self,
+        shape: Shape<'_>,
+        target: &mut Object,
+        patch: &Object,
+    ) -> Result<(), String> {
+        if let Some(directive) = patch.get(PATCH) {
+            *target = match directive.as_str() {
+                Some("replace") => patch.clone(),
+                Some("delete") => Object::new(),
+                _ => return Err(unknown_directive(directive, &patch.clone().into())),
+            };
+            target.remove(PATCH);
+            return Ok(());
+        }
+        if self == Merge::IntoObject {
+            retain_keys(target, patch)?;
+        }
+        for (key, value) in patch {
+            if is_directive(key) && self == Merge::IntoPatch {
+                target.insert(key.clone(), value.clone());
+            }
+            if let Some(name) = key.strip_prefix(SET_ORDER) {
+                self.ordered_list(shape.under(name), target, (name, patch.get(name)), value)?;
+            } else if !is_directive(key) && !patch.contains_key(&format!("{SET_ORDER}{key}")) {
+                self.field(shape.under(key), target, key, value)?;
+            }
+        }
+        for (key, value) in patch.iter().filter(|_| self == Merge::IntoObject) {
+            let list = key.strip_prefix(DELETE_FROM_LIST).and_then(|name| target.get_mut(name));
+            if let (Some(Value::Array(items)), Value::Array(unwanted)) = (list, value) {
+                let unwanted = positions(unwanted, None)?;
+                items.retain(|item| !unwanted.contains_key(&item.to_string()));
+            }
+        }
+        Ok(())
+    }
+
+    fn field(
+        self,
+        shape: Shape<'_>,
+        target: &mut Object,
+        key: &str,
+        patch: &Value,
+    ) -> Result<(), String> {
+        match (target.get_mut(key), patch) {
+            (Some(Value::Object(own)), Value::Object(patch)) if !shape.has_strategy("replace") => {
+                return self.maps(shape, own, patch);
+            }
+            (Some(Value::Array(own)), Value::Array(patch)) if shape.has_strategy("merge") => {
+                return self.lists(shape, own, patch).map(drop);
+            }
+            (Some(own), _) if !patch.is_null() && discriminant(own) == discriminant(patch) => {
+                own.clone_from(patch);
+            }
+            _ => match without_directives(patch, self == Merge::IntoObject) {
+                Some(value) => drop(target.insert(key.to_owned(), value)),
+                None => drop(target.remove(key)),
+            },
+        }
+        Ok(())
+    }
+
+    /// Merges a list that has a `$setElementOrder`.
+    fn ordered_list(
+        self,
+        shape: Shape<'_>,
+        target: &mut Object,
+        (name, patch): (&str, Option<&Value>),
+        order: &Value,
+    ) -> Result<(), String> {
+        let not_list = |value: &Value| {
+            format!("expected a slice, but received a {}", go_formatting::type_name(value))
+        };
+        let order = order.as_array().ok_or_else(|| not_list(order))?;
+        let patch = patch.map(|own| own.as_array().ok_or_else(|| not_list(own))).transpose()?;
+        let key = shape.merge_key();
+        check_order(patch.map_or(&[], Vec::as_slice), order, key)?;
+        let (items, before) = match (target.remove(name), patch) {
+            (None | Some(Value::Null), None) => return Ok(()),
+            (None | Some(Value::Null), Some(patch)) => (
+                patch.iter().filter_map(|own| without_directives(own, false)).collect(),
+                Positions::new(),
+            ),
+            (Some(Value::Array(mut items)), Some(patch)) if shape.has_strategy("merge") => {
+                let before = self.lists(shape, &mut items, patch)?;
+                (items, before)
+            }
+            (Some(Value::Array(items)), patch) => {
+                let before = positions(&items, key)?;
+                (patch.cloned().unwrap_or(items), before)
+            }
+            (Some(other), _) => return Err(not_list(&other)),
+        };
+        target
+            .insert(name.to_owned(), arrange(items, &positions(order, key)?, &before, key)?.into());
+        Ok(())
+    }
+
+    /// Returns the order of the items before the merge.
+    fn lists(
+        self,
+        shape: Shape<'_>,
+        items: &mut Vec<Value>,
+        patch: &[Value],
+    ) -> Result<Positions, String> {
+        let key = merge_key(shape, items, patch)?;
+        let (mut deleted, mut changes, mut replaces) = (BTreeSet::new(), Vec::new(), false);
+        for item in patch {
+            match item.get(PATCH) {
+                None => changes.push(item.clone()),
+                Some(_) if is_deletion(item) => drop(deleted.insert(identity(item, key)?)),
+                Some(own) if own == "replace" => replaces = true,
+                Some(own) if own == "merge" => {
+                    return Err("merging lists cannot yet be specified in the patch".to_owned());
+                }
+                Some(own) => return Err(unknown_directive(own, item)),
+            }
+        }
+        if replaces {
+            return positions(&std::mem::replace(items, changes), key);
+        }
+        let length = items.len();
+        let mut seen = BTreeSet::new();
+        items.retain(|item| {
+            let own = identity(item, key).unwrap_or_default();
+            !deleted.contains(&own) && (key.is_some() || seen.insert(own))
+        });
+        let mut known = positions(items, key)?;
+        let mut merges = BTreeMap::new();
+        for change in &changes {
+            let position = *known.entry(identity(change, key)?).or_insert(items.len());
+            if key.is_some()
+                && *merges.entry(position).and_modify(|own| *own += 1).or_insert(1) > REPEATS_MAX
+            {
+                return Err(format!(
+                    "more than {REPEATS_MAX} items of the patch have the same merge key"
+                ));
+            }
+            match (items.get_mut(position), change) {
+                (Some(Value::Object(own)), Value::Object(change)) => {
+                    self.maps(shape.item(), own, change)?
+                }
+                (Some(_), _) => {}
+                (None, _) => items.push(change.clone()),
+            }
+        }
+        // Upstream deletes and appends in place, so a new item that takes the room of a deleted one
+        // counts as having been there.
+        known.retain(|_, position| *position < length);
+        *items = arrange(take(items), &positions(&changes, key)?, &known, key)?;
+        Ok(known)
+    }
+}
+
+/// The merge key of two lists of objects; `None` for scalars.
+pub(super) fn merge_key(
+    shape: Shape<'_>,
+    one: &[Value],
+    other: &[Value],
+) -> Result<Option<&'static str>, String> {
+    let mut items = one.iter().chain(other);
+    let Some(first) = items.next() else { return Ok(None) };
+    if first.is_array() {
+        return Err("lists of lists are not supported".to_owned());
+    }
+    if items.any(|item| discriminant(item) != discriminant(first)) {
+        let (one, other) = (go_formatting::print_list(one), go_formatting::print_list(other));
+        return Err(format!("list element types are not identical: [{one} {other}]"));
+    }
+    if !first.is_object() {
+        return Ok(None);
+    }
+    shape.merge_key().map(Some).ok_or_else(|| "cannot merge lists without merge key".to_owned())
+}
+
+fn is_directive(key: &str) -> bool {
+    key == RETAIN_KEYS || key.starts_with(SET_ORDER) || key.starts_with(DELETE_FROM_LIST)
+}
+
+fn unknown_directive(directive: &Value, map: &Value) -> String {
+    format!(
+        "unknown patch type: {} in map: {}",
+        go_formatting::print(directive),
+        go_formatting::print(map)
+    )
+}
+
+fn retain_keys(target: &mut Object, patch: &Object) -> Result<(), String> {
+    let Some(keys) = patch.get(RETAIN_KEYS) else { return Ok(()) };
+    let invalid = "invalid patch format of retainKeys";
+    let keys: BTreeSet<_> =
+        keys.as_array().ok_or(invalid)?.iter().filter_map(Value::as_str).collect();
+    if patch.iter().any(|(key, own)| !own.is_null() && !is_directive(key) && !keys.contains(&**key))
+    {
+        return Err(invalid.to_owned());
+    }
+    target.retain(|key, _| keys.contains(&**key));
+    Ok(())
+}
+
+/// The patch's items must stand in `$setElementOrder`, in the same order.
+fn check_order(patch: &[Value], order: &[Value], key: Option<&str>) -> Result<(), String> {
+    let mut rest = order.iter();
+    for item in patch.iter().filter(|item| !order.is_empty() && item.get(PATCH).is_none()) {
+        let own = identity(item, key)?;
+        if !rest.any(|other| identity(other, key).is_ok_and(|other| other == own)) {
+            let (patch, order) =
+                (go_formatting::print_list(patch), go_formatting::print_list(order));
+            return Err(format!(
+                "The order in patch list:\n{patch}\n doesn't match $setElementOrder list:\n{order}\n"
+            ));
+        }
+    }
+    Ok(())
+}
+
+/// A value that has nothing to merge with; an object with `$patch` is dropped.
+fn without_directives(value: &Value, drops_nulls: bool) -> Option<Value> {
+    match value {
+        Value::Null if drops_nulls => None,
+        Value::Object(map) if map.contains_key(PATCH) => None,
+        Value::Object(map) => {
+            let entry = |(key, own): (&String, _)| {
+                Some((key.clone(), without_directives(own, drops_nulls)?))
+            };
+            Some(Value::Object(map.iter().filter_map(entry).collect()))
+        }
+        Value::Array(items) => {
+            let item = |own: &Value| without_directives(own, drops_nulls && !own.is_null());
+            Some(items.iter().filter_map(item).collect())
+        }
+        Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => Some(value.clone()),
+    }
+}

@@ -1,0 +1,63 @@
+//! The identity and the order of list items in strategic merge patches.
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use super::PATCH;
+use crate::go_formatting;
+
+/// The first position of each identity in a list.
+pub(super) type Positions = BTreeMap<String, usize>;
+
+/// What identifies an item: the value of its merge key, or a scalar itself.
+pub(super) fn identity(item: &Value, key: Option<&str>) -> Result<String, String> {
+    let Some(key) = key else { return Ok(item.to_string()) };
+    let missing = || {
+        format!("map: {} does not contain declared merge key: {key}", go_formatting::print(item))
+    };
+    item.get(key).map(Value::to_string).ok_or_else(missing)
+}
+
+pub(super) fn positions(items: &[Value], key: Option<&str>) -> Result<Positions, String> {
+    let mut positions = Positions::new();
+    for (position, item) in items.iter().enumerate() {
+        positions.entry(identity(item, key)?).or_insert(position);
+    }
+    Ok(positions)
+}
+
+pub(super) fn is_deletion(item: &Value) -> bool {
+    item[PATCH] == "delete"
+}
+
+/// Puts the items that `wanted` names into its order. Each of the others stays ahead of the named
+/// items that it was ahead of in `before`; a new item goes as early as it can.
+pub(super) fn arrange(
+    items: Vec<Value>,
+    wanted: &Positions,
+    before: &Positions,
+    key: Option<&str>,
+) -> Result<Vec<Value>, String> {
+    let (mut named, mut others) = (Vec::new(), Vec::new());
+    for item in items {
+        let identity = identity(&item, key)?;
+        let old = before.get(&identity).copied();
+        match wanted.get(&identity) {
+            Some(new) => named.push((Some(*new), old, item)),
+            None => others.push((old, old, item)),
+        }
+    }
+    for part in [&mut named, &mut others] {
+        part.sort_by_key(|(position, _, item)| (is_deletion(item), position.unwrap_or(usize::MAX)));
+    }
+    let (mut others, mut arranged) = (others.into_iter().peekable(), Vec::new());
+    for (_, old, item) in named {
+        while let Some((_, _, other)) = others.next_if(|(_, own, _)| own.is_some() && *own < old) {
+            arranged.push(other);
+        }
+        arranged.push(item);
+    }
+    arranged.extend(others.map(|(_, _, item)| item));
+    Ok(arranged)
+}

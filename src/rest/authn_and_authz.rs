@@ -1,0 +1,148 @@
+//! Authentication and authorization of a request's caller, by the simulated API server.
+
+use std::sync::Arc;
+
+use prova_engine::api::Str;
+use prova_engine::apiserver::ApiServer;
+use prova_engine::kernel::ActorState;
+use prova_engine::wire::api::{Status, StatusReason};
+use prova_engine::wire::credentials::{self, ActsAs, Login};
+use prova_engine::wire::external_writes::{RequestAttributes, UserInfo};
+use prova_intake::scenario::plan::Plan;
+use prova_intake::scenario::steps::Action;
+use prova_protocol::message::{Caller, Credential, Response};
+use serde_json::json;
+
+use crate::Env;
+
+pub(crate) mod service_account_jwt;
+
+/// The administrator of a kubeadm cluster.
+const ADMIN: &str = "kubernetes-admin";
+
+/// The user of a request without credentials.
+pub(crate) const ANONYMOUS: &str = "system:anonymous";
+
+/// The request attributes that authorizers see.
+pub(crate) type Access<'a> = RequestAttributes<'a>;
+
+/// An authenticated user.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct User {
+    pub name: String,
+    pub groups: Vec<String>,
+}
+
+/// The users that a kubeconfig for this plan has a context for: the administrator, then the user of
+/// each `use_context` step.
+#[must_use]
+pub fn contexts(plan: &Plan) -> Vec<String> {
+    let mut users = vec![ADMIN.to_owned()];
+    for step in &plan.steps {
+        if let Action::UseContext(context) = &step.action.value
+            && !users.contains(&context.user)
+        {
+            users.push(context.user.clone());
+        }
+    }
+    users
+}
+
+/// The certificate subject and the other credentials that the API server gets to see.
+///
+/// Errors: 401 for an unknown context or a malformed token.
+pub(crate) fn credentials(
+    env: Env<'_>,
+    caller: &Caller,
+) -> Result<(Str, Option<Arc<Login>>), Response> {
+    let showing = |credential| Some(Login { credential, acts_as: None });
+    let (subject, mut login) = match &caller.credential {
+        Credential::CurrentContext => {
+            let (subject, login) = env.sim.world().current_context();
+            (subject.clone(), login.cloned())
+        }
+        Credential::Context(user) => context(env.plan, user).ok_or_else(unauthorized)?,
+        Credential::Token(text) => {
+            let claims = service_account_jwt::decode(text).ok_or_else(unauthorized)?;
+            (claims.subject.clone(), showing(credentials::Credential::Signed(claims)))
+        }
+        Credential::Anonymous => (ANONYMOUS.into(), showing(credentials::Credential::Nothing)),
+    };
+    if !caller.impersonate_user.is_empty() {
+        let groups = caller.impersonate_groups.iter().map(Str::from).collect();
+        let acts_as = Some(ActsAs { user: caller.impersonate_user.as_str().into(), groups });
+        let credential = login.map_or(credentials::Credential::Own, |login| login.credential);
+        login = Some(Login { credential, acts_as });
+    } else if !caller.impersonate_groups.is_empty() {
+        // Source: kubernetes/apiserver:pkg/endpoints/filters/impersonation.go.
+        let message = "Internal Server Error: requested groups without impersonating a user";
+        return Err(Response::failure(500, "InternalError", message));
+    }
+    Ok((subject, login.map(Arc::new)))
+}
+
+fn context(plan: &Plan, user: &str) -> Option<(Str, Option<Login>)> {
+    if user == ADMIN {
+        return Some((ADMIN.into(), None));
+    }
+    plan.steps.iter().find_map(|step| {
+        let Action::UseContext(context) = &step.action.value else { return None };
+        (context.user == user).then(|| {
+            let groups: String = context.groups.iter().map(|it| format!("/O={it}")).collect();
+            (format!("{groups}/CN={user}").into(), Some(context.login(step.at)))
+        })
+    })
+}
+
+/// The caller's user, after impersonation.
+///
+/// Errors: 401, or 403 when the caller may not impersonate.
+pub(crate) fn authenticate(env: Env<'_>, caller: &Caller) -> Result<User, Response> {
+    let (subject, login) = credentials(env, caller)?;
+    let found = server(env)?.review_credentials(env.sim.now(), (&subject, login.as_deref()));
+    let UserInfo { name, groups } = found.map_err(|status| refusal(&status, None))?;
+    Ok(User { name: name.to_string(), groups: groups.iter().map(Str::to_string).collect() })
+}
+
+/// Asks the simulated authorizers.
+///
+/// Errors: 403.
+pub(crate) fn authorize(env: Env<'_>, user: &User, access: &Access<'_>) -> Result<(), Response> {
+    let groups = user.groups.iter().map(Str::from).collect();
+    let user = UserInfo { name: user.name.as_str().into(), groups };
+    let decision = server(env)?.review_access(env.sim.now(), &user, access);
+    decision.map_err(|status| refusal(&status, Some(access)))
+}
+
+/// The user of a service account token, if the token is valid now.
+pub(crate) fn review_token(env: Env<'_>, token: &str) -> Option<User> {
+    let credential = Credential::Token(token.to_owned());
+    authenticate(env, &Caller { credential, ..Caller::default() }).ok()
+}
+
+fn server(env: Env<'_>) -> Result<&ApiServer, Response> {
+    let mut servers = env.sim.world().api_servers_by_health().into_iter();
+    let running = servers.find(|(slot, _)| env.sim.state(*slot) == ActorState::Running);
+    let unavailable = || Response::failure(503, "ServiceUnavailable", "no API server is running");
+    running.map(|(_, server)| server).ok_or_else(unavailable)
+}
+
+fn unauthorized() -> Response {
+    Response::failure(401, "Unauthorized", "Unauthorized")
+}
+
+/// Source: kubernetes/apimachinery:pkg/api/errors/errors.go `NewForbidden`.
+fn refusal(status: &Status, access: Option<&Access<'_>>) -> Response {
+    if status.reason == StatusReason::Unauthorized {
+        return unauthorized();
+    }
+    let fields = access.map(|it| [("name", it.name), ("group", it.group), ("kind", it.resource)]);
+    let details = fields.into_iter().flatten().filter(|(_, value)| !value.is_empty());
+    let details: serde_json::Map<_, _> =
+        details.map(|(name, value)| (name.to_owned(), value.into())).collect();
+    let body = json!({
+        "kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Failure",
+        "message": status.message.as_str(), "reason": "Forbidden", "details": details, "code": 403,
+    });
+    Response::json(403, &body)
+}

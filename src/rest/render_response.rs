@@ -1,0 +1,205 @@
+//! Renders objects and lists as the client asks: whole, as metadata, or as a Table.
+//!
+//! Source: kubernetes/apiserver:pkg/endpoints/handlers/response.go `transformResponseObject`.
+
+use prova_engine::api::{Kind, Object};
+use prova_protocol::message::{Request, Response};
+use serde_json::{Value, json};
+
+use crate::resource_routing::Query;
+use crate::served_resources::Resource;
+use crate::{Env, content_negotiation, convert, status_responses, table_columns};
+
+const TABLE: &str = "Table";
+const METADATA: &str = "PartialObjectMetadata";
+const METADATA_LIST: &str = "PartialObjectMetadataList";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Shape {
+    Object,
+    Metadata,
+    Table,
+}
+
+/// The representation of a response.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Format {
+    shape: Shape,
+    /// The `apiVersion` of Tables and metadata.
+    meta_version: &'static str,
+    /// What the rows of a Table carry besides their cells.
+    row_object: Option<Shape>,
+    has_columns: bool,
+}
+
+impl Format {
+    /// The format for a list, or for single objects as in a get or a watch.
+    ///
+    /// Errors: 406; 400 for `includeObject`.
+    pub(crate) fn negotiate(
+        request: &Request,
+        query: &Query,
+        is_list: bool,
+    ) -> Result<Format, Response> {
+        let range = content_negotiation::choose(&request.accept, |range| {
+            range.group == "meta.k8s.io"
+                && matches!(range.version, "v1" | "v1beta1")
+                && matches!(range.kind, TABLE | METADATA | METADATA_LIST)
+        })?;
+        let shape = match range.kind {
+            "" => Shape::Object,
+            TABLE => Shape::Table,
+            kind if (kind == METADATA_LIST) == is_list => Shape::Metadata,
+            kind => {
+                let what = if is_list { "a list" } else { "not a list" };
+                let message = format!("you requested {kind}, but the requested object is {what}");
+                return Err(status_responses::not_acceptable(&message));
+            }
+        };
+        let row_object = match query.get("includeObject").filter(|_| shape == Shape::Table) {
+            None | Some("" | "Metadata") => Some(Shape::Metadata),
+            Some("Object") => Some(Shape::Object),
+            Some("None") => None,
+            Some(other) => {
+                return Err(status_responses::bad_request(&format!(
+                    "Unable to convert to Table as requested: includeObject: Invalid value: \
+                     {other:?}: must be 'Metadata', 'Object', 'None', or empty"
+                )));
+            }
+        };
+        let meta_version =
+            if range.version == "v1beta1" { "meta.k8s.io/v1beta1" } else { "meta.k8s.io/v1" };
+        Ok(Format { shape, meta_version, row_object, has_columns: true })
+    }
+
+    /// Whether the client asks for a Table.
+    pub(crate) fn is_table(self) -> bool {
+        self.shape == Shape::Table
+    }
+
+    /// Leaves the column definitions out of further Tables, as after a watch's first event.
+    pub(crate) fn omit_columns(&mut self) {
+        self.has_columns = false;
+    }
+
+    /// One object.
+    pub(crate) fn object(self, env: Env<'_>, resource: &Resource, object: &Object) -> Value {
+        let item = self.item(env, resource, object);
+        if !self.is_table() {
+            return item;
+        }
+        let metadata = json!({"resourceVersion": object.meta().resource_version.to_string()});
+        self.table(&metadata, &table_columns::columns(resource), &[item])
+    }
+
+    /// The subresource `scale` of an object.
+    pub(crate) fn scale(
+        self,
+        env: Env<'_>,
+        resource: &Resource,
+        object: &Object,
+    ) -> Result<Value, Response> {
+        let served = convert::present(resource, object, env.time_offset);
+        let scale = convert::scale_of(resource, &served).ok_or_else(|| {
+            let path = resource.definition.as_ref().map(|own| &own["subresources"]["scale"]);
+            let path = path.map_or(&Value::Null, |scale| &scale["specReplicasPath"]);
+            let message =
+                format!("Internal error occurred: the spec replicas field {path} does not exist");
+            Response::failure(500, "InternalError", &message)
+        })?;
+        if !self.is_table() {
+            return Ok(self.reduce(self.shape, scale));
+        }
+        let metadata = json!({"resourceVersion": scale["metadata"]["resourceVersion"]});
+        let (columns, cells) = table_columns::scale(env, object, &scale);
+        Ok(self.table(&metadata, &columns, &[self.row(cells, || scale)]))
+    }
+
+    /// A list. Its items are serialised one by one: the tree of a large one would take several
+    /// times the memory of its text.
+    pub(crate) fn list(
+        self,
+        env: Env<'_>,
+        resource: &Resource,
+        metadata: Value,
+        objects: &[Object],
+    ) -> Response {
+        let head = |kind: &str, api_version: &str| {
+            Value::from_iter([
+                ("kind", kind.into()),
+                ("apiVersion", api_version.into()),
+                ("metadata", metadata),
+            ])
+        };
+        let (head, field) = match self.shape {
+            Shape::Object => (head(&resource.list_kind, &resource.api_version()), "items"),
+            Shape::Metadata => (head(METADATA_LIST, self.meta_version), "items"),
+            Shape::Table => {
+                let mut head = head(TABLE, self.meta_version);
+                head["columnDefinitions"] = table_columns::columns(resource);
+                (head, "rows")
+            }
+        };
+        let omits_types = self.shape == Shape::Object && !matches!(resource.kind, Kind::Custom(_));
+        let mut text = head.to_string();
+        text.pop();
+        text += &format!(",\"{field}\":[");
+        for (index, object) in objects.iter().enumerate() {
+            let mut item = self.item(env, resource, object);
+            if let Some(fields) = item.as_object_mut().filter(|_| omits_types) {
+                fields.remove("apiVersion");
+                fields.remove("kind");
+            }
+            text += if index == 0 { "" } else { "," };
+            text += &item.to_string();
+        }
+        text += "]}\n";
+        Response { body: text.into_bytes(), ..Response::json(200, &Value::Null) }
+    }
+
+    /// The object of a BOOKMARK event.
+    pub(crate) fn bookmark(self, resource: &Resource, metadata: &Value) -> Value {
+        let object = json!({
+            "kind": resource.kind_name, "apiVersion": resource.api_version(), "metadata": metadata,
+        });
+        if !self.is_table() {
+            return self.reduce(self.shape, object);
+        }
+        // A Table has no annotations; its row carries the one that ends the initial events.
+        let row = metadata.get("annotations").map(|_| self.row(Vec::new(), || object));
+        let metadata = json!({"resourceVersion": metadata["resourceVersion"]});
+        self.table(&metadata, &Value::Null, row.as_slice())
+    }
+
+    /// A Table.
+    pub(crate) fn table(self, metadata: &Value, columns: &Value, rows: &[Value]) -> Value {
+        json!({
+            "kind": TABLE, "apiVersion": self.meta_version, "metadata": metadata,
+            "columnDefinitions": self.has_columns.then_some(columns), "rows": rows,
+        })
+    }
+
+    /// A row of a Table; `served` is only called if the row carries its object.
+    pub(crate) fn row(self, cells: Vec<Value>, served: impl FnOnce() -> Value) -> Value {
+        let object = self.row_object.map_or(Value::Null, |shape| self.reduce(shape, served()));
+        Value::from_iter([("cells", Value::Array(cells)), ("object", object)])
+    }
+
+    /// An object as an item of a list or a row of a Table.
+    fn item(self, env: Env<'_>, resource: &Resource, object: &Object) -> Value {
+        let served = || convert::present(resource, object, env.time_offset);
+        match self.shape {
+            Shape::Table => self.row(table_columns::cells(env, resource, object), served),
+            Shape::Object | Shape::Metadata => self.reduce(self.shape, served()),
+        }
+    }
+
+    fn reduce(self, shape: Shape, mut served: Value) -> Value {
+        if shape != Shape::Metadata {
+            return served;
+        }
+        let mut partial = json!({"kind": METADATA, "apiVersion": self.meta_version});
+        partial["metadata"] = served["metadata"].take();
+        partial
+    }
+}

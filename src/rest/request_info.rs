@@ -1,0 +1,156 @@
+//! Parses the path and the query of a request, before any resource is looked up.
+//!
+//! Source: kubernetes/apiserver:pkg/endpoints/request/requestinfo.go `NewRequestInfo`.
+
+use prova_protocol::message::Request;
+
+use crate::authn_and_authz::Access;
+use crate::label_and_field_selectors;
+
+/// The parameters of a query, decoded.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Query(Vec<(String, String)>);
+
+impl Query {
+    fn parse(text: &str) -> Query {
+        let pairs = text.split('&').filter(|pair| !pair.is_empty()).map(|pair| {
+            let pair = pair.replace('+', " ");
+            let (name, value) = pair.split_once('=').unwrap_or((&pair, ""));
+            (percent_decode(name), percent_decode(value))
+        });
+        Query(pairs.collect())
+    }
+
+    /// The first value of a parameter.
+    pub(crate) fn get(&self, name: &str) -> Option<&str> {
+        self.0.iter().find(|(own, _)| own == name).map(|(_, value)| value.as_str())
+    }
+
+    /// Every value of a parameter, in order.
+    pub(crate) fn all<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a str> {
+        self.0.iter().filter(move |(own, _)| own == name).map(|(_, value)| value.as_str())
+    }
+
+    /// A boolean parameter: everything but `false` and `0` is true.
+    ///
+    /// Source: kubernetes/apimachinery:pkg/runtime/conversion.go `Convert_Slice_string_To_bool`.
+    pub(crate) fn flag(&self, name: &str) -> Option<bool> {
+        self.get(name).map(|value| value != "0" && !value.eq_ignore_ascii_case("false"))
+    }
+}
+
+/// What a request asks for.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Target {
+    /// The decoded path.
+    pub(crate) path: String,
+    pub(crate) query: Query,
+    /// The API verb; for a path that names no resource, the method in lower case.
+    pub(crate) verb: String,
+    pub(crate) group: String,
+    pub(crate) version: String,
+    /// The namespace; for a Namespace, its own name.
+    pub(crate) namespace: String,
+    /// The resource; empty for a path that names none.
+    pub(crate) plural: String,
+    pub(crate) name: String,
+    pub(crate) subresource: String,
+    /// Whether the path goes on after the subresource.
+    pub(crate) has_suffix: bool,
+    /// Whether the resource stands below `namespaces/NAME`.
+    pub(crate) is_in_namespace: bool,
+    /// The one name that the field selector of a list or watch allows.
+    selected_name: String,
+}
+
+impl Target {
+    pub(crate) fn parse(request: &Request) -> Target {
+        let (path, query) = request.target.split_once('?').unwrap_or((&request.target, ""));
+        let path = percent_decode(path);
+        let mut target = Target {
+            path: path.clone(),
+            query: Query::parse(query),
+            verb: request.method.to_ascii_lowercase(),
+            ..Target::default()
+        };
+        let segments: Vec<&str> = path.trim_matches('/').split('/').collect();
+        let (group, version, rest) = match segments.as_slice() {
+            _ if segments.contains(&"") => return target,
+            ["api", version, rest @ ..] if !rest.is_empty() => ("", *version, rest),
+            ["apis", group, version, rest @ ..] if !rest.is_empty() => (*group, *version, rest),
+            _ => return target,
+        };
+        (target.group, target.version) = (group.to_owned(), version.to_owned());
+        let is_watch_path = rest.len() > 1 && rest[0] == "watch";
+        target.read_resource(&rest[usize::from(is_watch_path)..]);
+        target.read_verb(&request.method, is_watch_path);
+        target
+    }
+
+    fn read_resource(&mut self, mut segments: &[&str]) {
+        if let ["namespaces", namespace, rest @ ..] = segments {
+            (*namespace).clone_into(&mut self.namespace);
+            if !matches!(rest, [] | ["status" | "finalize", ..]) {
+                (segments, self.is_in_namespace) = (rest, true);
+            }
+        }
+        let segment = |index: usize| segments.get(index).copied().unwrap_or_default().to_owned();
+        (self.plural, self.name, self.subresource) = (segment(0), segment(1), segment(2));
+        self.has_suffix = segments.len() > 3;
+    }
+
+    fn read_verb(&mut self, method: &str, is_watch_path: bool) {
+        let is_collection = self.name.is_empty();
+        let verb = match method {
+            "GET" if is_watch_path => "watch",
+            _ if is_watch_path => "",
+            "GET" if !is_collection => "get",
+            "GET" if self.query.flag("watch") == Some(true) => "watch",
+            "GET" => "list",
+            "POST" => "create",
+            "PUT" => "update",
+            "PATCH" => "patch",
+            "DELETE" if is_collection => "deletecollection",
+            "DELETE" => "delete",
+            _ => "",
+        };
+        verb.clone_into(&mut self.verb);
+        if is_collection && matches!(verb, "list" | "watch") {
+            let selector = self.query.get("fieldSelector").unwrap_or_default();
+            self.selected_name =
+                label_and_field_selectors::exact_name(selector).unwrap_or_default();
+        }
+    }
+
+    /// The attributes that the authorizers decide on.
+    pub(crate) fn access(&self) -> Access<'_> {
+        Access {
+            verb: &self.verb,
+            group: &self.group,
+            resource: &self.plural,
+            subresource: &self.subresource,
+            namespace: &self.namespace,
+            name: if self.name.is_empty() { &self.selected_name } else { &self.name },
+            path: &self.path,
+        }
+    }
+}
+
+/// Decodes `%XX`; a `%` without two hexadecimal digits stays as it is.
+pub(crate) fn percent_decode(text: &str) -> String {
+    let digit = |byte: u8| char::from(byte).to_digit(16).and_then(|own| u8::try_from(own).ok());
+    let mut decoded = Vec::with_capacity(text.len());
+    let mut rest = text.as_bytes();
+    while let Some((&first, tail)) = rest.split_first() {
+        rest = tail;
+        if let (b'%', [high, low, after @ ..]) = (first, tail)
+            && let (Some(high), Some(low)) = (digit(*high), digit(*low))
+        {
+            decoded.push(high << 4 | low);
+            rest = after;
+        } else {
+            decoded.push(first);
+        }
+    }
+    String::from_utf8_lossy(&decoded).into_owned()
+}

@@ -1,0 +1,132 @@
+//! The way of a request: availability, authentication, authorization, then its handler.
+//!
+//! Invariant: a caller learns whether a path or an object exists only after being authorized.
+
+use prova_protocol::message::{Request, Response};
+
+use crate::api_server_reachability::{self, Connection};
+use crate::authn_and_authz::{self, User};
+use crate::request_info::Target;
+use crate::resource_routing::{self, Route};
+use crate::{
+    Env, Handled, access_and_token_reviews, content_negotiation, discovery, get_and_list, pods,
+    resource_metrics,
+};
+use crate::{status_responses, version_and_health, watch};
+
+/// Answers a request from the current state of the cluster, which it does not change.
+#[must_use]
+pub fn handle(env: Env<'_>, request: &Request) -> Handled {
+    match api_server_reachability::connection(env) {
+        Connection::Refused => return Handled::Refused,
+        Connection::Hangs => return Handled::Hangs,
+        Connection::Open => {}
+    }
+    match dispatch(env, request) {
+        Ok(Handled::Response(response)) | Err(response) => {
+            Handled::Response(content_negotiation::encode(&request.accept, response))
+        }
+        Ok(other) => other,
+    }
+}
+
+fn dispatch(env: Env<'_>, request: &Request) -> Result<Handled, Response> {
+    let user = authn_and_authz::authenticate(env, &request.caller)?;
+    let target = Target::parse(request);
+    let route = resource_routing::resolve_target(env, &target);
+    let is_write = |route: &Route| request.method != "GET" && !is_connection(route);
+    match route {
+        // The simulated API server authorizes a write when it arrives there.
+        Ok(route) if is_write(&route) => write(env, route, request),
+        Ok(route) => {
+            authn_and_authz::authorize(env, &user, &target.access())?;
+            read(env, route, &target, request)
+        }
+        Err(refusal) => {
+            authn_and_authz::authorize(env, &user, &target.access())?;
+            unstored(env, &user, &target, request).unwrap_or(Err(refusal))
+        }
+    }
+}
+
+/// Whether a subresource connects to a container, a node or a Service.
+fn is_connection(route: &Route) -> bool {
+    matches!(route.subresource.as_str(), "attach" | "exec" | "log" | "portforward" | "proxy")
+}
+
+fn write(env: Env<'_>, route: Route, request: &Request) -> Result<Handled, Response> {
+    crate::write::normalize(env, route, request).map(Handled::Write)
+}
+
+fn read(
+    env: Env<'_>,
+    route: Route,
+    target: &Target,
+    request: &Request,
+) -> Result<Handled, Response> {
+    let warning = route.resource.deprecation(env);
+    let mut handled = match (target.verb.as_str(), route.subresource.as_str()) {
+        (_, "log" | "exec") => pods::handle(env, &route)?,
+        _ if is_connection(&route) => return Err(status_responses::not_simulated(&route)),
+        ("watch", _) => watch::open(env, route, request)?,
+        ("list", _) => get_and_list::list(env, &route, request)?,
+        _ => get_and_list::get(env, &route, request)?,
+    };
+    if let Handled::Response(response) | Handled::Stream(response, _) = &mut handled {
+        response.warnings.extend(warning);
+    }
+    Ok(handled)
+}
+
+/// Answers a path that names no stored resource; none if nothing serves it.
+fn unstored(
+    env: Env<'_>,
+    user: &User,
+    target: &Target,
+    request: &Request,
+) -> Option<Result<Handled, Response>> {
+    let response = match (target.group.as_str(), target.version.as_str()) {
+        _ if target.plural.is_empty() => non_resource(env, target, request),
+        ("", "v1") if target.plural == "bindings" && target.name.is_empty() => {
+            return Some(bind(env, target, request));
+        }
+        (resource_metrics::GROUP, resource_metrics::VERSION) => {
+            resource_metrics::handle(env, target, request)?
+        }
+        _ => access_and_token_reviews::handle(env, user, target, request)?,
+    };
+    Some(response.map(Handled::Response))
+}
+
+fn non_resource(env: Env<'_>, target: &Target, request: &Request) -> Result<Response, Response> {
+    let segments: Vec<&str> = target.path.trim_matches('/').split('/').collect();
+    let response = match segments.as_slice() {
+        [""] => discovery::root_paths(env),
+        ["version"] => version_and_health::version(env),
+        [endpoint @ ("healthz" | "livez" | "readyz"), check @ ..] => {
+            return version_and_health::health(env, endpoint, check, &target.query);
+        }
+        ["api", rest @ ..] => discovery::core(env, rest, &request.accept)?,
+        ["apis", rest @ ..] => discovery::groups(env, rest, &request.accept)?,
+        ["openapi", "v2"] => discovery::open_api_v2(env, &request.accept),
+        ["openapi", "v3", rest @ ..] => discovery::open_api_v3(env, rest)?,
+        _ => return Err(status_responses::no_such_page()),
+    };
+    if request.method == "GET" { Ok(response) } else { Err(status_responses::method_not_allowed()) }
+}
+
+/// The resource `bindings` is the older path of `pods/binding`; the pod's name is in the body.
+fn bind(env: Env<'_>, target: &Target, request: &Request) -> Result<Handled, Response> {
+    if target.verb != "create" || !target.is_in_namespace {
+        return Err(status_responses::method_not_allowed());
+    }
+    let binding = access_and_token_reviews::decode(request)?;
+    let (namespace, name) = (&target.namespace, binding["metadata"]["name"].as_str().unwrap_or(""));
+    if ![namespace, name].into_iter().all(prova_engine::api::name_syntax::is_dns1123_subdomain) {
+        return Err(status_responses::bad_request("metadata.name must be the name of a pod"));
+    }
+    let query = request.target.split_once('?').map_or("", |(_, query)| query);
+    let target = format!("/api/v1/namespaces/{namespace}/pods/{name}/binding?{query}");
+    let request = Request { target, ..request.clone() };
+    write(env, resource_routing::resolve(env, &request)?, &request)
+}

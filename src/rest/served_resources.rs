@@ -1,0 +1,239 @@
+//! The stored resources that the API serves: built-in kinds, and those of CustomResourceDefinitions.
+//!
+//! Source: the discovery documents of kube-apiserver.
+
+use prova_engine::api::{CustomKind, Kind, Object, ObjectKey, Stored, gateway};
+use prova_protocol::schema::Schema;
+use serde_json::Value;
+
+use crate::Env;
+use crate::etcd_reads::Storage;
+
+/// One kind in one served version.
+#[derive(Clone, Debug)]
+pub(crate) struct Resource {
+    /// The kind that its objects are stored as; a custom one is in the served version.
+    pub(crate) kind: Kind,
+    pub(crate) group: String,
+    pub(crate) version: String,
+    pub(crate) kind_name: String,
+    pub(crate) plural: String,
+    pub(crate) namespaced: bool,
+    pub(crate) schema: Schema,
+    /// A custom kind's entry of `spec.versions`.
+    pub(crate) definition: Option<Value>,
+    pub(crate) subresources: Vec<&'static str>,
+    pub(crate) singular: String,
+    pub(crate) list_kind: String,
+    pub(crate) short_names: Vec<String>,
+    pub(crate) categories: Vec<String>,
+}
+
+/// The versions in which built-in kinds are served besides the stored one.
+const OTHER_VERSIONS: [(Kind, &str); 2] =
+    [(Kind::HorizontalPodAutoscaler, "autoscaling/v1"), (Kind::Event, "events.k8s.io/v1")];
+
+/// The resources that have each subresource.
+const SUBRESOURCES: [(&str, &str); 14] = [
+    ("approval", "certificatesigningrequests"),
+    ("attach", "pods"),
+    ("binding", "pods"),
+    ("ephemeralcontainers", "pods"),
+    ("eviction", "pods"),
+    ("exec", "pods"),
+    ("finalize", "namespaces"),
+    ("log", "pods"),
+    ("portforward", "pods"),
+    ("proxy", "nodes pods services"),
+    ("resize", "pods"),
+    ("scale", "deployments replicasets replicationcontrollers statefulsets"),
+    (
+        "status",
+        "apiservices certificatesigningrequests cronjobs customresourcedefinitions daemonsets \
+         deployments devicetaintrules flowschemas horizontalpodautoscalers ingresses jobs \
+         namespaces nodes persistentvolumeclaims persistentvolumes podcertificaterequests \
+         poddisruptionbudgets pods prioritylevelconfigurations replicasets replicationcontrollers \
+         resourceclaims resourcequotas servicecidrs services statefulsets storageversionmigrations \
+         validatingadmissionpolicies volumeattachments",
+    ),
+    ("token", "serviceaccounts"),
+];
+
+/// The resources of each category.
+const CATEGORIES: [(&str, &str); 2] = [
+    (
+        "all",
+        "cronjobs daemonsets deployments horizontalpodautoscalers jobs pods replicasets \
+         replicationcontrollers services statefulsets",
+    ),
+    (
+        "api-extensions",
+        "apiservices customresourcedefinitions mutatingadmissionpolicies \
+         mutatingadmissionpolicybindings mutatingwebhookconfigurations validatingadmissionpolicies \
+         validatingadmissionpolicybindings validatingwebhookconfigurations",
+    ),
+];
+
+impl Resource {
+    /// The value of `apiVersion`.
+    pub(crate) fn api_version(&self) -> String {
+        api_version(&self.group, &self.version)
+    }
+
+    /// The name in messages, and of its CustomResourceDefinition: `pods`, `deployments.apps`.
+    pub(crate) fn qualified_name(&self) -> String {
+        let dot = if self.group.is_empty() { "" } else { "." };
+        format!("{}{dot}{}", self.plural, self.group)
+    }
+
+    /// The warning that requests for a deprecated version get.
+    pub(crate) fn deprecation(&self, env: Env<'_>) -> Option<String> {
+        if self.kind == Kind::Endpoints && minor_version(env) >= 33 {
+            let text =
+                "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice";
+            return Some(text.to_owned());
+        }
+        let version = self.definition.as_ref().filter(|own| own["deprecated"] == true)?;
+        let usual = || format!("{} {} is deprecated", self.api_version(), self.kind_name);
+        Some(version["deprecationWarning"].as_str().map_or_else(usual, str::to_owned))
+    }
+
+    /// A kind that needs no CustomResourceDefinition, in one of its versions.
+    pub(crate) fn known(kind: Kind, api_version: &str) -> Resource {
+        let (group, version) = split_api_version(api_version);
+        let listed_in = |table: &'static [(&'static str, &'static str)]| {
+            let is_listed =
+                move |resources: &str| resources.split(' ').any(|own| own == kind.plural());
+            table.iter().filter(move |(_, resources)| is_listed(resources)).map(|(name, _)| *name)
+        };
+        let has_status = matches!(kind, Kind::Custom(_)) && kind != gateway::REFERENCE_GRANT;
+        Resource {
+            kind,
+            group: group.to_owned(),
+            version: version.to_owned(),
+            kind_name: kind.name().to_owned(),
+            plural: kind.plural().to_owned(),
+            namespaced: kind.is_namespaced(),
+            schema: Schema::built_in(api_version, kind.name())
+                .unwrap_or_else(|| Schema::custom(None)),
+            definition: None,
+            subresources: listed_in(&SUBRESOURCES).chain(has_status.then_some("status")).collect(),
+            singular: kind.name().to_ascii_lowercase(),
+            list_kind: format!("{}List", kind.name()),
+            short_names: kind.facts().short.iter().map(|name| (*name).to_owned()).collect(),
+            categories: listed_in(&CATEGORIES).map(str::to_owned).collect(),
+        }
+    }
+
+    /// The kind of a CustomResourceDefinition in one entry of its `spec.versions`.
+    fn defined(crd: &Stored, definition: &Value) -> Option<Resource> {
+        let text = |pointer: &str| crd.at(pointer)?.as_str().filter(|own| !own.is_empty());
+        let texts = |pointer: &str| {
+            let items = crd.at(pointer).and_then(Value::as_array).into_iter().flatten();
+            items.filter_map(Value::as_str).map(str::to_owned).collect()
+        };
+        let (group, version) = (text("/spec/group")?, definition["name"].as_str()?);
+        let (kind, plural) = (text("/spec/names/kind")?, text("/spec/names/plural")?);
+        let namespaced = text("/spec/scope") == Some("Namespaced");
+        let has = |name: &&str| definition["subresources"][*name].is_object();
+        let api_version = api_version(group, version);
+        Some(Resource {
+            kind: Kind::Custom(CustomKind::defined(&api_version, kind, plural, namespaced)),
+            group: group.to_owned(),
+            version: version.to_owned(),
+            kind_name: kind.to_owned(),
+            plural: plural.to_owned(),
+            namespaced,
+            schema: Schema::custom(definition.pointer("/schema/openAPIV3Schema")),
+            definition: Some(definition.clone()),
+            subresources: ["scale", "status"].into_iter().filter(has).collect(),
+            singular: text("/spec/names/singular").map_or(kind.to_ascii_lowercase(), str::to_owned),
+            list_kind: text("/spec/names/listKind").map_or(format!("{kind}List"), str::to_owned),
+            short_names: texts("/spec/names/shortNames"),
+            categories: texts("/spec/names/categories"),
+        })
+    }
+}
+
+/// `v1`, `apps/v1`.
+pub(crate) fn api_version(group: &str, version: &str) -> String {
+    if group.is_empty() { version.to_owned() } else { format!("{group}/{version}") }
+}
+
+/// The group and the version in an `apiVersion`.
+pub(crate) fn split_api_version(api_version: &str) -> (&str, &str) {
+    api_version.split_once('/').unwrap_or(("", api_version))
+}
+
+/// The minor version of the cluster: 37 for 1.37.
+pub(crate) fn minor_version(env: Env<'_>) -> u32 {
+    let version = env.plan.cluster.kubernetes.to_string();
+    version.rsplit('.').next().and_then(|minor| minor.parse().ok()).unwrap_or_default()
+}
+
+/// The verbs of a subresource.
+pub(crate) fn subresource_verbs(subresource: &str) -> &'static [&'static str] {
+    match subresource {
+        "binding" | "eviction" | "token" => &["create"],
+        "attach" | "exec" | "portforward" => &["create", "get"],
+        "proxy" => &["create", "delete", "get", "patch", "update"],
+        "log" => &["get"],
+        "finalize" => &["update"],
+        _ => &["get", "patch", "update"],
+    }
+}
+
+/// The resource with this group, version and plural name.
+pub(crate) fn find(env: Env<'_>, (group, version, plural): (&str, &str, &str)) -> Option<Resource> {
+    let wanted = api_version(group, version);
+    let is_wanted = |(kind, own): &(Kind, &str)| kind.plural() == plural && *own == wanted;
+    if let Some((kind, own)) = built_in(env).find(is_wanted) {
+        return Some(Resource::known(kind, own));
+    }
+    let storage = Storage::of(env);
+    let key = ObjectKey::new("", format!("{plural}.{group}"));
+    let Some(Object::Stored(crd)) = storage.get(Kind::CustomResourceDefinition, &key) else {
+        return undefined(storage).find(is_wanted).map(|(kind, own)| Resource::known(kind, own));
+    };
+    let definition = served_versions(&crd).find(|own| own["name"] == version)?;
+    Resource::defined(&crd, definition).filter(|own| own.group == group && own.plural == plural)
+}
+
+/// Every served resource: the built-in ones, then the custom ones.
+pub(crate) fn all(env: Env<'_>) -> Vec<Resource> {
+    let known = built_in(env).chain(undefined(Storage::of(env)));
+    let mut all: Vec<Resource> = known.map(|(kind, own)| Resource::known(kind, own)).collect();
+    for object in env.sim.world().stored(Kind::CustomResourceDefinition) {
+        if let Object::Stored(crd) = object {
+            all.extend(served_versions(&crd).filter_map(|own| Resource::defined(&crd, own)));
+        }
+    }
+    all
+}
+
+/// The built-in kinds that the cluster's feature gates allow, each with every served `apiVersion`.
+fn built_in(env: Env<'_>) -> impl Iterator<Item = (Kind, &'static str)> {
+    let server = env.sim.world().api_server_at(0);
+    let stored = Kind::ALL.into_iter().map(|kind| (kind, kind.api_version()));
+    let is_served = move |kind: Kind| server.is_none_or(|server| server.serves_kind(kind));
+    stored.chain(OTHER_VERSIONS).filter(move |(kind, _)| is_served(*kind))
+}
+
+/// The kinds of the Gateway API that a scenario uses without installing their definitions.
+fn undefined(storage: Storage<'_>) -> impl Iterator<Item = (Kind, &'static str)> {
+    let is_defined = move |kind: Kind| {
+        let key = ObjectKey::new("", format!("{}.{}", kind.plural(), kind.group()));
+        storage.get(Kind::CustomResourceDefinition, &key).is_some()
+    };
+    let is_in_use = gateway::KINDS.into_iter().any(|kind| storage.has_any(kind));
+    let kinds = gateway::KINDS.into_iter().filter(move |kind| is_in_use && !is_defined(*kind));
+    kinds.map(|kind| (kind, kind.api_version()))
+}
+
+/// The served entries of `spec.versions`; none unless the definition is established.
+fn served_versions(crd: &Stored) -> impl Iterator<Item = &Value> {
+    let items = |pointer: &str| crd.at(pointer).and_then(Value::as_array).into_iter().flatten();
+    let is_refused = |own: &Value| own["type"] == "Established" && own["status"] != "True";
+    let is_established = !items("/status/conditions").any(is_refused);
+    items("/spec/versions").filter(move |own| is_established && own["served"] == true)
+}

@@ -1,0 +1,180 @@
+//! Builds `Status` responses with the API server's messages and details.
+//!
+//! Source: kubernetes/apimachinery:pkg/api/errors/errors.go.
+
+use prova_engine::api::Kind;
+use prova_engine::wire::api::{Status, StatusReason};
+use prova_protocol::message::Response;
+use serde_json::{Value, json};
+
+use crate::resource_routing::Route;
+
+/// The body of a failure; `details` may be null.
+pub(crate) fn body(code: u16, reason: &str, message: &str, details: Value) -> Value {
+    let mut status = json!({
+        "kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Failure",
+        "message": message, "reason": reason, "code": code,
+    });
+    if !details.is_null() {
+        status["details"] = details;
+    }
+    status
+}
+
+/// A failure with details.
+pub(crate) fn failure(code: u16, reason: &str, message: &str, details: Value) -> Response {
+    Response::json(code, &body(code, reason, message, details))
+}
+
+/// A response of plain text.
+pub(crate) fn text(status: u16, text: impl Into<String>) -> Response {
+    let content_type = "text/plain; charset=utf-8".to_owned();
+    Response { status, content_type, body: text.into().into_bytes(), ..Response::default() }
+}
+
+pub(crate) fn bad_request(message: &str) -> Response {
+    Response::failure(400, "BadRequest", message)
+}
+
+/// 404 for an object; `resource` is qualified by its group.
+pub(crate) fn not_found(resource: &str, name: &str) -> Response {
+    failure(404, "NotFound", &format!("{resource} {name:?} not found"), details(resource, name))
+}
+
+/// 404 for a path within a built-in API group.
+pub(crate) fn no_such_resource() -> Response {
+    failure(404, "NotFound", "the server could not find the requested resource", json!({}))
+}
+
+/// 404 for a path outside the built-in API groups, which no API handler sees.
+pub(crate) fn no_such_page() -> Response {
+    text(404, "404 page not found\n")
+}
+
+/// 404 for a path within this API group.
+pub(crate) fn no_such_path(group: &str) -> Response {
+    let others = ["events.k8s.io", "authentication.k8s.io", "authorization.k8s.io"];
+    let is_built_in = others.contains(&group) || Kind::ALL.iter().any(|kind| kind.group() == group);
+    if is_built_in { no_such_resource() } else { no_such_page() }
+}
+
+pub(crate) fn method_not_allowed() -> Response {
+    let message = "the server does not allow this method on the requested resource";
+    failure(405, "MethodNotAllowed", message, json!({}))
+}
+
+pub(crate) fn not_acceptable(message: &str) -> Response {
+    Response::failure(406, "NotAcceptable", message)
+}
+
+/// 400 for a subresource that needs a real process or a real network.
+///
+/// kubectl prints the message of a 400, also when it has asked to upgrade the connection.
+pub(crate) fn not_simulated(route: &Route) -> Response {
+    let Route { resource, subresource, .. } = route;
+    bad_request(&format!(
+        "{}/{subresource} is not simulated: Prova runs no real containers to connect to",
+        resource.plural
+    ))
+}
+
+/// One entry of `details.causes`.
+pub(crate) fn cause(reason: &str, field: &str, message: &str) -> Value {
+    json!({"reason": reason, "message": message, "field": field})
+}
+
+/// 422 for a nameless object; `kind` is qualified by its group.
+pub(crate) fn invalid(kind: &str, causes: &[Value]) -> Response {
+    let text = |cause: &Value, field: &str| cause[field].as_str().unwrap_or_default().to_owned();
+    let line = |cause: &Value| format!("{}: {}", text(cause, "field"), text(cause, "message"));
+    let lines = causes.iter().map(line).collect::<Vec<_>>().join(", ");
+    let lines = if causes.len() > 1 { format!("[{lines}]") } else { lines };
+    let mut details = details(kind, "");
+    details["causes"] = causes.into();
+    failure(422, "Invalid", &format!("{kind} \"\" is invalid: {lines}"), details)
+}
+
+/// 504 for a `resourceVersion` that etcd has not reached. Its cause makes client-go list anew.
+pub(crate) fn too_large_version(wanted: i64, current: i64) -> Response {
+    let message = format!("Timeout: Too large resource version: {wanted}, current: {current}");
+    let cause =
+        json!({"reason": "ResourceVersionTooLarge", "message": "Too large resource version"});
+    failure(504, "Timeout", &message, json!({"causes": [cause], "retryAfterSeconds": 1}))
+}
+
+/// The response for a refusal of the simulated API server.
+pub(crate) fn response(status: &Status, route: &Route) -> Response {
+    let (code, message) = (status.reason.code(), status.message.as_str());
+    let subject = || {
+        let named = subject(message).map(|(resource, name)| details(resource, name));
+        named.unwrap_or_else(|| details(&route.resource.qualified_name(), &route.name))
+    };
+    let with_causes = |mut details: Value, causes: Option<Value>| {
+        if let Some(causes) = causes {
+            details["causes"] = causes;
+        }
+        details
+    };
+    let details = match status.reason {
+        StatusReason::NotFound if message.starts_with("the server ") => json!({}),
+        StatusReason::NotFound | StatusReason::AlreadyExists | StatusReason::Conflict => subject(),
+        StatusReason::Forbidden => {
+            let causes = message.ends_with("because it is being terminated").then(|| {
+                let message = format!("namespace {} is being terminated", route.namespace);
+                json!([cause("NamespaceTerminating", "metadata.namespace", &message)])
+            });
+            with_causes(subject(), causes)
+        }
+        StatusReason::Invalid => {
+            let causes = serde_json::from_str(&status.cause).ok().filter(Value::is_array);
+            with_causes(subject(), causes.or_else(|| single_cause(message)))
+        }
+        StatusReason::TooManyRequests if status.cause.is_empty() => {
+            let response =
+                failure(code, "TooManyRequests", message, json!({"retryAfterSeconds": 1}));
+            return Response { retry_after: Some(1), ..response };
+        }
+        StatusReason::TooManyRequests => {
+            json!({"causes": [{"reason": "DisruptionBudget", "message": status.cause.as_str()}]})
+        }
+        StatusReason::InternalError => {
+            let cause = message.strip_prefix("Internal error occurred: ").unwrap_or(message);
+            json!({"causes": [{"message": cause}]})
+        }
+        StatusReason::ConnectionLost => {
+            return Response::failure(503, "ServiceUnavailable", message);
+        }
+        StatusReason::Timeout => json!({}),
+        StatusReason::BadRequest
+        | StatusReason::Unauthorized
+        | StatusReason::Expired
+        | StatusReason::ServiceUnavailable => Value::Null,
+    };
+    failure(code, &format!("{:?}", status.reason), message, details)
+}
+
+/// The qualified resource or kind, and the name, that a message begins with. They are not always
+/// the route's: a write into a missing namespace is about that namespace.
+fn subject(message: &str) -> Option<(&str, &str)> {
+    let message = message.strip_prefix("Operation cannot be fulfilled on ").unwrap_or(message);
+    let (resource, rest) = message.split_once(' ')?;
+    if rest.starts_with("is forbidden") {
+        return Some((resource, ""));
+    }
+    let (name, _) = rest.strip_prefix('"')?.split_once('"')?;
+    Some((resource, name))
+}
+
+/// The cause of an `Invalid` that has only a message: kubectl prints the causes, not the message.
+fn single_cause(message: &str) -> Option<Value> {
+    let (_, error) = message.split_once(" is invalid: ")?;
+    let (field, message) = error.split_once(": ")?;
+    Some(json!([cause("FieldValueInvalid", field, message)]))
+}
+
+fn details(qualified: &str, name: &str) -> Value {
+    let (kind, group) = qualified.split_once('.').unwrap_or((qualified, ""));
+    let fields = [("name", name), ("group", group), ("kind", kind)];
+    let stated = fields.into_iter().filter(|(_, value)| !value.is_empty());
+    Value::Object(stated.map(|(field, value)| (field.to_owned(), value.into())).collect())
+}

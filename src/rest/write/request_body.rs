@@ -1,0 +1,181 @@
+//! Request bodies: media types, YAML, field validation, and decoding into an object.
+//!
+//! Source: kubernetes/apiserver:pkg/endpoints/handlers/{create,update,patch,rest}.go.
+
+use prova_engine::api::json_deserializer::remove_nulls;
+use prova_engine::api::{Kind, Object};
+use prova_engine::wire::api::{Status, StatusReason};
+use prova_intake::scenario::diagnostic::{Diagnostics, Severity};
+use prova_intake::scenario::render_diagnostics::in_one_line;
+use prova_intake::scenario::source::Files;
+use prova_intake::scenario::syntax_tree::{self, Node};
+use prova_intake::scenario::{text_encoding, yaml};
+use prova_intake::texts::Lang;
+use prova_protocol::message::{JSON, Request, Response};
+use prova_protocol::protobuf;
+use serde_json::Value;
+
+use super::bad_request;
+use crate::convert;
+use crate::resource_routing::Route;
+
+pub(super) const JSON_PATCH: &str = "application/json-patch+json";
+pub(super) const MERGE_PATCH: &str = "application/merge-patch+json";
+pub(super) const STRATEGIC_MERGE_PATCH: &str = "application/strategic-merge-patch+json";
+pub(super) const APPLY_PATCH: &str = "application/apply-patch+yaml";
+const YAML: &str = "application/yaml";
+const PROTOBUF: &str = "application/vnd.kubernetes.protobuf";
+
+/// Source: kubernetes/apiserver:pkg/server/config.go `MaxRequestBodyBytes`.
+const BODY_BYTES_MAX: usize = 3 << 20;
+
+/// The media type that the body has as JSON, and the body; none when it is empty.
+///
+/// Errors: 413, 415, or 400 for a syntax error.
+pub(super) fn decode(request: &Request) -> Result<(&'static str, Option<Value>), Response> {
+    if request.body.len() > BODY_BYTES_MAX {
+        let message = format!("Request entity too large: limit is {BODY_BYTES_MAX}");
+        return Err(Response::failure(413, "RequestEntityTooLarge", &message));
+    }
+    let is_patch = request.method == "PATCH";
+    if request.body.is_empty() && !is_patch {
+        return Ok((JSON, None));
+    }
+    let sent = request.content_type.split(';').next().unwrap_or_default().trim();
+    let accepted: &[&'static str] = if is_patch {
+        &[JSON_PATCH, MERGE_PATCH, APPLY_PATCH, STRATEGIC_MERGE_PATCH]
+    } else {
+        &[JSON, YAML, PROTOBUF]
+    };
+    let sent = if sent.is_empty() { JSON } else { sent };
+    let media_type =
+        *accepted.iter().find(|it| **it == sent).ok_or_else(|| unsupported(accepted))?;
+    let as_json = || serde_json::from_slice(&request.body).map_err(|error| error.to_string());
+    let json = match media_type {
+        PROTOBUF => protobuf::decode(&request.body),
+        YAML | APPLY_PATCH => as_json().or_else(|_| {
+            let documents = documents("body", request.body.clone())?;
+            documents.into_iter().next().ok_or_else(|| "the body is empty".to_owned())
+        }),
+        _ => as_json(),
+    };
+    let json =
+        json.map_err(|why| bad_request(&format!("error decoding the request body: {why}")))?;
+    Ok((if is_patch { media_type } else { JSON }, Some(json)))
+}
+
+pub(super) fn unsupported(accepted: &[&str]) -> Response {
+    let message = format!(
+        "the body of the request was in an unknown format - accepted media types include: {}",
+        accepted.join(", ")
+    );
+    Response::failure(415, "UnsupportedMediaType", &message)
+}
+
+/// The documents of a YAML or JSON file, without the empty ones.
+///
+/// Errors: the first syntax error, with its place.
+pub fn documents(name: &str, bytes: Vec<u8>) -> Result<Vec<Value>, String> {
+    let mut files = Files::new();
+    let id = files.add(name, text_encoding::decode(bytes).text);
+    let Some(file) = files.get(id) else { return Ok(Vec::new()) };
+    let mut found = Diagnostics::new();
+    let documents = yaml::read(file, (id, file.whole()), &mut found);
+    if let Some(error) = found.iter().find(|it| it.severity == Severity::Error) {
+        return Err(in_one_line(error, &files, Lang::En));
+    }
+    Ok(documents.iter().map(|it| with_nulls(&it.root)).filter(|it| !it.is_null()).collect())
+}
+
+/// In a patch, `null` removes a field.
+fn with_nulls(node: &Node) -> Value {
+    if let syntax_tree::Value::Map(entries) = &node.value {
+        return entries.iter().map(|entry| (entry.key.clone(), with_nulls(&entry.value))).collect();
+    }
+    if let syntax_tree::Value::Seq(items) = &node.value {
+        return items.iter().map(with_nulls).collect();
+    }
+    node.json()
+}
+
+/// Makes the body agree with the URL: its version, kind, namespace and name.
+///
+/// Errors: it is no object, or it names another one.
+pub(super) fn match_url(route: &Route, json: &mut Value) -> Result<(), Status> {
+    let refuse = |message: String| Err(Status::new(StatusReason::BadRequest, message));
+    if !json.is_object() || !(json["metadata"].is_object() || json["metadata"].is_null()) {
+        return refuse(cannot_handle(route, "the body and its metadata must be objects"));
+    }
+    let differs = |pointer: &str, expected: &str| {
+        let found = json.pointer(pointer).and_then(Value::as_str);
+        found.filter(|found| !found.is_empty() && *found != expected).map(str::to_owned)
+    };
+    let (resource, name) = (&route.resource, &route.name);
+    let api_version = resource.api_version();
+    if let Some(found) = differs("/apiVersion", &api_version) {
+        return refuse(format!(
+            "the API version in the data ({found}) does not match the expected API version ({api_version})"
+        ));
+    }
+    if let Some(found) = differs("/kind", &resource.kind_name) {
+        let (version, kind) = (&resource.version, &resource.kind_name);
+        return refuse(format!("{found} in version {version:?} cannot be handled as a {kind}"));
+    }
+    if resource.namespaced && differs("/metadata/namespace", &route.namespace).is_some() {
+        let message =
+            "the namespace of the provided object does not match the namespace sent on the request";
+        return refuse(message.to_owned());
+    }
+    if let Some(found) = differs("/metadata/name", name).filter(|_| !name.is_empty()) {
+        return refuse(format!(
+            "the name of the object ({found}) does not match the name on the URL ({name})"
+        ));
+    }
+    json["apiVersion"] = api_version.into();
+    json["kind"] = resource.kind_name.as_str().into();
+    if resource.namespaced {
+        json["metadata"]["namespace"] = route.namespace.as_str().into();
+    } else if let Some(metadata) = json.get_mut("metadata").and_then(Value::as_object_mut) {
+        metadata.remove("namespace");
+    }
+    if !name.is_empty() {
+        json["metadata"]["name"] = name.as_str().into();
+    }
+    Ok(())
+}
+
+/// Removes unknown fields as the query's `fieldValidation` says, and returns the warnings.
+///
+/// Errors: the decoder's message for a field of the wrong type, or an unknown one under `Strict`.
+pub(super) fn validate_fields(route: &Route, json: &mut Value) -> Result<Vec<String>, String> {
+    let unknown = route.resource.schema.prune(json);
+    if !matches!(route.resource.kind, Kind::Custom(_)) {
+        route.resource.schema.check_types(json)?;
+    }
+    let messages: Vec<String> = unknown.iter().map(|it| format!("unknown field {it:?}")).collect();
+    match route.query.get("fieldValidation") {
+        Some("Strict") if !messages.is_empty() => {
+            Err(format!("strict decoding error: {}", messages.join(", ")))
+        }
+        Some("Ignore") => Ok(Vec::new()),
+        _ => Ok(messages),
+    }
+}
+
+pub(super) fn cannot_handle(route: &Route, why: &str) -> String {
+    let (kind, version) = (&route.resource.kind_name, &route.resource.version);
+    format!("{kind} in version {version:?} cannot be handled as a {kind}: {why}")
+}
+
+/// The object in its stored form.
+///
+/// Errors: a value that the kind's type cannot hold.
+pub(super) fn to_object(route: &Route, mut json: Value) -> Result<Object, Status> {
+    if !matches!(route.resource.kind, Kind::Custom(_) | Kind::CustomResourceDefinition) {
+        remove_nulls(&mut json);
+    } else if let Some(metadata) = json.get_mut("metadata") {
+        remove_nulls(metadata);
+    }
+    let object = convert::from_served(&route.resource, json);
+    object.map_err(|why| Status::new(StatusReason::BadRequest, cannot_handle(route, &why)))
+}

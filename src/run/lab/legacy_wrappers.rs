@@ -1,0 +1,80 @@
+//! Names that the laboratory had before 0.1.0, as wrappers around what replaced them.
+
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use crate::cluster::BuildError;
+use crate::kernel::SimTime;
+use crate::scenario::expect::predicate::Predicate;
+use crate::scenario::insert_source_entry::with_entries;
+use crate::scenario::plan::Plan;
+
+use super::predicate_across_seeds::{RunsBySeed, SeedLine};
+use super::run::{Options, Run};
+use super::timeline::Timeline;
+
+/// One user action.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Entry {
+    /// When it takes effect.
+    pub at: SimTime,
+    /// What, in the scenario's words.
+    pub words: String,
+}
+
+/// A copy of [`Timeline::actions`], in the order of time.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Journal {
+    entries: Vec<Entry>,
+}
+
+impl Journal {
+    /// The actions.
+    #[must_use]
+    pub fn entries(&self) -> &[Entry] {
+        &self.entries
+    }
+
+    /// Whether something was done at this moment.
+    #[must_use]
+    pub fn holds(&self, at: SimTime) -> bool {
+        self.entries.iter().any(|entry| entry.at == at)
+    }
+
+    /// A scenario's text with the actions at the end of its steps; none when it is no scenario.
+    #[must_use]
+    pub fn written_into(&self, scenario: &str) -> Option<String> {
+        let step = |one: &Entry| format!("(at: \"{}ns\", do: {})", one.at.as_nanos(), one.words);
+        with_entries(scenario, "steps", self.entries.iter().map(step))
+    }
+}
+
+impl Timeline {
+    /// The former name and form of [`Timeline::actions`].
+    #[doc(hidden)]
+    #[must_use]
+    pub fn journal(&self) -> Journal {
+        let all = self.actions().iter();
+        let mut entries: Vec<Entry> =
+            all.map(|(at, action)| Entry { at, words: action.words.clone() }).collect();
+        entries.sort_by_key(|entry| entry.at);
+        Journal { entries }
+    }
+}
+
+/// [`RunsBySeed`], played to its end.
+///
+/// Errors: the cluster cannot be built.
+pub fn strip(
+    plan: &Arc<Plan>,
+    predicate: &Predicate,
+    seeds: RangeInclusive<u64>,
+) -> Result<Vec<SeedLine>, BuildError> {
+    let run = Run::new(plan.clone(), Options::default())?;
+    let mut runs = RunsBySeed::begin(&run, predicate, seeds);
+    loop {
+        if let Some(lines) = runs.go_on(u64::MAX)? {
+            return Ok(lines);
+        }
+    }
+}
