@@ -23,21 +23,3 @@ pub(crate) mod root {
     pub use crate::small_core_kinds as misc;
     pub use crate::well_known_constants as reasons;
 }
-
-pub(crate) mod batch {
-    pub use crate::batch::failure_and_success_policy as job_policy;
-}
-
-pub(crate) mod nodes {
-    pub use crate::nodes::node_affinity_matching as node_selector;
-}
-
-pub(crate) mod pods {
-    pub use crate::pods::toleration_matching as toleration;
-    pub use crate::pods::total_requests_and_limits as pod_resources;
-}
-
-pub(crate) mod storage {
-    pub use crate::storage::csi_storage_capacity as storage_capacity;
-    pub use crate::storage::persistent_volume_source as volume_source;
-}

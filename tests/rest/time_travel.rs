@@ -58,6 +58,17 @@ fn after_a_rewind_a_watch_ends_with_410() {
 }
 
 #[test]
+fn a_refused_request_does_not_fail_a_saved_session_but_a_refused_command_does() {
+    let status = |step: &str| {
+        let scenario =
+            with_steps(&format!(r#"steps: [(at: "20s", do: {step})]"#)).replace("30m", "1m");
+        Run::new(plan(&scenario), Options::default()).expect("a run").finish().verdict.status
+    };
+    assert_eq!(status(r#"request("DELETE", "/api/v1/nodes/none")"#), Status::Passed);
+    assert_eq!(status(r#"kubectl("delete node none")"#), Status::Failed);
+}
+
+#[test]
 fn a_dead_api_server_refuses_a_write() {
     let mut session = Session::of(&with_steps(r#"steps: [(at: "20s", do: crash(apiserver(1)))]"#));
     let create = Request::new("POST", CONFIG_MAPS).with_body(JSON, &config_map("a", &json!({})));

@@ -6,6 +6,3 @@ pub mod failure_and_success_policy;
 pub mod job;
 pub(super) mod job_status;
 pub mod time_zone;
-
-#[doc(hidden)]
-pub use crate::aliases::batch::*;

@@ -254,7 +254,7 @@ impl ResourceQuota {
         }
         asked.retain(|name, amount| amount.nano > 0 && self.status.hard.contains_key(name));
         let mut next = self.status.used.clone();
-        total_requests_and_limits::add(&mut next, &asked);
+        pod_resources::add(&mut next, &asked);
         let over: Vec<&Str> =
             asked.keys().filter(|name| next[*name] > self.status.hard[*name]).collect();
         if over.is_empty() {

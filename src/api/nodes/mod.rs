@@ -6,6 +6,3 @@ pub mod device_taints;
 pub mod dra_resource_claims;
 pub mod node;
 pub mod node_affinity_matching;
-
-#[doc(hidden)]
-pub use crate::aliases::nodes::*;

@@ -12,6 +12,3 @@ pub(super) mod referenced_objects;
 pub mod scheduling_constraints;
 pub mod toleration_matching;
 pub mod total_requests_and_limits;
-
-#[doc(hidden)]
-pub use crate::aliases::pods::*;

@@ -6,6 +6,3 @@ pub mod persistent_volume_claim;
 pub mod persistent_volume_source;
 pub mod storage_class;
 pub mod volume_attachment;
-
-#[doc(hidden)]
-pub use crate::aliases::storage::*;

@@ -36,9 +36,13 @@ pub fn failed(run: &Run) -> impl Iterator<Item = Failure> {
             let is_done = *name == "snapshot_minority" && halt(run) != Some(Halt::Writes);
             return (!is_done).then_some(Failure::Step(id));
         }
-        let What::Noted(Note::Kubectl { outcome: Some(Err(why)), .. }) = &fact.what else {
+        let What::Noted(Note::Kubectl { command, outcome: Some(Err(why)) }) = &fact.what else {
             return None;
         };
+        // A `request` step repeats what a client sent, and clients meet conflicts in normal operation.
+        if command.split(' ').nth(1).is_some_and(|path| path.starts_with("/api")) {
+            return None;
+        }
         let foretold = |line: &&str| {
             let namespace = line.strip_prefix("namespaces \"");
             let namespace = namespace.and_then(|rest| rest.strip_suffix("\" not found"));
