@@ -83,7 +83,7 @@ fn values(flag: Flag, names: &dyn Fn(&str, &str) -> Vec<String>) -> Vec<String> 
 
 /// The first word of a verb's usage tells what its operands are.
 fn operand(verb: &Verb, given: &[&str], names: &dyn Fn(&str) -> Vec<String>) -> Vec<String> {
-    let first = verb.usage.trim_start_matches(['(', '[']).split([' ', '/', ']', '[']).next();
+    let first = verb.usage.trim_start_matches(['(', '[']).split([' ', '/', ']', '[', '.']).next();
     match (first, given) {
         (Some("POD"), []) => names("pods"),
         (Some("NODE"), _) => names("nodes"),

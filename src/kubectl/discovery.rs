@@ -160,6 +160,24 @@ impl Discovery {
 }
 
 impl Context<'_> {
+    /// Warns when the short name in `TYPE` or `TYPE/NAME` belongs to several resource types.
+    pub(crate) fn warn_of_ambiguity(&mut self, operand: &str) -> Result {
+        let discovery = self.discovery()?;
+        for name in operand.split('/').take(1).flat_map(|types| types.split(',')) {
+            let named = discovery
+                .preferred()
+                .into_iter()
+                .filter(|r| r.short_names.iter().any(|short| short == name));
+            for other in named.skip(1) {
+                let (name, other) = (quote(name), qualified(&other.plural, &other.group));
+                self.warn(&format!(
+                    "short name {name} could also match lower priority resource {other}"
+                ));
+            }
+        }
+        Ok(())
+    }
+
     /// The server's resource types, requested once for each invocation.
     pub(crate) fn discovery(&mut self) -> Result<Arc<Discovery>> {
         if let Some(discovery) = &self.memory.discovery {

@@ -33,6 +33,8 @@ mod quantity;
 mod selection;
 mod table;
 mod tabs;
+#[cfg(test)]
+mod tests;
 mod text;
 mod verbs;
 mod watch;

@@ -106,6 +106,11 @@ impl Printer {
         Ok(Printer { is_typed: true, ..Printer::new(cx)? })
     }
 
+    /// For the verbs whose report does not mention a dry run.
+    pub(crate) fn without_dry_run_note(&self) -> Printer {
+        Printer { dry_run: DryRun::None, ..self.clone() }
+    }
+
     pub(crate) fn is_client_dry_run(&self) -> bool {
         self.dry_run == DryRun::Client
     }
@@ -173,8 +178,9 @@ fn template_error(template: &str, problem: &str) -> String {
 /// The order of fields in Go's types, for the objects that kubectl generates. Other fields follow.
 const FIELD_ORDER: &str = "kind apiVersion metadata name namespace uid resourceVersion generation \
     creationTimestamp labels annotations spec status protocol port targetPort nodePort image \
-    command args ports env resources replicas minAvailable selector template strategy containers \
-    restartPolicy dnsPolicy schedule jobTemplate verbs apiGroups subjects roleRef";
+    command args ports env verbs apiGroups resources \
+    replicas minAvailable selector template strategy containers \
+    restartPolicy dnsPolicy schedule jobTemplate subjects roleRef";
 
 /// Indented JSON, as `-o json` prints it.
 pub(crate) fn pretty(value: &Value, is_typed: bool) -> String {

@@ -174,6 +174,7 @@ impl Context<'_> {
             let no_type = "at least one resource must be specified to use a selector";
             return fail(if selects { no_type } else { NOTHING_NAMED });
         };
+        self.warn_of_ambiguity(types)?;
         let mut pairs = Vec::new();
         if operands.iter().any(|operand| operand.contains('/')) {
             let split: Result<Vec<_>> = operands.iter().map(|o| type_and_name(o)).collect();

@@ -32,6 +32,10 @@ fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     refuse_all_with_selector(args)?;
     let options = options(args)?;
+    if let Some(old @ ("true" | "false")) = args.get("cascade") {
+        let new = options.text("propagationPolicy").to_lowercase();
+        cx.note(format!("warning: --cascade={old} is deprecated (boolean value) and can be replaced with --cascade={new}."));
+    }
     let selection = cx.select(Select { is_offline: true, ..Select::named(&args.operands) })?;
     if !["", "name"].contains(&args.text("output")) {
         return fail(format!(

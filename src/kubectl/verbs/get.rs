@@ -137,10 +137,14 @@ fn table_printer(cx: &Context<'_>, item: &Item, with_kind: bool) -> TablePrinter
     TablePrinter::new(cx.args.is_on("all-namespaces") && item.resource.is_namespaced, prefix)
 }
 
-fn sorted_table(cx: &Context<'_>, response: &Value) -> Result<Value> {
+fn sorted_table(cx: &Context<'_>, response: &Value) -> Value {
     let mut table = table::as_table(response, cx.now_nanos);
-    table::sort_by(table.list_mut("rows"), "object", cx.args.text("sort-by"))?;
-    Ok(table)
+    let rows = table.list_mut("rows");
+    // kubectl prints a table that it cannot sort as an empty one.
+    if rows.len() > 1 && table::sort_by(rows, "object", cx.args.text("sort-by")).is_err() {
+        table.remove("", "rows");
+    }
+    table
 }
 
 fn print_tables(cx: &mut Context<'_>, items: &[Item], errors: Vec<Error>) -> Result {
@@ -151,7 +155,7 @@ fn print_tables(cx: &mut Context<'_>, items: &[Item], errors: Vec<Error>) -> Res
         let mut printer = table_printer(cx, &group[0], groups.len() > 1);
         let mut lines = String::new();
         for item in *group {
-            lines += &printer.lines(cx.args, &sorted_table(cx, &item.object)?, "");
+            lines += &printer.lines(cx.args, &sorted_table(cx, &item.object), "");
         }
         tables.extend((!lines.is_empty()).then(|| tabs::table(&lines)));
     }
@@ -197,7 +201,7 @@ impl Watcher {
                     is_first && !cx.args.is_on("no-headers"),
                 )?,
                 Output::Objects(printer) if printer.format == Format::Json && !event.is_empty() => {
-                    let object = go_json(&decode(printer.render(object, "")?.as_bytes())?);
+                    let object = go_json(object);
                     format!("{{\"type\":\"{event}\",\"object\":{object}}}\n")
                 }
                 Output::Objects(printer) if printer.format == Format::Name => {
@@ -221,13 +225,7 @@ fn watch(cx: &mut Context<'_>, select: Select<'_>, items: &[Item], output: &Outp
         [first, rest @ ..] if rest.iter().any(|item| item.resource.kind != first.resource.kind) => {
             return fail("you may only specify a single resource type");
         }
-        _ => {
-            return fail(format!(
-                "watch is only supported on individual resources and resource collections, but {} \
-                 resources were found",
-                items.len()
-            ));
-        }
+        _ => return fail("you may only watch a single resource or type of resource at a time"),
     };
     let watcher = (*cx.once(|cx| {
         let table = table_printer(cx, item, false);
@@ -239,7 +237,7 @@ fn watch(cx: &mut Context<'_>, select: Select<'_>, items: &[Item], output: &Outp
         }
         let first = match output {
             _ if args.is_on("watch-only") => Vec::new(),
-            Output::Table => vec![sorted_table(cx, &item.object)?],
+            Output::Table => vec![sorted_table(cx, &item.object)],
             Output::Columns(_) | Output::Objects(_) if item.name.is_empty() => {
                 items_of(item.object.clone())
             }

@@ -33,6 +33,10 @@ struct Source {
     prefix: String,
 }
 
+fn named_container(args: &Arguments) -> Option<&str> {
+    args.get("container").or(args.operands.get(1).map(String::as_str))
+}
+
 fn check(args: &Arguments) -> Result {
     let has_selector = !args.text("selector").is_empty();
     match args.operands.len() {
@@ -51,7 +55,7 @@ fn check(args: &Arguments) -> Result {
     }
     if args.get("since").is_some() && args.get("since-time").is_some() {
         fail("at most one of `sinceTime` or `sinceSeconds` may be specified")
-    } else if let Some(name) = args.get("container").filter(|_| args.is_on("all-containers")) {
+    } else if let Some(name) = named_container(args).filter(|_| args.is_on("all-containers")) {
         fail(format!("--all-containers=true should not be specified with container name {name}"))
     } else if args.int("limit-bytes").is_some_and(i64::is_negative) {
         fail("--limit-bytes must be greater than 0")
@@ -70,7 +74,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     let sources = cx.once(|cx| {
         let mut sources = Vec::new();
         for pod in find_pods(cx)? {
-            let names = match args.get("container").or(args.operands.get(1).map(String::as_str)) {
+            let names = match named_container(args) {
                 _ if args.is_on("all-containers") => pods::container_names(&pod),
                 Some(name) if pods::container_names(&pod).contains(&name) => vec![name],
                 Some(name) => {

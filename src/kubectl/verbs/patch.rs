@@ -67,7 +67,7 @@ fn run(cx: &mut Context<'_>) -> Result {
                 _ => error,
             })?
         };
-        printer.print(
+        printer.without_dry_run_note().print(
             cx,
             &patched,
             if patched == item.object { "patched (no change)" } else { "patched" },

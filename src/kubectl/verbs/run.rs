@@ -69,7 +69,7 @@ fn run(cx: &mut Context<'_>) -> Result {
         printer.print(cx, &service, "created")?;
         cx.print(if printer.format == Format::Yaml { "---\n" } else { "" })?;
     }
-    printer.print(cx, &pod, "created")
+    printer.print_next(cx, &pod, "created", !args.is_on("expose"))
 }
 
 fn container(args: &Arguments, name: &str) -> Result<Value> {

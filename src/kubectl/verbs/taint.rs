@@ -123,5 +123,5 @@ fn update(
     changed.remove("spec", "taints");
     changed.set_unless_empty("spec.taints", taints);
     let result = change::send(cx, printer, node, "kubectl-taint", changed)?;
-    printer.print(cx, &result, operation)
+    printer.without_dry_run_note().print(cx, &result, operation)
 }

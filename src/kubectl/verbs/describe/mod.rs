@@ -85,8 +85,11 @@ fn run(cx: &mut Context<'_>) -> Result {
     let selection = cx.select(Select::listed(&args.operands))?;
     if let ([kind, prefix], [missing]) = (&args.operands[..], &selection.errors[..])
         && missing.code() == 404
-        && !kind.contains(['/', ','])
+        && !kind.contains(',')
     {
+        if kind.contains('/') {
+            return Err(missing.clone());
+        }
         let all = cx.select_all(Select::listed(std::slice::from_ref(kind)))?;
         let matching: Vec<_> =
             all.items.iter().filter(|item| item.name.starts_with(prefix)).collect();
