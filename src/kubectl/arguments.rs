@@ -5,11 +5,11 @@ use crate::text::{parse_duration, quote};
 use crate::verbs::{self, Verb};
 
 /// The flags of every verb, in the notation of [`Flag`].
-pub(crate) const GLOBAL: &str = "n/namespace= as= as-group= context= token= h/help !as-uid= \
-    !cache-dir= !certificate-authority= !client-certificate= !client-key= !cluster= \
-    !disable-compression !insecure-skip-tls-verify !kubeconfig= !kuberc= !log-flush-frequency= \
-    !match-server-version !password= !profile= !profile-output= !request-timeout= !s/server= \
-    !tls-server-name= !user= !username= !v/v= !vmodule= !warnings-as-errors";
+pub(crate) const GLOBAL: &str = "n/namespace= as= as-group= context= token= h/help !as-uid= !cache-dir= \
+     !certificate-authority= !client-certificate= !client-key= !cluster= !disable-compression \
+     !insecure-skip-tls-verify !kubeconfig= !kuberc= !log-flush-frequency= !match-server-version \
+     !password= !profile= !profile-output= !request-timeout= !s/server= !tls-server-name= !user= \
+     !username= !v/v= !vmodule= !warnings-as-errors";
 
 /// A flag, written as `[!][x/]name[=TYPE]`.
 ///

@@ -91,7 +91,7 @@ impl Context<'_> {
         let answer = self.ask(|| need(Request { caller, user_agent, ..request.clone() }))?;
         if *answer == Answer::Refused {
             let text = "The connection to the server 127.0.0.1:6443 was refused - did you specify \
-                the right host or port?";
+                        the right host or port?";
             return Err(Error::Exit(text.to_owned(), 1));
         }
         let Answer::Response(response) = &*answer else { return Err(unexpected_answer()) };

@@ -5,12 +5,13 @@ use crate::verbs::{self, Verb};
 
 /// The resource types that are offered: the plural, then other spellings.
 const TYPES: &str = "clusterrolebindings clusterroles configmaps,cm cronjobs,cj \
-    customresourcedefinitions,crd,crds daemonsets,ds deployments,deploy endpoints,ep endpointslices \
-    events,ev horizontalpodautoscalers,hpa ingressclasses,ingressclass ingresses,ingress,ing jobs \
-    leases limitranges,limits namespaces,ns networkpolicies,networkpolicy,netpol nodes,no \
-    persistentvolumeclaims,pvc persistentvolumes,pv poddisruptionbudgets,pdb pods,po \
-    priorityclasses,priorityclass,pc replicasets,rs resourcequotas,quota rolebindings roles secrets \
-    serviceaccounts,sa services,svc statefulsets,sts storageclasses,storageclass,sc";
+     customresourcedefinitions,crd,crds daemonsets,ds deployments,deploy endpoints,ep \
+     endpointslices events,ev horizontalpodautoscalers,hpa ingressclasses,ingressclass \
+     ingresses,ingress,ing jobs leases limitranges,limits namespaces,ns \
+     networkpolicies,networkpolicy,netpol nodes,no persistentvolumeclaims,pvc \
+     persistentvolumes,pv poddisruptionbudgets,pdb pods,po priorityclasses,priorityclass,pc \
+     replicasets,rs resourcequotas,quota rolebindings roles secrets serviceaccounts,sa \
+     services,svc statefulsets,sts storageclasses,storageclass,sc";
 
 /// The candidates for the last word, which may be empty. Each replaces that word whole.
 ///

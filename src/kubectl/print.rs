@@ -15,7 +15,7 @@ pub(crate) const FLAGS: &str =
     "o/output= template= allow-missing-template-keys show-managed-fields";
 
 const FORMATS: &str = "go-template,go-template-file,json,jsonpath,jsonpath-as-json,jsonpath-file,\
-    name,template,templatefile,yaml";
+                       name,template,templatefile,yaml";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Format {
@@ -62,7 +62,8 @@ fn unknown_format(args: &Arguments) -> String {
     };
     let output = quote(args.text("output"));
     format!(
-        "unable to match a printer suitable for the output format {output}, allowed formats are: {formats}"
+        "unable to match a printer suitable for the output format {output}, allowed formats are: \
+         {formats}"
     )
 }
 
@@ -177,10 +178,10 @@ fn template_error(template: &str, problem: &str) -> String {
 
 /// The order of fields in Go's types, for the objects that kubectl generates. Other fields follow.
 const FIELD_ORDER: &str = "kind apiVersion metadata name namespace uid resourceVersion generation \
-    creationTimestamp labels annotations spec status protocol port targetPort nodePort image \
-    command args ports env verbs apiGroups resources \
-    replicas minAvailable selector template strategy containers \
-    restartPolicy dnsPolicy schedule jobTemplate subjects roleRef";
+                           creationTimestamp labels annotations spec status protocol port \
+                           targetPort nodePort image command args ports env verbs apiGroups \
+                           resources replicas minAvailable selector template strategy containers \
+                           restartPolicy dnsPolicy schedule jobTemplate subjects roleRef";
 
 /// Indented JSON, as `-o json` prints it.
 pub(crate) fn pretty(value: &Value, is_typed: bool) -> String {

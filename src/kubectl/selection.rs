@@ -157,8 +157,8 @@ impl Context<'_> {
         if args.get("filename").is_some() {
             if !operands.is_empty() {
                 return fail(
-                    "when paths, URLs, or stdin is provided as input, you may not specify resource \
-                     arguments as well",
+                    "when paths, URLs, or stdin is provided as input, you may not specify \
+                     resource arguments as well",
                 );
             }
             return self.manifests(if select.ignores_selector {
@@ -183,7 +183,8 @@ impl Context<'_> {
             }
             if selects {
                 return fail(
-                    "selectors and the all flag cannot be used when passing resource/name arguments",
+                    "selectors and the all flag cannot be used when passing resource/name \
+                     arguments",
                 );
             }
         } else {
@@ -306,8 +307,8 @@ impl Context<'_> {
         let missing = ["apiVersion", "kind"].into_iter().filter(|key| object.text(key).is_empty());
         if let Err(error) = all_of(missing.map(|key| format!("{key} not set").into()).collect()) {
             return fail(format!(
-                "error validating {}: error validating data: {error}; if you choose to ignore these \
-                 errors, turn validation off with --validate=false",
+                "error validating {}: error validating data: {error}; if you choose to ignore \
+                 these errors, turn validation off with --validate=false",
                 quote(&source)
             ));
         }
@@ -316,8 +317,9 @@ impl Context<'_> {
             let [name, namespace, source, kind, version] =
                 [object.name(), object.namespace(), &source, kind, api_version].map(quote);
             return fail(format!(
-                "resource mapping not found for name: {name} namespace: {namespace} from {source}: \
-                 no matches for kind {kind} in version {version}\nensure CRDs are installed first"
+                "resource mapping not found for name: {name} namespace: {namespace} from \
+                 {source}: no matches for kind {kind} in version {version}\nensure CRDs are \
+                 installed first"
             ));
         };
         let mut namespace = String::new();
@@ -326,8 +328,8 @@ impl Context<'_> {
             namespace = or(object.namespace(), self.args.namespace()).to_owned();
             if !wanted.is_empty() && namespace != wanted {
                 return fail(format!(
-                    "the namespace from the provided object {} does not match the namespace {}. You \
-                     must pass '--namespace={namespace}' to perform this operation.",
+                    "the namespace from the provided object {} does not match the namespace {}. \
+                     You must pass '--namespace={namespace}' to perform this operation.",
                     quote(&namespace),
                     quote(wanted)
                 ));

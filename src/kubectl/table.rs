@@ -86,8 +86,8 @@ pub(crate) fn relaxed_path(path: &str) -> Result<String> {
     let inner = path.strip_prefix('{').and_then(|rest| rest.strip_suffix('}')).unwrap_or(path);
     if inner.contains(['{', '}']) {
         return fail(
-            "unexpected path string, expected a 'name1.name2' or '.name1.name2' or '{name1.name2}' \
-             or '{.name1.name2}'",
+            "unexpected path string, expected a 'name1.name2' or '.name1.name2' or \
+             '{name1.name2}' or '{.name1.name2}'",
         );
     }
     Ok(format!("{{.{}}}", inner.strip_prefix('.').unwrap_or(inner)))

@@ -157,7 +157,8 @@ fn apply_sends_the_difference_and_the_new_annotation() {
     );
     kubectl.answer(Answer::Documents(vec![("a.yaml".to_owned(), manifest)]));
     kubectl.serve("GET /api/v1/namespaces/default/pods/a", ok(&live));
-    let target = "PATCH /api/v1/namespaces/default/pods/a?fieldManager=kubectl-client-side-apply&fieldValidation=Strict";
+    let target = "PATCH /api/v1/namespaces/default/pods/a?fieldManager=kubectl-client-side-apply&\
+                  fieldValidation=Strict";
     let request =
         kubectl.serve(target, Response { warnings: vec!["careful".to_owned(); 2], ..ok(&live) });
     let patch: Value = serde_json::from_slice(&request.body).unwrap();
@@ -188,7 +189,8 @@ fn drain_tries_again_five_seconds_after_a_disruption_budget_refuses() {
     kubectl.serve("GET /api/v1/namespaces/default/pods/a", ok(&pod("a")));
     kubectl.serve("GET /api/v1/namespaces/default/pods/a", Response::failure(404, "NotFound", ""));
     kubectl.assert_ended(
-        "node/n1 cordoned\nevicting pod default/a\nevicting pod default/a\npod/a evicted\nnode/n1 drained\n",
+        "node/n1 cordoned\nevicting pod default/a\nevicting pod default/a\npod/a evicted\nnode/n1 \
+         drained\n",
         "error when evicting pods/\"a\" -n \"default\" (will retry after 5s): budget\n",
         0,
     );
@@ -214,7 +216,8 @@ fn a_wait_lists_again_after_an_expired_watch_and_keeps_its_deadline() {
 fn exec_ends_with_the_exit_code_of_the_command() {
     let mut kubectl = Dialogue::start("exec a -- cat '/a b'");
     kubectl.serve("GET /api/v1/namespaces/default/pods/a", ok(&pod("a")));
-    let target = "POST /api/v1/namespaces/default/pods/a/exec?command=cat&command=%2Fa%20b&container=main&stderr=true&stdout=true";
+    let target = "POST /api/v1/namespaces/default/pods/a/exec?command=cat&command=%2Fa%20b&\
+                  container=main&stderr=true&stdout=true";
     kubectl.serve(target, ok(&json!({"stdout": "", "stderr": "no file\n", "exitCode": 2})));
     kubectl.assert_ended("", "no file\ncommand terminated with exit code 2\n", 2);
 }

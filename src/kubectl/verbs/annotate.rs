@@ -24,7 +24,8 @@ fn run(cx: &mut Context<'_>) -> Result {
     let both = label::contradictions(&changes).join(", ");
     if !both.is_empty() {
         return fail(format!(
-            "can not both modify and remove the following annotation(s) in the same command: {both}"
+            "can not both modify and remove the following annotation(s) in the same command: \
+             {both}"
         ));
     }
     let selection = cx.select(Select::named(objects))?;

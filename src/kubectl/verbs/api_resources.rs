@@ -11,9 +11,8 @@ pub(super) const RESOURCES: Verb = Verb {
     aliases: &[],
     usage: "",
     summary: "Print the supported API resources on the server",
-    flags: &[
-        "api-group= namespaced verbs= categories= no-headers o/output= sort-by= cached !show-managed-fields",
-    ],
+    flags: &["api-group= namespaced verbs= categories= no-headers o/output= sort-by= cached \
+              !show-managed-fields"],
     run: resources,
 };
 

@@ -28,7 +28,8 @@ pub(super) const WHOAMI: Verb = Verb {
     run: whoami,
 };
 
-const RESOURCE_VERBS: &str = "get list watch create update patch delete deletecollection use bind impersonate * approve sign escalate attest";
+const RESOURCE_VERBS: &str = "get list watch create update patch delete deletecollection use bind \
+                              impersonate * approve sign escalate attest";
 const URL_VERBS: &str = "get put post head options delete patch *";
 
 fn review(cx: &mut Context<'_>, group: &str, kind: &str, spec: Value) -> Result<Value> {
@@ -119,7 +120,8 @@ fn list(cx: &mut Context<'_>) -> Result {
         || args.get("subresource").is_some()
     {
         return fail(
-            "list option can't be specified with neither quiet, all-namespaces nor subresource options",
+            "list option can't be specified with neither quiet, all-namespaces nor subresource \
+             options",
         );
     }
     let review = review(

@@ -30,8 +30,8 @@ fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     if args.get("cpu-percent").is_some() {
         cx.note(
-            "Flag --cpu-percent has been deprecated, Use --cpu with percentage or resource quantity \
-             format (e.g., '70%' for utilization or '500m' for milliCPU).",
+            "Flag --cpu-percent has been deprecated, Use --cpu with percentage or resource \
+             quantity format (e.g., '70%' for utilization or '500m' for milliCPU).",
         );
     }
     args.require(&["max"])?;

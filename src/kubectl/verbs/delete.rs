@@ -34,7 +34,10 @@ fn run(cx: &mut Context<'_>) -> Result {
     let options = options(args)?;
     if let Some(old @ ("true" | "false")) = args.get("cascade") {
         let new = options.text("propagationPolicy").to_lowercase();
-        cx.note(format!("warning: --cascade={old} is deprecated (boolean value) and can be replaced with --cascade={new}."));
+        cx.note(format!(
+            "warning: --cascade={old} is deprecated (boolean value) and can be replaced with \
+             --cascade={new}."
+        ));
     }
     let selection = cx.select(Select { is_offline: true, ..Select::named(&args.operands) })?;
     if !["", "name"].contains(&args.text("output")) {
@@ -67,7 +70,8 @@ pub(super) fn options(args: &Arguments) -> Result<Value> {
         "orphan" | "false" => "Orphan",
         other => {
             return fail(format!(
-                "invalid cascade value ({other}). Must be \"background\", \"foreground\", or \"orphan\""
+                "invalid cascade value ({other}). Must be \"background\", \"foreground\", or \
+                 \"orphan\""
             ));
         }
     };

@@ -20,8 +20,8 @@ pub(super) const VERB: Verb = Verb {
     summary: "Drain a node in preparation for maintenance",
     flags: &[
         cordon::FLAGS,
-        "ignore-daemonsets delete-emptydir-data force disable-eviction grace-period=int pod-selector= \
-         timeout=duration chunk-size=int !skip-wait-for-delete-timeout=",
+        "ignore-daemonsets delete-emptydir-data force disable-eviction grace-period=int \
+         pod-selector= timeout=duration chunk-size=int !skip-wait-for-delete-timeout=",
     ],
     run,
 };
@@ -60,20 +60,28 @@ enum Verdict {
 fn run(cx: &mut Context<'_>) -> Result {
     let nodes = cordon::set_unschedulable(cx, true)?;
     let suffix = cx.args.dry_run()?.suffix();
-    let (errors, failed) = cx.repeat((0, Vec::new(), String::new()), |cx, (index, errors, failed): &mut (usize, Vec<Error>, String)| {
-        let Some(node) = nodes.items.get(*index) else { return Ok(Some((errors.clone(), failed.clone()))) };
-        match drain(cx, &node.name).caught()? {
-            Ok(()) => cx.say(format!("node/{} drained{suffix}", node.name))?,
-            Err(error) => {
-                let name = quote(&node.name);
-                cx.note(format!("error: unable to drain node {name} due to error: {error}, continuing command..."));
-                *failed += &format!(" {}\n", node.name);
-                errors.push(error);
+    let (errors, failed) = cx.repeat(
+        (0, Vec::new(), String::new()),
+        |cx, (index, errors, failed): &mut (usize, Vec<Error>, String)| {
+            let Some(node) = nodes.items.get(*index) else {
+                return Ok(Some((errors.clone(), failed.clone())));
+            };
+            match drain(cx, &node.name).caught()? {
+                Ok(()) => cx.say(format!("node/{} drained{suffix}", node.name))?,
+                Err(error) => {
+                    let name = quote(&node.name);
+                    cx.note(format!(
+                        "error: unable to drain node {name} due to error: {error}, continuing \
+                         command..."
+                    ));
+                    *failed += &format!(" {}\n", node.name);
+                    errors.push(error);
+                }
             }
-        }
-        *index += 1;
-        Ok(None)
-    })?;
+            *index += 1;
+            Ok(None)
+        },
+    )?;
     if errors.is_empty() {
         return Ok(());
     }

@@ -25,7 +25,10 @@ fn run(cx: &mut Context<'_>) -> Result {
     let (target, command) = match args.around_dash() {
         ([], _) => return fail("pod, type/name or --filename must be specified"),
         ([_, _, ..], _) if args.dash.is_none() => {
-            return args.usage("exec [POD] [COMMAND] is not supported anymore. Use exec [POD] -- [COMMAND] instead");
+            return args.usage(
+                "exec [POD] [COMMAND] is not supported anymore. Use exec [POD] -- [COMMAND] \
+                 instead",
+            );
         }
         (_, []) => return fail("you must specify at least one command for the container"),
         ([target, ..], command) => (target, command),

@@ -91,7 +91,8 @@ fn run(cx: &mut Context<'_>) -> Result {
 }
 
 pub(super) const MISSING_TYPE: &str = "You must specify the type of resource to VERB. Use \
-    \"kubectl api-resources\" for a complete list of supported resources.";
+                                       \"kubectl api-resources\" for a complete list of supported \
+                                       resources.";
 
 /// Says that a list is empty.
 pub(super) fn note_nothing_found(cx: &mut Context<'_>, is_namespaced: bool) {
@@ -109,7 +110,8 @@ fn raw(cx: &mut Context<'_>, is_watch: bool) -> Result {
         return fail("arguments may not be passed when --raw is specified");
     } else if is_watch || !args.text("selector").is_empty() {
         return fail(
-            "--raw may not be specified with other flags that filter the server request or alter the output",
+            "--raw may not be specified with other flags that filter the server request or alter \
+             the output",
         );
     } else if !args.text("output").is_empty() {
         return fail("--raw and --output are mutually exclusive");

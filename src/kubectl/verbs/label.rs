@@ -27,7 +27,8 @@ pub(super) const FLAGS: &[&str] = &[
     FILES,
     WRITE,
     print::FLAGS,
-    "all A/all-namespaces l/selector= field-selector= list overwrite resource-version= !local !record",
+    "all A/all-namespaces l/selector= field-selector= list overwrite resource-version= !local \
+     !record",
 ];
 
 /// A key with its new value; `None` removes the key.
@@ -40,9 +41,9 @@ pub(super) fn value_problem(value: &str) -> Option<&'static str> {
         Some("must be no more than 63 characters")
     } else if !value.chars().all(is_inner) || value.trim_matches(['-', '_', '.']) != value {
         Some(
-            "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' \
-             or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or \
-             'my_value',  or '12345', regex used for validation is \
+            "a valid label must be an empty string or consist of alphanumeric characters, '-', \
+             '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  \
+             or 'my_value',  or '12345', regex used for validation is \
              '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')",
         )
     } else {

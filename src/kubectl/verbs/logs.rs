@@ -19,11 +19,9 @@ pub(super) const VERB: Verb = Verb {
     aliases: &[],
     usage: "(POD | TYPE/NAME | -l SELECTOR) [-c CONTAINER]",
     summary: "Print the logs for a container in a pod",
-    flags: &[
-        "c/container= f/follow p/previous l/selector= tail=int timestamps since=duration since-time= \
-              limit-bytes=int all-containers all-pods prefix ignore-errors pod-running-timeout=duration \
-              !max-log-requests= !insecure-skip-tls-verify-backend",
-    ],
+    flags: &["c/container= f/follow p/previous l/selector= tail=int timestamps since=duration \
+              since-time= limit-bytes=int all-containers all-pods prefix ignore-errors \
+              pod-running-timeout=duration !max-log-requests= !insecure-skip-tls-verify-backend"],
     run,
 };
 
@@ -48,8 +46,8 @@ fn check(args: &Arguments) -> Result {
         1 | 2 => {}
         _ => {
             return args.usage(
-                "expected 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]'.\nPOD or TYPE/NAME is a \
-                 required argument for the logs command",
+                "expected 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]'.\nPOD or TYPE/NAME is \
+                 a required argument for the logs command",
             );
         }
     }

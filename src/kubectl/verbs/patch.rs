@@ -102,7 +102,8 @@ pub(super) fn apply_locally(
         ("strategic", Some(schema)) => patched = strategic_merge::apply(schema, object, patch)?,
         ("strategic", None) => {
             return fail(
-                "strategic merge patch is not supported for custom resources locally, try --type merge",
+                "strategic merge patch is not supported for custom resources locally, try --type \
+                 merge",
             );
         }
         (other, _) => return fail(format!("invalid override type: {other}")),

@@ -69,7 +69,8 @@ pub(super) fn of(
     if kind == "Service" && selector.is_empty() {
         let name = object.name();
         return fail(format!(
-            "cannot {action} {go_type}: invalid service '{name}': Service is defined without a selector"
+            "cannot {action} {go_type}: invalid service '{name}': Service is defined without a \
+             selector"
         ));
     } else if kind != "Service" && spec_path(kind) != Some("spec.template.spec") {
         return fail(format!("cannot {action} {go_type}: selector for {go_type} not implemented"));

@@ -20,10 +20,10 @@ pub(super) const VERB: Verb = Verb {
     flags: &[
         WRITE,
         print::FLAGS,
-        "image= image-pull-policy= env= port= l/labels= annotations= restart= command expose privileged \
-         overrides= override-type= save-config !attach !i/stdin !t/tty !rm !q/quiet !leave-stdin-open \
-         !pod-running-timeout= !cascade=?background !f/filename= !k/kustomize= !R/recursive !force \
-         !grace-period= !timeout= !wait !record",
+        "image= image-pull-policy= env= port= l/labels= annotations= restart= command expose \
+         privileged overrides= override-type= save-config !attach !i/stdin !t/tty !rm !q/quiet \
+         !leave-stdin-open !pod-running-timeout= !cascade=?background !f/filename= !k/kustomize= \
+         !R/recursive !force !grace-period= !timeout= !wait !record",
     ],
     run,
 };

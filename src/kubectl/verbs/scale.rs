@@ -20,7 +20,8 @@ pub(super) const VERB: Verb = Verb {
     flags: &[
         FILES,
         print::FLAGS,
-        "all l/selector= dry-run=?unchanged replicas=int current-replicas=int resource-version= timeout=duration !record",
+        "all l/selector= dry-run=?unchanged replicas=int current-replicas=int resource-version= \
+         timeout=duration !record",
     ],
     run,
 };

@@ -19,7 +19,8 @@ pub(super) const VERB: Verb = Verb {
     summary: "Wait for a specific condition on one or many resources",
     flags: &[
         print::FLAGS,
-        "f/filename= all A/all-namespaces l/selector= field-selector= for= timeout=duration !local !R/recursive",
+        "f/filename= all A/all-namespaces l/selector= field-selector= for= timeout=duration \
+         !local !R/recursive",
     ],
     run,
 };

@@ -96,9 +96,9 @@ fn data(cx: &mut Context<'_>, object: &Value) -> Result<Data> {
         if key.is_empty() || !key.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c)) {
             let article = if kind == "Secret" { "" } else { "a " };
             return fail(format!(
-                "{} is not {article}valid key name for a {kind}{} a valid config key must consist of \
-                 alphanumeric characters, '-', '_' or '.' (e.g. 'key.name',  or 'KEY_NAME',  or \
-                 'key-name', regex used for validation is '[-._a-zA-Z0-9]+')",
+                "{} is not {article}valid key name for a {kind}{} a valid config key must consist \
+                 of alphanumeric characters, '-', '_' or '.' (e.g. 'key.name',  or 'KEY_NAME',  \
+                 or 'key-name', regex used for validation is '[-._a-zA-Z0-9]+')",
                 quote(&key),
                 if kind == "Secret" { "" } else { ":" }
             ));
@@ -163,7 +163,8 @@ fn registry(cx: &mut Context<'_>) -> Result {
     let (user, password) = (args.text("docker-username"), args.text("docker-password"));
     if user.is_empty() || password.is_empty() {
         return fail(
-            "either --from-file or the combination of --docker-username, --docker-password and --docker-server is required",
+            "either --from-file or the combination of --docker-username, --docker-password and \
+             --docker-server is required",
         );
     }
     let auth = BASE64_STANDARD.encode(format!("{user}:{password}"));

@@ -44,8 +44,8 @@ pub(super) const VERB: Verb = Verb {
 };
 
 /// The flags of every generator.
-const GENERATOR: &str = "dry-run=?unchanged field-manager= validate=?strict save-config o/output= template= \
-    allow-missing-template-keys show-managed-fields";
+const GENERATOR: &str = "dry-run=?unchanged field-manager= validate=?strict save-config o/output= \
+                         template= allow-missing-template-keys show-managed-fields";
 
 const MANAGER: &str = "kubectl-create";
 

@@ -99,14 +99,17 @@ fn ingress(cx: &mut Context<'_>) -> Result {
     let mut object = named(args, "networking.k8s.io/v1", "Ingress")?;
     if args.get("rule").or(args.get("default-backend")).is_none() {
         return fail(
-            "not enough information provided: every ingress has to either specify a default-backend (which catches all traffic) or a list of rules (which catch specific paths)",
+            "not enough information provided: every ingress has to either specify a \
+             default-backend (which catches all traffic) or a list of rules (which catch specific \
+             paths)",
         );
     }
     let (mut rules, mut tls) = (Vec::<Value>::new(), Vec::<Value>::new());
     for rule in args.every("rule") {
         let invalid = || {
             format!(
-                "rule {rule} is invalid and should be in format host/path=svcname:svcport[,tls[=secret]]"
+                "rule {rule} is invalid and should be in format \
+                 host/path=svcname:svcport[,tls[=secret]]"
             )
         };
         let (route, option) = rule.split_once(',').unwrap_or((rule, ""));

@@ -18,7 +18,8 @@ const GROUP: &str = "rbac.authorization.k8s.io";
 const API_VERSION: &str = "rbac.authorization.k8s.io/v1";
 const RULE: &str = "verb= resource= resource-name=";
 const SUBJECTS: &str = "clusterrole= user= group= serviceaccount=";
-const STANDARD_VERBS: &str = "* get delete list create update patch watch proxy deletecollection use bind escalate impersonate";
+const STANDARD_VERBS: &str = "* get delete list create update patch watch proxy deletecollection \
+                              use bind escalate impersonate";
 
 pub(in crate::verbs) const SERVICE_ACCOUNT: Verb = Verb {
     name: "create serviceaccount",
@@ -63,7 +64,8 @@ pub(in crate::verbs) const CLUSTER_ROLE: Verb = Verb {
 pub(in crate::verbs) const ROLE_BINDING: Verb = Verb {
     name: "create rolebinding",
     aliases: &[],
-    usage: "NAME (--role=NAME | --clusterrole=NAME) [--user=NAME] [--group=NAME] [--serviceaccount=NAMESPACE:NAME]",
+    usage: "NAME (--role=NAME | --clusterrole=NAME) [--user=NAME] [--group=NAME] \
+            [--serviceaccount=NAMESPACE:NAME]",
     summary: "Create a role binding",
     flags: &[GENERATOR, SUBJECTS, "role="],
     run: |cx| binding(cx, "RoleBinding"),
@@ -137,7 +139,8 @@ fn role(cx: &mut Context<'_>, kind: &str, subject: &str) -> Result {
     if let Some(selector) = args.get("aggregation-rule") {
         if !verbs.is_empty() || !urls.is_empty() || args.get("resource").is_some() {
             return fail(
-                "aggregation rule must be specified without nonResourceURLs, verbs, resources or resourceNames",
+                "aggregation rule must be specified without nonResourceURLs, verbs, resources or \
+                 resourceNames",
             );
         }
         object.set(

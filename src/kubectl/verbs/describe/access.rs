@@ -31,14 +31,16 @@ pub(super) fn service_account(cx: &mut Context<'_>, account: &Value) -> Result<S
 }
 
 pub(super) fn role(_: &mut Context<'_>, role: &Value) -> Result<String> {
-    let heading = "PolicyRule:\n  Resources\tNon-Resource URLs\tResource Names\tVerbs\n  ---------\t-----------------\t--------------\t-----\n";
+    let heading = "PolicyRule:\n  Resources\tNon-Resource URLs\tResource Names\tVerbs\n  \
+                   ---------\t-----------------\t--------------\t-----\n";
     let rows: String =
         rule_rows(role.list("rules")).iter().map(|row| format!("  {row}\n")).collect();
     Ok(fill(role, &[NAME, MARKS, heading].concat()) + &rows)
 }
 
 pub(super) fn binding(_: &mut Context<'_>, binding: &Value) -> Result<String> {
-    let details = "Role:\n  Kind:\t{roleRef.kind}\n  Name:\t{roleRef.name}\nSubjects:\n  Kind\tName\tNamespace\n  ----\t----\t---------\n";
+    let details = "Role:\n  Kind:\t{roleRef.kind}\n  Name:\t{roleRef.name}\nSubjects:\n  \
+                   Kind\tName\tNamespace\n  ----\t----\t---------\n";
     Ok(fill(binding, &[NAME, MARKS, details].concat())
         + &each(binding, "subjects", "  {kind}\t{name}\t{namespace}\n"))
 }

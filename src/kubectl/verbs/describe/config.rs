@@ -46,8 +46,9 @@ pub(super) fn secret(_: &mut Context<'_>, secret: &Value) -> Result<String> {
 }
 
 pub(super) fn priority_class(_: &mut Context<'_>, class: &Value) -> Result<String> {
-    let details = "Value:\t{value|0}\nGlobalDefault:\t{globalDefault|false}\nPreemptionPolicy:\t{preemptionPolicy}\n\
-        Description:\t{description}\nAnnotations:\t{metadata.annotations:set}\n";
+    let details = "Value:\t{value|0}\nGlobalDefault:\t{globalDefault|false}\nPreemptionPolicy:\\
+                   t{preemptionPolicy}\nDescription:\t{description}\nAnnotations:\t{metadata.\
+                   annotations:set}\n";
     Ok(fill(class, &[NAME, details].concat()))
 }
 
@@ -58,7 +59,8 @@ pub(super) fn namespace(cx: &mut Context<'_>, namespace: &Value) -> Result<Strin
     text += &section(
         namespace,
         "status.conditions",
-        "Conditions:\n  Type\tStatus\tLastTransitionTime\tReason\tMessage\n  ----\t------\t------------------\t------\t-------\n",
+        "Conditions:\n  Type\tStatus\tLastTransitionTime\tReason\tMessage\n  \
+         ----\t------\t------------------\t------\t-------\n",
         "  {type}\t{status}\t{lastTransitionTime:time}\t{reason}\t{message}\n",
     );
     text += if quotas.is_empty() { "\nNo resource quota.\n" } else { "\nResource Quotas\n" };
@@ -86,16 +88,20 @@ fn quota_body(quota: &Value, indent: &str, rule: &str) -> String {
     for scope in scopes {
         let pods = match scope {
             "Terminating" => {
-                "have an active deadline. These pods have a limited lifespan on a node before being actively terminated by the system"
+                "have an active deadline. These pods have a limited lifespan on a node before \
+                 being actively terminated by the system"
             }
             "NotTerminating" => {
-                "do not have an active deadline. These pods usually include long running pods whose container command is not expected to terminate"
+                "do not have an active deadline. These pods usually include long running pods \
+                 whose container command is not expected to terminate"
             }
             "BestEffort" => {
-                "do not have resource requirements set. These pods have a best effort quality of service"
+                "do not have resource requirements set. These pods have a best effort quality of \
+                 service"
             }
             "NotBestEffort" => {
-                "have at least one resource requirement set. These pods have a burstable or guaranteed quality of service"
+                "have at least one resource requirement set. These pods have a burstable or \
+                 guaranteed quality of service"
             }
             _ => continue,
         };
@@ -117,8 +123,9 @@ pub(super) fn limit_range(_: &mut Context<'_>, range: &Value) -> Result<String> 
 
 fn limits(ranges: &[Value], indent: &str) -> String {
     let mut text = format!(
-        "{indent}Type\tResource\tMin\tMax\tDefault Request\tDefault Limit\tMax Limit/Request Ratio\n\
-         {indent}----\t--------\t---\t---\t---------------\t-------------\t-----------------------\n"
+        "{indent}Type\tResource\tMin\tMax\tDefault Request\tDefault Limit\tMax Limit/Request \
+         Ratio\n{indent}----\t--------\t---\t---\t---------------\t-------------\\
+         t-----------------------\n"
     );
     let columns = ["min", "max", "defaultRequest", "default", "maxLimitRequestRatio"];
     for limit in ranges.iter().flat_map(|range| range.list("spec.limits")) {

@@ -23,9 +23,10 @@ pub(super) fn list(title: &str, containers: &[Value], statuses: &[Value], pod: &
         text += &ports(container, "Host Port", "{hostPort|0}/{protocol}");
         text += &fill(
             container,
-            "?    SeccompProfile:\t{securityContext.seccompProfile.type}\n\
-             ?      LocalhostProfile:\t{securityContext.seccompProfile.localhostProfile}\n\
-             ?{command:if}    Command:\n?      {command:lines}\n?{args:if}    Args:\n?      {args:lines}\n",
+            "?    SeccompProfile:\t{securityContext.seccompProfile.type}\n?      \
+                 LocalhostProfile:\t{securityContext.seccompProfile.localhostProfile}\n?{command:\
+                 if}    Command:\n?      {command:lines}\n?{args:if}    Args:\n?      \
+                 {args:lines}\n",
         );
         if let Some(status) = status {
             text += &state("State", &status["state"]);
@@ -93,8 +94,9 @@ fn probe(probe: &Value) -> String {
     } else {
         "unknown".to_owned()
     };
-    let timing = " delay={initialDelaySeconds|0}s timeout={timeoutSeconds|0}s period={periodSeconds|0}s \
-        #success={successThreshold|0} #failure={failureThreshold|0}";
+    let timing = " delay={initialDelaySeconds|0}s timeout={timeoutSeconds|0}s \
+                  period={periodSeconds|0}s #success={successThreshold|0} \
+                  #failure={failureThreshold|0}";
     action + &fill(probe, timing)
 }
 

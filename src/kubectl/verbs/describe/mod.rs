@@ -142,9 +142,9 @@ fn events(cx: &mut Context<'_>, object: &Value) -> Result<String> {
         return Ok("Events:\t<none>\n".to_owned());
     }
     events.sort_by_cached_key(|event| event.shown("lastTimestamp"));
-    let mut text =
-        "Events:\n  Type\tReason\tAge\tFrom\tMessage\n  ----\t------\t----\t----\t-------\n"
-            .to_owned();
+    let mut text = "Events:\n  Type\tReason\tAge\tFrom\tMessage\n  \
+                    ----\t------\t----\t----\t-------\n"
+        .to_owned();
     for event in &events {
         let source = or(event.text("source.component"), event.text("reportingComponent"));
         let (age, message) = (events::interval(event, cx.now_nanos), event.text("message").trim());

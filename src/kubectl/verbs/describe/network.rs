@@ -46,9 +46,10 @@ pub(super) fn service(cx: &mut Context<'_>, service: &Value) -> Result<String> {
     let mut text = fill(service, HEAD);
     text += &fill(
         &service["spec"],
-        "Selector:\t{selector:set}\nType:\t{type}\n?IP Family Policy:\t{ipFamilyPolicy}\nIP Families:\t{ipFamilies:commas|<none>}\n\
-         IP:\t{clusterIP}\nIPs:\t{clusterIPs:commas|<none>}\n?External IPs:\t{externalIPs:commas}\n\
-         ?Desired LoadBalancer IP:\t{loadBalancerIP}\n?External Name:\t{externalName}\n",
+        "Selector:\t{selector:set}\nType:\t{type}\n?IP Family Policy:\t{ipFamilyPolicy}\nIP \
+         Families:\t{ipFamilies:commas|<none>}\nIP:\t{clusterIP}\nIPs:\t{clusterIPs:\
+         commas|<none>}\n?External IPs:\t{externalIPs:commas}\n?Desired LoadBalancer \
+         IP:\t{loadBalancerIP}\n?External Name:\t{externalName}\n",
     );
     let balancers = service.list("status.loadBalancer.ingress");
     if !balancers.is_empty() {
@@ -60,14 +61,17 @@ pub(super) fn service(cx: &mut Context<'_>, service: &Value) -> Result<String> {
     for port in service.list("spec.ports") {
         text += &fill(
             port,
-            "Port:\t{name|<unset>}\t{port}/{protocol}\nTargetPort:\t{targetPort|0}/{protocol}\n\
-             ?{nodePort:if}NodePort:\t{name|<unset>}\t{nodePort}/{protocol}\n",
+            "Port:\t{name|<unset>}\t{port}/{protocol}\nTargetPort:\t{targetPort|0}/{protocol}\n?\
+             {nodePort:if}NodePort:\t{name|<unset>}\t{nodePort}/{protocol}\n",
         );
         text += &format!("Endpoints:\t{}\n", addresses(&slices, port.text("name")));
     }
-    let policies = "Session Affinity:\t{sessionAffinity}\n?External Traffic Policy:\t{externalTrafficPolicy}\n\
-        ?Internal Traffic Policy:\t{internalTrafficPolicy}\n?HealthCheck NodePort:\t{healthCheckNodePort}\n\
-        ?LoadBalancer Source Ranges:\t{loadBalancerSourceRanges:commas}\n?Traffic Distribution:\t{trafficDistribution}\n";
+    let policies = "Session Affinity:\t{sessionAffinity}\n?External Traffic \
+                    Policy:\t{externalTrafficPolicy}\n?Internal Traffic \
+                    Policy:\t{internalTrafficPolicy}\n?HealthCheck \
+                    NodePort:\t{healthCheckNodePort}\n?LoadBalancer Source \
+                    Ranges:\t{loadBalancerSourceRanges:commas}\n?Traffic \
+                    Distribution:\t{trafficDistribution}\n";
     Ok(text + &fill(&service["spec"], policies))
 }
 
@@ -89,9 +93,10 @@ pub(super) fn endpoints(_: &mut Context<'_>, object: &Value) -> Result<String> {
 pub(super) fn endpoint_slice(_: &mut Context<'_>, slice: &Value) -> Result<String> {
     let heading = "Ports:\n  Name\tPort\tProtocol\n  ----\t----\t--------\n";
     let ports = section(slice, "ports", heading, "  {name|<unset>}\t{port|<unset>}\t{protocol}\n");
-    let endpoint = "  - Addresses:\t{addresses:spaced|<none>}\n    Conditions:\n      Ready:\t{conditions.ready|<unset>}\n    \
-        Hostname:\t{hostname|<unset>}\n?    TargetRef:\t{targetRef.kind}/{targetRef.name}\n    \
-        NodeName:\t{nodeName|<unset>}\n    Zone:\t{zone|<unset>}\n";
+    let endpoint = "  - Addresses:\t{addresses:spaced|<none>}\n    Conditions:\n      \
+                    Ready:\t{conditions.ready|<unset>}\n    Hostname:\t{hostname|<unset>}\n?    \
+                    TargetRef:\t{targetRef.kind}/{targetRef.name}\n    \
+                    NodeName:\t{nodeName|<unset>}\n    Zone:\t{zone|<unset>}\n";
     let endpoints = section(slice, "endpoints", "Endpoints:\n", endpoint);
     let head = fill(slice, &[HEAD, "AddressType:\t{addressType}\n"].concat());
     Ok(head + or(&ports, "Ports: <unset>\n") + or(&endpoints, "Endpoints: <none>\n"))
@@ -142,7 +147,8 @@ pub(super) fn ingress(cx: &mut Context<'_>, ingress: &Value) -> Result<String> {
     };
     let mut text = fill(
         ingress,
-        "Name:\t{metadata.name}\nLabels:\t{metadata.labels:labels}\nNamespace:\t{metadata.namespace}\n",
+        "Name:\t{metadata.name}\nLabels:\t{metadata.labels:labels}\nNamespace:\t{metadata.\
+         namespace}\n",
     );
     text += &format!(
         "Address:\t{}\n{}",
@@ -179,8 +185,9 @@ pub(super) fn ingress(cx: &mut Context<'_>, ingress: &Value) -> Result<String> {
 }
 
 pub(super) fn ingress_class(_: &mut Context<'_>, class: &Value) -> Result<String> {
-    let details = "Controller:\t{spec.controller}\n?{spec.parameters:if}Parameters:\n?  APIGroup:\t{spec.parameters.apiGroup}\n\
-        ?  Kind:\t{spec.parameters.kind}\n?  Name:\t{spec.parameters.name}\n";
+    let details = "Controller:\t{spec.controller}\n?{spec.parameters:if}Parameters:\n?  \
+                   APIGroup:\t{spec.parameters.apiGroup}\n?  Kind:\t{spec.parameters.kind}\n?  \
+                   Name:\t{spec.parameters.name}\n";
     Ok(fill(class, &[NAME, MARKS, details].concat()))
 }
 
@@ -220,8 +227,9 @@ fn rule(rule: &Value, title: &str, peer: &str) -> String {
         false => fill(port, "    To Port: {port|<nil>}/{protocol|TCP}\n"),
     };
     let ports: String = rule.list("ports").iter().map(port).collect();
-    let template = "?      NamespaceSelector: {namespaceSelector:selector}\n?      PodSelector: {podSelector:selector}\n\
-        ?{ipBlock:if}      IPBlock:\n?        CIDR: {ipBlock.cidr}\n?{ipBlock:if}        Except: {ipBlock.except:spaced}\n";
+    let template = "?      NamespaceSelector: {namespaceSelector:selector}\n?      PodSelector: \
+                    {podSelector:selector}\n?{ipBlock:if}      IPBlock:\n?        CIDR: \
+                    {ipBlock.cidr}\n?{ipBlock:if}        Except: {ipBlock.except:spaced}\n";
     let peers = each(rule, &title.to_lowercase(), &format!("    {title}:\n{template}"));
     let anyone = format!("    {title}: <any> (traffic not restricted by {peer})\n");
     [or(&ports, "    To Port: <any> (traffic allowed to all ports)\n"), or(&peers, &anyone)]

@@ -12,13 +12,16 @@ use crate::quantity::Quantity;
 use crate::text::{age, join, or};
 use crate::verbs::describe::page::{MARKS, NAME, column, each, fill, map_section, section};
 
-const SYSTEM_INFO: &str = "System Info:\n  Machine ID:\t{machineID}\n  System UUID:\t{systemUUID}\n  Boot ID:\t{bootID}\n  \
-    Kernel Version:\t{kernelVersion}\n  OS Image:\t{osImage}\n  Operating System:\t{operatingSystem}\n  \
-    Architecture:\t{architecture}\n  Container Runtime Version:\t{containerRuntimeVersion}\n  \
-    Kubelet Version:\t{kubeletVersion}\n  Kube-Proxy Version:\t{kubeProxyVersion}\n";
+const SYSTEM_INFO: &str = "System Info:\n  Machine ID:\t{machineID}\n  System \
+                           UUID:\t{systemUUID}\n  Boot ID:\t{bootID}\n  Kernel \
+                           Version:\t{kernelVersion}\n  OS Image:\t{osImage}\n  Operating \
+                           System:\t{operatingSystem}\n  Architecture:\t{architecture}\n  \
+                           Container Runtime Version:\t{containerRuntimeVersion}\n  Kubelet \
+                           Version:\t{kubeletVersion}\n  Kube-Proxy Version:\t{kubeProxyVersion}\n";
 
-const LEASE: &str = "Lease:\n  HolderIdentity:\t{holderIdentity|<unset>}\n  AcquireTime:\t{acquireTime:time|<unset>}\n  \
-    RenewTime:\t{renewTime:time|<unset>}\n";
+const LEASE: &str = "Lease:\n  HolderIdentity:\t{holderIdentity|<unset>}\n  \
+                     AcquireTime:\t{acquireTime:time|<unset>}\n  \
+                     RenewTime:\t{renewTime:time|<unset>}\n";
 
 pub(super) fn node(cx: &mut Context<'_>, node: &Value) -> Result<String> {
     let fields =
@@ -63,7 +66,8 @@ pub(super) fn node(cx: &mut Context<'_>, node: &Value) -> Result<String> {
         "status.conditions",
         "Conditions:\n  Type\tStatus\tLastHeartbeatTime\tLastTransitionTime\tReason\tMessage\n  \
          ----\t------\t-----------------\t------------------\t------\t-------\n",
-        "  {type} \t{status} \t{lastHeartbeatTime:time} \t{lastTransitionTime:time} \t{reason} \t{message}\n",
+        "  {type} \t{status} \t{lastHeartbeatTime:time} \t{lastTransitionTime:time} \t{reason} \
+         \t{message}\n",
     );
     text += &format!("Addresses:\n{}", each(node, "status.addresses", "  {type}:\t{address}\n"));
     text += &(map_section(node.at("status.capacity"), "", "Capacity")
@@ -117,7 +121,8 @@ fn allocation(node: &Value, pods: &[Value], now_nanos: i64) -> String {
         ["requests", "limits"].map(cell).join("\t")
     };
     let mut text = format!(
-        "Non-terminated Pods:\t({} in total)\n  Namespace\tName\t\tCPU Requests\tCPU Limits\tMemory Requests\tMemory Limits\tAge\n  \
+        "Non-terminated Pods:\t({} in total)\n  Namespace\tName\t\tCPU Requests\tCPU \
+         Limits\tMemory Requests\tMemory Limits\tAge\n  \
          ---------\t----\t\t------------\t----------\t---------------\t-------------\t---\n",
         pods.len()
     );
@@ -127,8 +132,8 @@ fn allocation(node: &Value, pods: &[Value], now_nanos: i64) -> String {
         let age = age(pod.text("metadata.creationTimestamp"), now_nanos);
         text += &format!("  {}\t{}\t\t{cpu}\t{memory}\t{age}\n", pod.namespace(), pod.name());
     }
-    text += "Allocated resources:\n  (Total limits may be over 100 percent, i.e., overcommitted.)\n  \
-        Resource\tRequests\tLimits\n  --------\t--------\t------\n";
+    text += "Allocated resources:\n  (Total limits may be over 100 percent, i.e., \
+             overcommitted.)\n  Resource\tRequests\tLimits\n  --------\t--------\t------\n";
     let standard = ["cpu", "memory", "ephemeral-storage"];
     let others = allocatable
         .pairs("")

@@ -16,8 +16,8 @@ pub(super) fn pod(cx: &mut Context<'_>, pod: &Value) -> Result<String> {
     let mut text = fill(pod, NAMES);
     text += &fill(
         spec,
-        "?Priority:\t{priority}\n?Priority Class Name:\t{priorityClassName}\n\
-         ?Runtime Class Name:\t{runtimeClassName}\n?Service Account:\t{serviceAccountName}\n",
+        "?Priority:\t{priority}\n?Priority Class Name:\t{priorityClassName}\n?Runtime Class \
+         Name:\t{runtimeClassName}\n?Service Account:\t{serviceAccountName}\n",
     );
     text += &fill(
         pod,
@@ -35,9 +35,9 @@ pub(super) fn pod(cx: &mut Context<'_>, pod: &Value) -> Result<String> {
     }
     text += &fill(
         pod,
-        "?Reason:\t{status.reason}\n?Message:\t{status.message}\n\
-         ?SeccompProfile:\t{spec.securityContext.seccompProfile.type}\n\
-         ?LocalhostProfile:\t{spec.securityContext.seccompProfile.localhostProfile}\nIP:\t{status.podIP}\n",
+        "?Reason:\t{status.reason}\n?Message:\t{status.message}\n?SeccompProfile:\t{spec.\
+         securityContext.seccompProfile.type}\n?LocalhostProfile:\t{spec.securityContext.\
+         seccompProfile.localhostProfile}\nIP:\t{status.podIP}\n",
     );
     text += if pod.list("status.podIPs").is_empty() { "IPs:\t<none>\n" } else { "IPs:\n" };
     text += &(each(pod, "status.podIPs", "  IP:\t{ip}\n") + &controlled_by(pod));
@@ -77,8 +77,9 @@ pub(in crate::verbs) fn template(template: &Value) -> String {
     let spec = &template["spec"];
     let mut text = fill(
         template,
-        "Pod Template:\n  Labels:\t{metadata.labels:labels}\n?  Annotations:\t{metadata.annotations:annotations}\n\
-         ?  Service Account:\t{spec.serviceAccountName}\n",
+        "Pod Template:\n  Labels:\t{metadata.labels:labels}\n?  \
+         Annotations:\t{metadata.annotations:annotations}\n?  Service \
+         Account:\t{spec.serviceAccountName}\n",
     );
     text +=
         &(containers(spec, &Value::Null) + &volumes(spec, "  ") + &spread_constraints(spec, "  "));

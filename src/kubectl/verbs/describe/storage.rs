@@ -41,7 +41,8 @@ const SOURCES: &[(&str, &str, &str)] = &[
     ),
     (
         "ephemeral",
-        "EphemeralVolume (an inline specification for a volume that gets created and deleted with the pod)",
+        "EphemeralVolume (an inline specification for a volume that gets created and deleted with \
+         the pod)",
         "",
     ),
     ("downwardAPI", "DownwardAPI (a volume populated by information about the pod)", "Items:\n"),
@@ -54,7 +55,8 @@ const SOURCES: &[(&str, &str, &str)] = &[
     (
         "csi",
         "CSI (a Container Storage Interface (CSI) volume source)",
-        "Driver:\t{driver}\nFSType:\t{fsType}\n?VolumeHandle:\t{volumeHandle}\nReadOnly:\t{readOnly|false}\n",
+        "Driver:\t{driver}\nFSType:\t{fsType}\n?VolumeHandle:\t{volumeHandle}\nReadOnly:\\
+         t{readOnly|false}\n",
     ),
     (
         "image",
@@ -63,10 +65,10 @@ const SOURCES: &[(&str, &str, &str)] = &[
     ),
 ];
 
-const PROJECTION: &str = "?SecretName:\t{secret.name}\n?{secret:if}Optional:\t{secret.optional|false}\n\
-    ?{downwardAPI:if}DownwardAPI:\ttrue\n\
-    ?ConfigMapName:\t{configMap.name}\n?{configMap:if}Optional:\t{configMap.optional|false}\n\
-    ?TokenExpirationSeconds:\t{serviceAccountToken.expirationSeconds}\n";
+const PROJECTION: &str = "?SecretName:\t{secret.name}\n?{secret:if}Optional:\t{secret.\
+                          optional|false}\n?{downwardAPI:if}DownwardAPI:\ttrue\n?ConfigMapName:\\
+                          t{configMap.name}\n?{configMap:if}Optional:\t{configMap.optional|false}\\
+                          n?TokenExpirationSeconds:\t{serviceAccountToken.expirationSeconds}\n";
 
 /// The source of a pod's volume or of a PersistentVolume's spec.
 pub(super) fn source(volume: &Value) -> String {
@@ -120,8 +122,9 @@ pub(super) fn volume(cx: &mut Context<'_>, volume: &Value) -> Result<String> {
     text += &format!("Status:\t{}\nClaim:\t{claim}\n", phase(volume, cx.now_nanos));
     text += &fill(
         &volume["spec"],
-        "Reclaim Policy:\t{persistentVolumeReclaimPolicy}\nAccess Modes:\t{accessModes:modes}\n\
-         ?VolumeMode:\t{volumeMode}\nCapacity:\t{capacity.storage|0}\nNode Affinity:\t",
+        "Reclaim Policy:\t{persistentVolumeReclaimPolicy}\nAccess \
+         Modes:\t{accessModes:modes}\n?VolumeMode:\t{volumeMode}\nCapacity:\t{capacity.storage|0}\\
+         nNode Affinity:\t",
     );
     text += &match volume.list("spec.nodeAffinity.required.nodeSelectorTerms") {
         [] => "<none>\n".to_owned(),
@@ -148,8 +151,9 @@ fn claim_body(claim: &Value, status: &str) -> String {
     };
     text + &fill(
         &claim["spec"],
-        "?VolumeMode:\t{volumeMode}\n?{dataSource:if}DataSource:\n?  APIGroup:\t{dataSource.apiGroup}\n\
-         ?  Kind:\t{dataSource.kind}\n?  Name:\t{dataSource.name}\n",
+        "?VolumeMode:\t{volumeMode}\n?{dataSource:if}DataSource:\n?  \
+         APIGroup:\t{dataSource.apiGroup}\n?  Kind:\t{dataSource.kind}\n?  \
+         Name:\t{dataSource.name}\n",
     )
 }
 
@@ -171,7 +175,8 @@ pub(super) fn claim(cx: &mut Context<'_>, claim: &Value) -> Result<String> {
         "status.conditions",
         "Conditions:\n  Type\tStatus\tLastProbeTime\tLastTransitionTime\tReason\tMessage\n  \
          ----\t------\t-----------------\t------------------\t------\t-------\n",
-        "  {type} \t{status} \t{lastProbeTime:time} \t{lastTransitionTime:time} \t{reason} \t{message}\n",
+        "  {type} \t{status} \t{lastProbeTime:time} \t{lastTransitionTime:time} \t{reason} \
+         \t{message}\n",
     );
     Ok(format!(
         "{text}Used By:\t{}\n{conditions}",
@@ -186,8 +191,8 @@ pub(super) fn class(_: &mut Context<'_>, class: &Value) -> Result<String> {
         + if is_default { "IsDefaultClass:\tYes\n" } else { "IsDefaultClass:\tNo\n" };
     text += &fill(
         class,
-        "Annotations:\t{metadata.annotations:set}\nProvisioner:\t{provisioner}\nParameters:\t{parameters:set}\n\
-         AllowVolumeExpansion:\t{allowVolumeExpansion:bool|<unset>}\n",
+        "Annotations:\t{metadata.annotations:set}\nProvisioner:\t{provisioner}\nParameters:\\
+         t{parameters:set}\nAllowVolumeExpansion:\t{allowVolumeExpansion:bool|<unset>}\n",
     );
     text += if class.list("mountOptions").is_empty() {
         "MountOptions:\t<none>\n"
@@ -197,7 +202,8 @@ pub(super) fn class(_: &mut Context<'_>, class: &Value) -> Result<String> {
     text += &each(class, "mountOptions", "  {}\n");
     text += &fill(
         class,
-        "?ReclaimPolicy:\t{reclaimPolicy}\n?VolumeBindingMode:\t{volumeBindingMode}\n?{allowedTopologies:if}AllowedTopologies:\t\n",
+        "?ReclaimPolicy:\t{reclaimPolicy}\n?VolumeBindingMode:\t{volumeBindingMode}\n?\
+         {allowedTopologies:if}AllowedTopologies:\t\n",
     );
     Ok(text + &terms(class.list("allowedTopologies"), "  ", "matchLabelExpressions"))
 }

@@ -43,7 +43,8 @@ fn pods_and_template(cx: &mut Context<'_>, owner: &Value) -> Result<String> {
         .map(|phase| pods.iter().filter(|pod| pod.text("status.phase") == phase).count());
     let template = template(owner.at("spec.template"));
     Ok(format!(
-        "Pods Status:\t{running} Running / {waiting} Waiting / {succeeded} Succeeded / {failed} Failed\n{template}"
+        "Pods Status:\t{running} Running / {waiting} Waiting / {succeeded} Succeeded / {failed} \
+         Failed\n{template}"
     ))
 }
 
@@ -51,11 +52,12 @@ pub(super) fn deployment(cx: &mut Context<'_>, object: &Value) -> Result<String>
     let mut text = fill(object, &[NAMES, CREATED, MARKS].concat());
     text += &fill(
         object,
-        "Selector:\t{spec.selector:selector}\nReplicas:\t{spec.replicas|0} desired | {status.updatedReplicas|0} updated | \
-         {status.replicas|0} total | {status.availableReplicas|0} available | {status.unavailableReplicas|0} unavailable\n\
-         StrategyType:\t{spec.strategy.type}\nMinReadySeconds:\t{spec.minReadySeconds|0}\n\
-         ?RollingUpdateStrategy:\t{spec.strategy.rollingUpdate.maxUnavailable} max unavailable, \
-         {spec.strategy.rollingUpdate.maxSurge} max surge\n",
+        "Selector:\t{spec.selector:selector}\nReplicas:\t{spec.replicas|0} desired | \
+         {status.updatedReplicas|0} updated | {status.replicas|0} total | \
+         {status.availableReplicas|0} available | {status.unavailableReplicas|0} \
+         unavailable\nStrategyType:\t{spec.strategy.type}\nMinReadySeconds:\t{spec.\
+         minReadySeconds|0}\n?RollingUpdateStrategy:\t{spec.strategy.rollingUpdate.\
+         maxUnavailable} max unavailable, {spec.strategy.rollingUpdate.maxSurge} max surge\n",
     );
     text += &(template(object.at("spec.template")) + &conditions(object));
     let mut old = owned(cx, object, "apps/v1", "replicasets").caught()?.unwrap_or_default();
@@ -98,9 +100,10 @@ pub(super) fn replica_set(cx: &mut Context<'_>, object: &Value) -> Result<String
 }
 
 pub(super) fn stateful_set(cx: &mut Context<'_>, object: &Value) -> Result<String> {
-    let details = "Replicas:\t{spec.replicas|0} desired | {status.replicas|0} total\nUpdate Strategy:\t{spec.updateStrategy.type}\n\
-        ?  Partition:\t{spec.updateStrategy.rollingUpdate.partition}\n\
-        ?  MaxUnavailable:\t{spec.updateStrategy.rollingUpdate.maxUnavailable}\n";
+    let details = "Replicas:\t{spec.replicas|0} desired | {status.replicas|0} total\nUpdate \
+                   Strategy:\t{spec.updateStrategy.type}\n?  \
+                   Partition:\t{spec.updateStrategy.rollingUpdate.partition}\n?  \
+                   MaxUnavailable:\t{spec.updateStrategy.rollingUpdate.maxUnavailable}\n";
     let mut text = fill(
         object,
         &[NAMES, CREATED, "Selector:\t{spec.selector:selector}\n", MARKS, details].concat(),
@@ -111,21 +114,23 @@ pub(super) fn stateful_set(cx: &mut Context<'_>, object: &Value) -> Result<Strin
     } else {
         "Volume Claims:\n"
     };
-    let claim = "  Name:\t{metadata.name}\n  StorageClass:\t{spec.storageClassName}\n  Labels:\t{metadata.labels:labels}\n  \
-        Annotations:\t{metadata.annotations:labels}\n  Capacity:\t{spec.resources.requests.storage|<default>}\n  \
-        Access Modes:\t{spec.accessModes|[]}\n";
+    let claim = "  Name:\t{metadata.name}\n  StorageClass:\t{spec.storageClassName}\n  \
+                 Labels:\t{metadata.labels:labels}\n  \
+                 Annotations:\t{metadata.annotations:labels}\n  \
+                 Capacity:\t{spec.resources.requests.storage|<default>}\n  Access \
+                 Modes:\t{spec.accessModes|[]}\n";
     Ok(text + &each(object, "spec.volumeClaimTemplates", claim))
 }
 
 pub(super) fn daemon_set(cx: &mut Context<'_>, object: &Value) -> Result<String> {
-    let selectors = "Selector:\t{spec.selector:selector}\nNode-Selector:\t{spec.template.spec.nodeSelector:set}\n";
+    let selectors = "Selector:\t{spec.selector:selector}\nNode-Selector:\t{spec.template.spec.\
+                     nodeSelector:set}\n";
     let counts = fill(
         &object["status"],
-        "Desired Number of Nodes Scheduled: {desiredNumberScheduled|0}\n\
-         Current Number of Nodes Scheduled: {currentNumberScheduled|0}\n\
-         Number of Nodes Scheduled with Up-to-date Pods: {updatedNumberScheduled|0}\n\
-         Number of Nodes Scheduled with Available Pods: {numberAvailable|0}\n\
-         Number of Nodes Misscheduled: {numberMisscheduled|0}\n",
+        "Desired Number of Nodes Scheduled: {desiredNumberScheduled|0}\nCurrent Number of Nodes \
+         Scheduled: {currentNumberScheduled|0}\nNumber of Nodes Scheduled with Up-to-date Pods: \
+         {updatedNumberScheduled|0}\nNumber of Nodes Scheduled with Available Pods: \
+         {numberAvailable|0}\nNumber of Nodes Misscheduled: {numberMisscheduled|0}\n",
     );
     Ok(fill(object, &[NAMES, selectors, MARKS].concat())
         + &counts
@@ -137,10 +142,11 @@ pub(super) fn job(_: &mut Context<'_>, job: &Value) -> Result<String> {
         + &controlled_by(job);
     text += &fill(
         job,
-        "?Parallelism:\t{spec.parallelism}\nCompletions:\t{spec.completions|<unset>}\n?Completion Mode:\t{spec.completionMode}\n\
-         ?Suspend:\t{spec.suspend}\n?Backoff Limit:\t{spec.backoffLimit}\n\
-         ?TTL Seconds After Finished:\t{spec.ttlSecondsAfterFinished}\n?Start Time:\t{status.startTime:time}\n\
-         ?Completed At:\t{status.completionTime:time}\n",
+        "?Parallelism:\t{spec.parallelism}\nCompletions:\t{spec.completions|<unset>}\n?Completion \
+         Mode:\t{spec.completionMode}\n?Suspend:\t{spec.suspend}\n?Backoff \
+         Limit:\t{spec.backoffLimit}\n?TTL Seconds After \
+         Finished:\t{spec.ttlSecondsAfterFinished}\n?Start \
+         Time:\t{status.startTime:time}\n?Completed At:\t{status.completionTime:time}\n",
     );
     if let [Some((start, _)), Some((end, _))] =
         ["status.startTime", "status.completionTime"].map(|path| time::parse(job.text(path)))
@@ -149,7 +155,8 @@ pub(super) fn job(_: &mut Context<'_>, job: &Value) -> Result<String> {
     }
     text += &fill(
         job,
-        "?Active Deadline Seconds:\t{spec.activeDeadlineSeconds}s\nPods Statuses:\t{status.active|0} Active",
+        "?Active Deadline Seconds:\t{spec.activeDeadlineSeconds}s\nPods \
+         Statuses:\t{status.active|0} Active",
     );
     text += &(fill(job, "? ({status.ready} Ready)")
         + &fill(job, " / {status.succeeded|0} Succeeded / {status.failed|0} Failed\n"));
@@ -163,9 +170,10 @@ pub(super) fn cron_job(_: &mut Context<'_>, object: &Value) -> Result<String> {
     let mut text = fill(object, HEAD);
     text += &fill(
         &object["spec"],
-        "Schedule:\t{schedule}\nConcurrency Policy:\t{concurrencyPolicy}\nSuspend:\t{suspend:bool|<unset>}\n\
-         Successful Job History Limit:\t{successfulJobsHistoryLimit|<unset>}\n\
-         Failed Job History Limit:\t{failedJobsHistoryLimit|<unset>}\n",
+        "Schedule:\t{schedule}\nConcurrency \
+         Policy:\t{concurrencyPolicy}\nSuspend:\t{suspend:bool|<unset>}\nSuccessful Job History \
+         Limit:\t{successfulJobsHistoryLimit|<unset>}\nFailed Job History \
+         Limit:\t{failedJobsHistoryLimit|<unset>}\n",
     );
     text += &format!(
         "Starting Deadline Seconds:\t{}\n",
@@ -174,8 +182,8 @@ pub(super) fn cron_job(_: &mut Context<'_>, object: &Value) -> Result<String> {
     let job = object.at("spec.jobTemplate.spec");
     text += &fill(
         job,
-        "Selector:\t{selector:selector|<unset>}\nParallelism:\t{parallelism|<unset>}\nCompletions:\t{completions|<unset>}\n\
-         ?Active Deadline Seconds:\t{activeDeadlineSeconds}s\n",
+        "Selector:\t{selector:selector|<unset>}\nParallelism:\t{parallelism|<unset>}\nCompletions:\
+         \t{completions|<unset>}\n?Active Deadline Seconds:\t{activeDeadlineSeconds}s\n",
     );
     text += &(template(&job["template"])
         + &fill(object, "Last Schedule Time:\t{status.lastScheduleTime:time|<unset>}\n"));
@@ -184,9 +192,11 @@ pub(super) fn cron_job(_: &mut Context<'_>, object: &Value) -> Result<String> {
 }
 
 pub(super) fn disruption_budget(_: &mut Context<'_>, object: &Value) -> Result<String> {
-    let details = "?Min available:\t{spec.minAvailable}\n?Max unavailable:\t{spec.maxUnavailable}\n\
-        Selector:\t{spec.selector:selector|<unset>}\nStatus:\n    Allowed disruptions:\t{status.disruptionsAllowed|0}\n    \
-        Current:\t{status.currentHealthy|0}\n    Desired:\t{status.desiredHealthy|0}\n    Total:\t{status.expectedPods|0}\n";
+    let details = "?Min available:\t{spec.minAvailable}\n?Max \
+         unavailable:\t{spec.maxUnavailable}\nSelector:\t{spec.selector:selector|<unset>}\nStatus:\
+         \n    Allowed disruptions:\t{status.disruptionsAllowed|0}\n    \
+         Current:\t{status.currentHealthy|0}\n    Desired:\t{status.desiredHealthy|0}\n    \
+         Total:\t{status.expectedPods|0}\n";
     Ok(fill(object, &[NAMES, details].concat()))
 }
 
@@ -197,14 +207,16 @@ pub(super) fn autoscaler(cx: &mut Context<'_>, object: &Value) -> Result<String>
         object.namespace(),
         object.name(),
     ))?;
-    let reference = "Reference:\t{spec.scaleTargetRef.kind}/{spec.scaleTargetRef.name}\nMetrics:\t( current / target )\n";
+    let reference = "Reference:\t{spec.scaleTargetRef.kind}/{spec.scaleTargetRef.name}\nMetrics:\\
+                     t( current / target )\n";
     let mut text = fill(object, &[HEAD, CREATED, reference].concat());
     for (index, spec) in object.list("spec.metrics").iter().enumerate() {
         text += &metric(spec, &object.at("status.currentMetrics")[index]);
     }
     text += &fill(
         &object["spec"],
-        "Min replicas:\t{minReplicas|<unset>}\nMax replicas:\t{maxReplicas}\n?{behavior:if}Behavior:\n",
+        "Min replicas:\t{minReplicas|<unset>}\nMax \
+         replicas:\t{maxReplicas}\n?{behavior:if}Behavior:\n",
     );
     for (title, path) in
         [("Scale Up", "spec.behavior.scaleUp"), ("Scale Down", "spec.behavior.scaleDown")]
@@ -226,7 +238,8 @@ pub(super) fn autoscaler(cx: &mut Context<'_>, object: &Value) -> Result<String>
     }
     text += &fill(
         object,
-        "{spec.scaleTargetRef.kind} pods:\t{status.currentReplicas|0} current / {status.desiredReplicas|0} desired\n",
+        "{spec.scaleTargetRef.kind} pods:\t{status.currentReplicas|0} current / \
+         {status.desiredReplicas|0} desired\n",
     );
     let heading = "Conditions:\n  Type\tStatus\tReason\tMessage\n  ----\t------\t------\t-------\n";
     Ok(text

@@ -168,7 +168,8 @@ fn roll_back(cx: &mut Context<'_>, printer: &Printer, item: &Item) -> Result<Str
         ));
     } else if item.object.is_true("spec.paused") {
         return fail(
-            "you cannot rollback a paused deployment; resume it first with 'kubectl rollout resume' and try again",
+            "you cannot rollback a paused deployment; resume it first with 'kubectl rollout \
+             resume' and try again",
         );
     } else if same_template(&template, item.object.at("spec.template")) {
         return Ok(format!(

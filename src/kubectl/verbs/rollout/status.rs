@@ -36,19 +36,29 @@ fn run(cx: &mut Context<'_>) -> Result {
             other => return fail(format!("no status viewer has been implemented for {other}")),
         };
         let deadline = cx.deadline(args.duration_nanos("timeout").unwrap_or(0));
-        let has_ended = cx.await_object(&item.collection(), &item.name, deadline, &mut |cx, object| {
-            let Some(object) = object else { return fail("object has been deleted") };
-            let running = object.annotation(REVISION).and_then(|text| text.parse().ok()).unwrap_or(0);
-            if let Some(wanted) = args.int("revision").filter(|wanted| object["kind"] == "Deployment" && ![0, running].contains(wanted)) {
-                return fail(format!("desired revision ({wanted}) is different from the running revision ({running})"));
-            } else if !["", "RollingUpdate"].contains(&object.text("spec.updateStrategy.type")) {
-                return fail("rollout status is only available for RollingUpdate strategy type");
-            }
-            match progress(object)? {
-                Progress::Waiting(text) => cx.say(text + "...").map(|()| args.is_off("watch")),
-                Progress::Done(text) => cx.say(text).map(|()| true),
-            }
-        })?;
+        let has_ended =
+            cx.await_object(&item.collection(), &item.name, deadline, &mut |cx, object| {
+                let Some(object) = object else { return fail("object has been deleted") };
+                let running =
+                    object.annotation(REVISION).and_then(|text| text.parse().ok()).unwrap_or(0);
+                if let Some(wanted) = args.int("revision").filter(|wanted| {
+                    object["kind"] == "Deployment" && ![0, running].contains(wanted)
+                }) {
+                    return fail(format!(
+                        "desired revision ({wanted}) is different from the running revision \
+                         ({running})"
+                    ));
+                } else if !["", "RollingUpdate"].contains(&object.text("spec.updateStrategy.type"))
+                {
+                    return fail(
+                        "rollout status is only available for RollingUpdate strategy type",
+                    );
+                }
+                match progress(object)? {
+                    Progress::Waiting(text) => cx.say(text + "...").map(|()| args.is_off("watch")),
+                    Progress::Done(text) => cx.say(text).map(|()| true),
+                }
+            })?;
         if has_ended { Ok(()) } else { fail(wait::TIMED_OUT) }
     })
 }
@@ -114,7 +124,8 @@ fn stateful_set(object: &Value) -> Result<Progress> {
         Progress::Waiting(format!("Waiting for {} pods to be ready", wanted.saturating_sub(ready)))
     } else if is_partitioned && updated < to_update {
         Progress::Waiting(format!(
-            "Waiting for partitioned roll out to finish: {updated} out of {to_update} new pods have been updated"
+            "Waiting for partitioned roll out to finish: {updated} out of {to_update} new pods \
+             have been updated"
         ))
     } else if is_partitioned {
         Progress::Done(format!(
@@ -122,7 +133,8 @@ fn stateful_set(object: &Value) -> Result<Progress> {
         ))
     } else if revision != object.text("status.currentRevision") {
         Progress::Waiting(format!(
-            "waiting for statefulset rolling update to complete {updated} pods at revision {revision}"
+            "waiting for statefulset rolling update to complete {updated} pods at revision \
+             {revision}"
         ))
     } else {
         Progress::Done(format!(

@@ -58,7 +58,8 @@ fn run(cx: &mut Context<'_>) -> Result {
                         let (object, key, value) =
                             (item.short_name(), old.text("name"), old.text("value"));
                         return fail(format!(
-                            "error: {object} '{key}' already has a value ({value}), and --overwrite is false"
+                            "error: {object} '{key}' already has a value ({value}), and \
+                             --overwrite is false"
                         ));
                     }
                     Some(old) => old.clone_from(new),

@@ -112,7 +112,8 @@ fn image(cx: &mut Context<'_>) -> Result {
         return fail("at least one image update is required");
     } else if pairs.len() > 1 && pairs.iter().any(|(name, _)| *name == "*") {
         return fail(
-            "all containers are already specified by *, but saw more than one container_name=container_image pairs",
+            "all containers are already specified by *, but saw more than one \
+             container_name=container_image pairs",
         );
     }
     update(cx, objects, ["image updated", "image update to pod template:"], &mut |_, _, spec| {
