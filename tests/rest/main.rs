@@ -2,6 +2,7 @@
 
 #[path = "../dialogue/mod.rs"]
 mod dialogue;
+mod kubectl_records;
 mod mutated;
 mod pods;
 mod reads;

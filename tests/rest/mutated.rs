@@ -202,6 +202,7 @@ fn request(random: &mut Stream, session: &mut Session, corpus: &[(&str, Value)])
     let mut json = valid.clone();
     if method == "PUT"
         && let Some(Output::Response(stored)) = session.output(Request::new("GET", &named))
+        && stored.status == 200
     {
         json = body(&stored);
     }

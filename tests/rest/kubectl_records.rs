@@ -1,0 +1,129 @@
+//! The built-in kubectl prints what the real one printed against `prova serve` at the same moment.
+//!
+//! `.ci/record-kubectl` writes the records. Each command runs on a copy of the timeline; the timeline
+//! itself goes on with the writes of the real kubectl.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use prova::kernel::{SimTime, Span};
+use prova::lab::{KubectlProgress, KubectlSession, Options, Timeline, UserAction};
+use prova::scenario::Plan;
+use regex_lite::Regex;
+
+use crate::session::plan;
+
+fn file(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/kubectl").join(name)
+}
+
+fn text(name: &str) -> String {
+    std::fs::read_to_string(file(name)).expect(name)
+}
+
+/// The exit code, the standard output and the standard error.
+fn run(mut timeline: Timeline, line: &str) -> (i32, String, String) {
+    let words = prova_kubectl::split(line).expect("a command line");
+    let mut command = match KubectlSession::new(&words) {
+        Ok(command) => command,
+        Err(usage) => return (1, String::new(), usage),
+    };
+    loop {
+        match command.poll(&mut timeline) {
+            KubectlProgress::Exited(code) => {
+                let (stdout, stderr) = command.take_output();
+                return (code, stdout, stderr);
+            }
+            KubectlProgress::NeedsManifests(name) | KubectlProgress::NeedsFile(name) => {
+                let missing = format!("the path {name:?} does not exist");
+                let bytes = std::fs::read(file(&name)).map_err(|_| missing);
+                command.provide(bytes.map(|bytes| vec![(name, bytes)]));
+            }
+            KubectlProgress::Waits if !timeline.run().is_over() => {
+                timeline.seek(timeline.run().now() + Span::millis(250));
+            }
+            other @ (KubectlProgress::Waits | KubectlProgress::NeedsEdit(_)) => {
+                panic!("{line}: {other:?}")
+            }
+        }
+    }
+}
+
+/// Masks what the real kubectl takes from the wall clock: timestamps, and the ages that it computes itself.
+struct Masks {
+    timestamp: Regex,
+    age: Regex,
+    padding: Regex,
+}
+
+impl Masks {
+    fn new() -> Masks {
+        let regex = |pattern| Regex::new(pattern).expect("a pattern");
+        Masks {
+            timestamp: regex(
+                r"\d{4}-\d\d-\d\dT[\d:.]+Z|\w{3}, \d\d \w{3} \d{4} [\d:]+ \+0000|\d{4}-\d\d-\d\d [\d:]+ \+0000 UTC",
+            ),
+            age: regex(r"\b(\d+[smhd]){1,2}\b|<invalid>"),
+            padding: regex(r"  +"),
+        }
+    }
+
+    fn apply(&self, (mode, line): (&str, &str), record: &str) -> Vec<String> {
+        let mut record = self.timestamp.replace_all(record, "TIME").into_owned();
+        if line.starts_with("describe") || line.starts_with("events") {
+            record = self.padding.replace_all(&self.age.replace_all(&record, "AGE"), "  ").into();
+        }
+        let mut lines: Vec<String> = record.lines().map(str::to_owned).collect();
+        if mode == "wait" {
+            let last = lines.iter().rfind(|line| line.starts_with("out ")).cloned();
+            lines.retain(|line| !line.starts_with("out "));
+            lines.extend(last);
+        }
+        lines
+    }
+}
+
+#[test]
+fn the_built_in_kubectl_prints_what_the_real_one_printed() {
+    let mut empty = Plan::clone(&plan(&text("session.ron")));
+    let mut writes = std::mem::take(&mut empty.steps).into_iter().peekable();
+    empty.until += Span::mins(10);
+    let mut timeline =
+        Timeline::new(Arc::new(empty), Options { seed: None, observe: false }).expect("a cluster");
+    let (masks, expected, mut compared, mut differences) =
+        (Masks::new(), text("expected.txt"), Vec::new(), Vec::new());
+    for record in format!("\n{expected}").split("\n=== ").skip(1) {
+        let (head, real) = record.split_once('\n').expect("a record");
+        let (at, command) = head.split_once(' ').expect("a time");
+        let (mode, line) = command.split_once(' ').expect("a mode");
+        let at = SimTime::from_nanos(at.parse().expect("nanoseconds"));
+        while let Some(write) = writes.next_if(|write| write.at <= at) {
+            timeline.seek(write.at.saturating_sub(Span::nanos(1)));
+            timeline.act(UserAction::new(write.action.value, ""));
+        }
+        timeline.seek(at);
+        let (code, stdout, stderr) = run(timeline.clone(), line);
+        let printed = stdout
+            .lines()
+            .map(|it| format!("out {it}\n"))
+            .chain(stderr.lines().map(|it| format!("err {it}\n")));
+        let ours =
+            masks.apply((mode, line), &format!("exit {code}\n{}", printed.collect::<String>()));
+        let real = masks.apply((mode, line), real);
+        if let Some(place) =
+            (0..ours.len().max(real.len())).find(|at| ours.get(*at) != real.get(*at))
+        {
+            differences.push(format!(
+                "{line}\n  real: {:?}\n  ours: {:?}",
+                real.get(place),
+                ours.get(place)
+            ));
+        }
+        compared.push(command.to_owned());
+    }
+    assert!(differences.is_empty(), "{} differ:\n{}", differences.len(), differences.join("\n"));
+    let listed = text("commands.txt");
+    let listed: Vec<&str> =
+        listed.lines().filter(|it| !it.is_empty() && !it.starts_with('#')).collect();
+    assert_eq!(compared, listed, "commands.txt has changed: run .ci/record-kubectl");
+}
