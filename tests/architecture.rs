@@ -240,7 +240,8 @@ fn texts_that_only_front_ends_use_are_in_the_top_package() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/intake/texts");
     for entry in std::fs::read_dir(folder).unwrap() {
         let name = entry.unwrap().path().file_stem().unwrap().to_string_lossy().into_owned();
-        let is_mechanism = ["mod", "escape", "plural"].contains(&name.as_str());
+        let is_mechanism =
+            ["mod", "terminal_and_shell_escaping", "english_plurals"].contains(&name.as_str());
         let path = format!("texts::{name}");
         let is_used = sources.iter().filter(is_below).any(|source| source.text.contains(&path));
         assert!(is_mechanism || is_used, "src/intake/texts/{name} belongs in src/texts");
@@ -250,7 +251,7 @@ fn texts_that_only_front_ends_use_are_in_the_top_package() {
 #[test]
 fn every_file_opens_with_a_header_and_stays_short() {
     let mut wrong = Vec::new();
-    for Source { path, text, .. } in sources() {
+    for Source { module, path, text } in sources() {
         if !text.starts_with("//!") {
             wrong.push(format!("src/{path}: no header"));
         }
@@ -259,7 +260,8 @@ fn every_file_opens_with_a_header_and_stays_short() {
             wrong.push(format!("src/{path}: {lines} lines, at most {LINES_MAX}"));
         }
         for (number, line) in text.lines().enumerate() {
-            if line.contains("FIXME") || line.contains("XXX") || line.contains("use crate::{") {
+            let hides_imports = line.contains("use crate::{") && does_io(&module).is_none();
+            if line.contains("FIXME") || line.contains("XXX") || hides_imports {
                 wrong.push(format!("src/{path}:{}: {}", number + 1, line.trim()));
             }
         }

@@ -9,7 +9,7 @@
 //! | `kind` | [`Kind`]: the list of all kinds |
 //! | `interned_custom_kinds` | the facts of custom kinds, allocated once each |
 //! | `kind_metadata` `kind_behavior` `printer_columns` | per-kind names, defaults, validation and table columns |
-//! | `pod_columns` `hpa_columns` `unstructured_columns` | the longer `kubectl get` tables |
+//! | `hpa_columns` `unstructured_columns` | the longer `kubectl get` tables |
 //! | `object` | [`Object`], [`Resource`]: any object, and the common interface |
 //! | `cel` | the language of admission policies |
 //! | `json_deserializer` `omitempty_numbers` | reads typed values from JSON · numbers that JSON omits while they are zero |
@@ -24,17 +24,16 @@
 //! | `base64` | the encoding of Secrets and binary data |
 //! | `intstr` | "25%" or 3 |
 //! | `conditions` | status conditions |
-//! | `pod` `pod_status` `node` `deployment` `stateful_set` `daemon_set` `job` `job_status` `job_policy` `cron_job` `replication_controller` `controller_revision` `pod_disruption_budget` `limit_range` `resource_quota` `service` `persistent_volume` `persistent_volume_claim` `storage_class` `volume_attachment` `horizontal_pod_autoscaler` `small_core_kinds` | the kinds |
-//! | `limit_ranger` `quota_usage` `pod_resources` | LimitRanger · quota usage · pod totals |
-//! | `pod_resize` | in-place pod resize |
-//! | `pod_security` | the Pod Security Standards |
-//! | `api_references` | a pod's references to API objects |
-//! | `pod_env_and_volumes` `environment` `pod_probes` `pod_scheduling` | volumes, env, probes, affinity |
-//! | `volume_source` `storage_capacity` | volume sources · CSI storage capacity |
-//! | `node_selector` `toleration` `declared_features` `device_taints` | node and device matching |
-//! | `certificate_signing_request` | CertificateSigningRequests |
-//! | `network_policy` `ingress` `gateway` | NetworkPolicy · Ingress · the Gateway API |
-//! | `cron_schedule` `time_zone` | cron schedules and time zones |
+//! | `borrowed_object_key` | look-ups by namespace and name without an owned key |
+//! | `pods` `pod_security` | the Pod and the parts of its spec and status · the Pod Security Standards |
+//! | `nodes` | nodes, their selectors, features and devices |
+//! | `apps` `batch` | the workloads: Deployments and their like · Jobs, CronJobs and schedules |
+//! | `networking` | Services, Ingresses, network policies and the Gateway API |
+//! | `storage` | volumes, claims, storage classes and attachments |
+//! | `limits` | quotas, LimitRanges, disruption budgets and priorities |
+//! | `rbac` `service_account` | roles, bindings and authorization · ServiceAccounts |
+//! | `horizontal_pod_autoscaler` `certificate_signing_request` `small_core_kinds` | the other kinds |
+//! | `prometheus_operator` | the Prometheus operator's custom resources that result in pods |
 //! | `well_known_constants` | well-known reasons, conditions, taints and labels |
 //!
 //! Layer: 1

@@ -139,8 +139,13 @@ pub(super) fn choices(
     english: &[&'static str],
     turkish: &[&'static str],
 ) -> PossibleValuesParser {
-    let turkish = turkish.iter().map(|name| PossibleValue::new(*name).hide(lang == Lang::En));
-    PossibleValuesParser::new(english.iter().map(|name| PossibleValue::new(*name)).chain(turkish))
+    let mut values: Vec<PossibleValue> = english.iter().map(|it| PossibleValue::new(*it)).collect();
+    match values.first_mut().filter(|_| lang == Lang::En) {
+        // Bash completions offer hidden values of a positional argument, but no aliases.
+        Some(first) => *first = first.clone().aliases(turkish.iter().copied()),
+        None => values.extend(turkish.iter().map(|it| PossibleValue::new(*it))),
+    }
+    PossibleValuesParser::new(values)
 }
 
 /// An argument without an option name.

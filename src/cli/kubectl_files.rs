@@ -1,4 +1,4 @@
-//! Reads and edits the files that a command of the kubectl prompt asks for.
+//! Reads and edits the files that a command of the built-in kubectl asks for.
 //!
 //! The messages are kubectl's own, in English.
 
@@ -18,7 +18,7 @@ use crate::cli::serving::owner_only_file;
 /// The names and contents of files, or kubectl's message.
 pub(in crate::cli) type Files = Result<Vec<(String, Vec<u8>)>, String>;
 
-fn unreadable(name: &str, why: &io::Error) -> String {
+pub(in crate::cli) fn unreadable(name: &str, why: &io::Error) -> String {
     if why.kind() == ErrorKind::NotFound {
         format!("the path {name:?} does not exist")
     } else {

@@ -18,6 +18,7 @@
 //! | `engine_fingerprint` `newer_format_files` | recordings and stored files of other versions |
 //! | `catalog_option` | the option `--catalog` |
 //! | `exit_codes` `panic_hook` | the exit codes; the panic hook |
+//! | `kubectl_files` | the files and the editor of the built-in kubectl |
 //! | `windows_support` | wildcards, consoles and commands on Windows |
 //!
 //! Layer: 7
@@ -31,6 +32,7 @@ mod engine_fingerprint;
 mod exercises;
 mod exit_codes;
 mod input_sources;
+mod kubectl_files;
 mod load_and_start_run;
 mod newer_format_files;
 mod output;

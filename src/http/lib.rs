@@ -15,9 +15,6 @@
 //! | `server_limits` | every bound |
 //!
 //! Invariant: no secret leaves this package in a request, so none reaches a saved session.
-//!
-//! Layer: 7
-//! Imports: nothing
 
 mod accept_connections;
 mod bearer_tokens;

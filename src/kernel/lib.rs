@@ -16,17 +16,21 @@
 //! | `duration_distributions` | integer, table-driven distributions |
 //! | `network_links` | sites, latency, loss, partitions |
 //! | `digest` | the digest of a run |
+//! | `calendar` | days and dates |
 //! | `fnv` | the FNV-1a hash |
 //! | `livelock` | livelock detection |
 //! | `deterministic_hash_map` | a look-up table that offers no iteration |
 //! | `ordered_map` | an ordered map and set that compile to little code |
 //! | `copy_on_write` `shared_short_list` | a copy-on-write value; a shared short list |
 //! | `cow_hash_map` `cow_sorted_map` `chunked_list` | a look-up table, a sorted map and a list, cheap to clone |
+//! | `distribution_tables` | the tables of the distributions |
 //!
 //! Layer: 0
 //! Imports: nothing
 
 mod actor_ids_events_timers;
+#[doc(hidden)]
+pub mod calendar;
 mod chunked_list;
 mod copy_on_write;
 mod cow_hash_map;

@@ -1,8 +1,5 @@
 //! The built-in kubectl: a client of the Kubernetes API that prints what kubectl 1.34 prints.
 //!
-//! Layer: 1
-//! Imports: protocol
-//!
 //! It has no socket, file or clock. An [`Invocation`] says what it needs, and its driver answers.
 //!
 //! | File | Subject |

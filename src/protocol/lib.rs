@@ -16,9 +16,6 @@
 //! | `yaml` | YAML as kubectl prints it |
 //! | `time` | RFC 3339 and ages |
 //! | `go_formatting` | values as Go prints them |
-//!
-//! Layer: 0
-//! Imports: none
 
 mod go_formatting;
 pub mod jsonpath;

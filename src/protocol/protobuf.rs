@@ -4,6 +4,8 @@
 
 use std::collections::BTreeMap;
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use serde_json::{Map, Value};
 
 use crate::schema::builtin_type_table::{Struct, Type};
@@ -108,7 +110,7 @@ impl Decoder {
                 Some(Wire::Fixed(bits)) => float(bits)?,
                 _ => return Err(wrong_type()),
             },
-            Type::Bytes => base64(bytes(wires)?).into(),
+            Type::Bytes => STANDARD.encode(bytes(wires)?).into(),
             Type::Time(name) => timestamp(&self.message(wires)?, *name != "Time")?,
             Type::Quantity => match text(self.message(wires)?.all(1))? {
                 own if own.is_empty() => "0".into(),
@@ -274,18 +276,4 @@ fn timestamp(message: &Message<'_>, is_micro: bool) -> Result<Value, String> {
         return Err("proto: timestamp out of range".to_owned());
     }
     Ok(time::format(seconds, micros.filter(|_| is_micro)).into())
-}
-
-fn base64(bytes: &[u8]) -> String {
-    const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    let mut text = String::new();
-    for chunk in bytes.chunks(3) {
-        let bits = chunk.iter().fold(0, |bits, byte| bits << 8 | usize::from(*byte));
-        let bits = bits << (8 * (3 - chunk.len()));
-        for place in 0..4 {
-            let digit = char::from(DIGITS[bits >> (18 - 6 * place) & 63]);
-            text.push(if place <= chunk.len() { digit } else { '=' });
-        }
-    }
-    text
 }

@@ -1,11 +1,13 @@
 //! RFC 3339 timestamps, and ages as kubectl prints them.
 
+use prova_kernel::calendar;
+
 const DAY: i64 = 86_400;
 
 /// Formats a time in UTC: a `Time`, or with `micros` a `MicroTime`.
 #[must_use]
 pub fn format(unix_seconds: i64, micros: Option<u32>) -> String {
-    let (year, month, day) = date_of(unix_seconds.div_euclid(DAY));
+    let (year, month, day) = calendar::date(unix_seconds.div_euclid(DAY));
     let rest = unix_seconds.rem_euclid(DAY);
     let (hour, minute, second) = (rest / 3600, rest / 60 % 60, rest % 60);
     let fraction = micros.map(|micros| format!(".{micros:06}")).unwrap_or_default();
@@ -75,22 +77,7 @@ fn numbers<const N: usize>(text: &str, separator: char, widths: [usize; N]) -> O
 }
 
 /// The days from 1970 to a date of a four-digit year, if the date exists.
-///
-/// Years are counted from March, so that a leap day comes last; 400 years have 146,097 days.
 pub(crate) fn days_of(year: i64, month: i64, day: i64) -> Option<i64> {
-    let shifted = year - i64::from(month <= 2);
-    let (era, in_era) = (shifted.div_euclid(400), shifted.rem_euclid(400));
-    let in_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    let days = era * 146_097 + in_era * 365 + in_era / 4 - in_era / 100 + in_year - 719_468;
-    (date_of(days) == (year, month, day)).then_some(days)
-}
-
-fn date_of(days: i64) -> (i64, i64, i64) {
-    let (era, in_era) =
-        ((days + 719_468).div_euclid(146_097), (days + 719_468).rem_euclid(146_097));
-    let year = (in_era - in_era / 1460 + in_era / 36_524 - in_era / 146_096) / 365;
-    let in_year = in_era - (365 * year + year / 4 - year / 100);
-    let from_march = (5 * in_year + 2) / 153;
-    let month = (from_march + 2) % 12 + 1;
-    (era * 400 + year + i64::from(month <= 2), month, in_year - (153 * from_march + 2) / 5 + 1)
+    Some(calendar::days(year, month, day))
+        .filter(|days| calendar::date(*days) == (year, month, day))
 }

@@ -251,7 +251,7 @@ fn event_field<'a>(event: &'a Event, field: &str) -> Cow<'a, str> {
         "namespace" => about.namespace.as_str().into(),
         "name" => about.name.as_str().into(),
         "uid" if !about.uid.is_unset() => about.uid.to_string().into(),
-        // As the served form has it; see `convert::required_fields`.
+        // As the served form has it; see `convert::derived_fields`.
         "uid" if about.kind == Kind::Node => about.name.as_str().into(),
         "apiVersion" => about.kind.api_version().into(),
         "resourceVersion" => stated("/involvedObject/resourceVersion").unwrap_or_default().into(),

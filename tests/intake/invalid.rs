@@ -76,13 +76,13 @@ fn every_broken_text_has_a_finding_and_every_finding_speaks_both_languages() {
     }
 }
 
-/// Codes whose texts are too large or not UTF-8; `tests/input` makes those.
+/// Codes whose texts are too large or not UTF-8; `tests/cli/input` makes those.
 const INPUT_CODES: &[&str] = &["P0008", "P0009", "P0117", "P0118", "P0166", "P0542"];
 
 /// Codes that no scenario can cause: they are about files that cannot be had, about chapters and
 /// the learner's progress (the tests of `course` hold those), about a reader's own keys (those of
-/// `dashboard::keyfile` do), about what is typed during a run (`tests/dashboard/main.rs` does), about
-/// objects too large to keep here (`manifest::convert` makes one), and about whole dumps
+/// `dashboard::key_bindings_parser` do), about what is typed during a run (`tests/dashboard/main.rs` does), about
+/// objects too large to keep here (`manifest::json_to_api_types` makes one), and about whole dumps
 /// (`tests/scenarios/dumps.rs` has one).
 const FILE_CODES: &[&str] = &[
     "P0002", "P0003", "P0005", "P0006", "P0336", "P0420", "P0601", "P0602", "P0603", "P0801",

@@ -14,7 +14,7 @@
 //! | `undeclared_names` `type_inference` `type_errors` | static checks before evaluation |
 //! | `types` `function_signatures` `type_checker` | type checking when all variables are declared |
 //!
-//! Simplified: in the expressions of policies, types are checked only where `kinds` can tell them, and the
+//! Simplified: in the expressions of policies, types are checked only where `type_inference` can tell them, and the
 //! cost is not estimated beforehand. Patterns with classes of Unicode (`\p{L}`) are recognised but not
 //! simulated: an expression that needs one gets no answer, see [`Expression::lacks`].
 //!

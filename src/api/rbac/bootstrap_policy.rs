@@ -1,6 +1,7 @@
 //! The bootstrap policy: the default roles and bindings of every cluster, as objects.
 //!
-//! They stand in tables, one file for each sort: `people`, `components`, `controllers`, `kubeadm`. A line
+//! They stand in tables, one file for each sort: `user_facing_roles`, `component_roles`,
+//! `controller_roles`, `kubeadm_roles`. A line
 //! without a space before it names a role; a name with a slash stands in that namespace. Each line below it
 //! is a rule: verbs, groups of the API, resources, and names where it is for single objects, several joined
 //! by commas. `core` is the group without a name, `url` stands before paths that are no objects, `read` and

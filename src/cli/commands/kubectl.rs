@@ -2,30 +2,23 @@
 //!
 //! What kubectl itself would say is in English, as kubectl says it.
 
-use std::fs::File;
-use std::io::{self, ErrorKind, Read as _, Write as _};
-use std::path::Path;
+use std::io::{self, Write as _};
 
 use clap::{Arg, ArgMatches};
 
 use crate::kernel::{SimTime, Span};
 use crate::lab::{KubectlProgress, KubectlSession, Timeline};
-use crate::scenario::limits::OBJECT_BYTES;
-use crate::scenario::load::is_manifest;
 use crate::texts::cli_help_and_errors::Help;
 use crate::texts::serve_clock_kubectl::Serve;
 use crate::texts::terminal_and_shell_escaping::printable;
 use crate::texts::{Key as _, Lang};
 
 use super::Verb;
-use crate::cli::argument_parsing::variable;
 use crate::cli::clap_command_tree::{option, positional, sub};
-use crate::cli::exercises::open_in_editor;
 use crate::cli::exit_codes::Exit;
-use crate::cli::output::atomic_write;
+use crate::cli::kubectl_files::{self, Files, edited, file};
 use crate::cli::output::console::{Screen, whisper};
 use crate::cli::serving::open_ended_timeline::{self, fail};
-use crate::cli::serving::owner_only_file;
 use crate::cli::serving::real_time_pacing::later;
 use crate::cli::{read_text_file, shared_options};
 
@@ -35,9 +28,6 @@ pub(super) const VERB: Verb = Verb { name: "kubectl", alias: "k", define, run };
 const LIMIT: Span = Span::mins(15);
 /// The virtual time between two looks at a waiting command.
 const STRIDE: Span = Span::millis(50);
-
-/// The names and contents of files, or kubectl's message.
-type Files = Result<Vec<(String, Vec<u8>)>, String>;
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let span =
@@ -106,74 +96,11 @@ fn drive(
     }
 }
 
-fn unreadable(name: &str, why: &io::Error) -> String {
-    if why.kind() == ErrorKind::NotFound {
-        format!("the path {name:?} does not exist")
-    } else {
-        format!("the path {name:?} cannot be accessed: {why}")
-    }
-}
-
-/// The manifests in a folder, sorted; any other name stands for itself.
-fn expanded(name: &str) -> Result<Vec<String>, String> {
-    if !Path::new(name).is_dir() {
-        return Ok(vec![name.to_owned()]);
-    }
-    let entries = std::fs::read_dir(name).map_err(|why| unreadable(name, &why))?;
-    let paths = entries.flatten().map(|entry| entry.path()).filter(|path| path.is_file());
-    let mut names: Vec<String> = paths.map(|path| path.to_string_lossy().into_owned()).collect();
-    names.retain(|name| is_manifest(name) == Some(true));
-    names.sort_unstable();
-    Ok(names)
-}
-
 /// What `-f` names: standard input, a file, or the manifests in a folder.
 fn manifests(name: &str) -> Files {
-    if name == "-" {
-        let read = read_text_file::stdin().map_err(|why| unreadable(name, &why))?;
-        return Ok(vec![("STDIN".to_owned(), read.text.into_bytes())]);
+    if name != "-" {
+        return kubectl_files::manifests(name);
     }
-    if name.starts_with("http://") || name.starts_with("https://") {
-        return Err(format!("unable to read URL {name:?}: download it and name the file"));
-    }
-    let names = expanded(name)?;
-    if names.is_empty() {
-        let endings = "[.json .yaml .yml]";
-        return Err(format!("error reading [{name}]: recognized file extensions are {endings}"));
-    }
-    let read = |name: String| {
-        let text = read_text_file::read(&name).map_err(|why| unreadable(&name, &why))?;
-        Ok((name, text.into_bytes()))
-    };
-    names.into_iter().map(read).collect()
-}
-
-/// The bytes of a file.
-fn file(name: &str) -> Files {
-    let mut bytes = Vec::new();
-    let limited = File::open(name).map(|file| file.take(OBJECT_BYTES as u64 + 1));
-    match limited.and_then(|mut file| file.read_to_end(&mut bytes)) {
-        Ok(count) if count <= OBJECT_BYTES => Ok(vec![(name.to_owned(), bytes)]),
-        Ok(_) => Err(unreadable(name, &ErrorKind::FileTooLarge.into())),
-        Err(why) => Err(unreadable(name, &why)),
-    }
-}
-
-/// A text after the user has edited it.
-fn edited(text: &str) -> Files {
-    let usual = if cfg!(windows) { "notepad" } else { "vi" };
-    let program = ["KUBE_EDITOR", "EDITOR"].into_iter().find_map(variable);
-    let program = program.unwrap_or_else(|| usual.to_owned());
-    let path =
-        atomic_write::temporary_name(&std::env::temp_dir().join("edit")).with_extension("yaml");
-    let name = path.to_string_lossy().into_owned();
-    owner_only_file::create_in_place(&path, text.as_bytes())
-        .map_err(|why| unreadable(&name, &why))?;
-    let files = match open_in_editor::command(&program, &name).status() {
-        Ok(status) if status.success() => manifests(&name),
-        Ok(_) => Err(format!("there was a problem with the editor {program:?}")),
-        Err(_) => Err(format!("unable to launch the editor {program:?}")),
-    };
-    let _ = std::fs::remove_file(&path);
-    files
+    let read = read_text_file::stdin().map_err(|why| kubectl_files::unreadable(name, &why))?;
+    Ok(vec![("STDIN".to_owned(), read.text.into_bytes())])
 }

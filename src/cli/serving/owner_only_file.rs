@@ -24,14 +24,14 @@ pub(in crate::cli) fn create_in_place(path: &Path, bytes: &[u8]) -> io::Result<(
 /// Creates a file atomically, and the folders above it.
 ///
 /// Errors: `AlreadyExists` when anything has this name, or the system's reason.
-pub(super) fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
+pub(in crate::cli) fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
     write(path, bytes, atomic_write::rename)
 }
 
 /// Replaces or creates a file atomically, and the folders above it.
 ///
 /// Errors: the system's reason.
-pub(super) fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
+pub(in crate::cli) fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
     write(path, bytes, |from, to| fs::rename(from, to))
 }
 

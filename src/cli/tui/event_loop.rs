@@ -29,13 +29,13 @@ use crate::cli::commands::dashboard::DashboardArgs;
 use crate::cli::exercises::learner_workspace;
 use crate::cli::exercises::open_in_editor::edit;
 use crate::cli::exit_codes::Exit;
+use crate::cli::kubectl_files::edited;
 use crate::cli::load_and_start_run::{Prepared, load_given};
 use crate::cli::output::console::Screen;
 use crate::cli::output::io_error_messages::reason;
 use crate::cli::tui::colour_depth::{Depth, depth};
 use crate::cli::tui::exit_signals::Ending;
 use crate::cli::tui::file_effects::{Host, Next};
-use crate::cli::tui::kubectl_files::edited;
 use crate::cli::tui::plain_text_mode;
 use crate::cli::tui::terminal_setup::{Held, press};
 

@@ -4,7 +4,6 @@ pub(super) mod colour_depth;
 pub(super) mod event_loop;
 pub(super) mod exit_signals;
 pub(super) mod file_effects;
-pub(super) mod kubectl_files;
 pub(super) mod plain_text_mode;
 pub(super) mod server;
 pub(super) mod session_files;

@@ -10,6 +10,7 @@ use crate::dashboard::app::App;
 
 use crate::cli::exercises::learner_workspace::{Trouble, trouble};
 use crate::cli::output::atomic_write;
+use crate::cli::serving::owner_only_file;
 
 /// Where the session that changed last is kept.
 pub(in crate::cli) const SESSION: &str = ".prova/oturum.ron";
@@ -64,7 +65,7 @@ impl Session {
             Err(why) => return Err(why),
         };
         let Some(other) = last.filter(|bytes| !is_own(bytes)) else {
-            atomic_write::replace(Path::new(SESSION), text.as_bytes())?;
+            replace(Path::new(SESSION), text.as_bytes())?;
             self.written = Some(text);
             return Ok(());
         };
@@ -74,12 +75,12 @@ impl Session {
         if let Err(why) = crate::cli::newer_format_files::refuse_session(SESSION, &other) {
             let own = self.beside.take().filter(|_| self.written.is_some());
             let (file, _) = self.beside.insert(own.unwrap_or((aside, why)));
-            atomic_write::replace(Path::new(file), text.as_bytes())?;
+            replace(Path::new(file), text.as_bytes())?;
             self.written = Some(text);
             return Ok(());
         }
-        atomic_write::create(Path::new(&aside), &other)?;
-        atomic_write::replace(Path::new(SESSION), text.as_bytes())
+        create(Path::new(&aside), &other)?;
+        replace(Path::new(SESSION), text.as_bytes())
             .inspect_err(|_| drop(std::fs::remove_file(&aside)))?;
         // Another dashboard has moved the earlier state of this session aside.
         let mut names = former.iter().rev().map(|(_, name)| name);
@@ -91,6 +92,22 @@ impl Session {
         self.written = Some(text);
         Ok(())
     }
+}
+
+/// Whether a session holds API requests. Their bodies can be Secrets, so only its owner may read it.
+fn has_requests(session: &[u8]) -> bool {
+    String::from_utf8_lossy(session).contains("do: request(")
+}
+
+fn replace(path: &Path, session: &[u8]) -> io::Result<()> {
+    let write =
+        if has_requests(session) { owner_only_file::replace } else { atomic_write::replace };
+    write(path, session)
+}
+
+fn create(path: &Path, session: &[u8]) -> io::Result<()> {
+    let write = if has_requests(session) { owner_only_file::create } else { atomic_write::create };
+    write(path, session)
 }
 
 fn numbered(number: u64) -> String {

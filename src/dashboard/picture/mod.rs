@@ -12,6 +12,7 @@
 //! | `pod_model` | pods, missing pods, and their controllers |
 //! | `zone_model` | groups of machines at fixed positions |
 //! | `text_description` | the picture described in sentences |
+//! | `control_plane_model` | etcd's members, and what impairs the control plane |
 
 mod administrator_model;
 mod branch_comparison_model;

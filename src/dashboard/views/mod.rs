@@ -30,6 +30,7 @@
 //! | `compare` | Fark: field differences between two points in time or branches |
 //! | `branch_outcomes` | the outcomes of two branches |
 //! | `shared_helpers` | helpers shared by views |
+//! | `fact_fields` | formats the named fields of a fact |
 
 mod api_call_diagram;
 mod api_requests;

@@ -32,6 +32,8 @@
 //! | `endpoint_leases` | the endpoints of the Service `kubernetes` |
 //! | `status_errors` | `Status` errors with Kubernetes' messages |
 //! | `load_balancer` | the layer-4 load balancer in front of the servers, a separate actor |
+//! | `config` | the flags and their defaults |
+//! | `flag_types` | value types of flags |
 //!
 //! Imports: kernel, api, wire
 //! Layer: 3

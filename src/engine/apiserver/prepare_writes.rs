@@ -1,4 +1,4 @@
-//! Prepares write requests for their etcd transaction. `txn_result` handles the result.
+//! Prepares write requests for their etcd transaction. `write_txn_result` handles the result.
 
 use std::sync::Arc;
 

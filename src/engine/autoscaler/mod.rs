@@ -13,6 +13,7 @@
 //! | `scale_up` | choice of the node group and its increase |
 //! | `scale_down` `drainability` | unneeded nodes · pods that block a removal |
 //! | `scale_down_actuation` | draining and deleting a node |
+//! | `config` | the flags |
 //!
 //! Simplified: it is a process of its own that never moves; upstream it is a Deployment in `kube-system`
 //! with a leader. Its Events about itself are about a ConfigMap that is not written.

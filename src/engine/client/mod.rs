@@ -12,6 +12,7 @@
 //! | `leader_election` | [`LeaderElector`]: leader election |
 //! | `event_recorder` `event_correlator` `lru` | [`EventRecorder`]: recording and correlating Events |
 //! | `config` | defaults |
+//! | `testing` | a test harness with fake API servers |
 //!
 //! A component owns one [`ApiClient`] and an [`Informer`] per kind it wants to know. Whatever
 //! arrives goes into the client; what it means comes out one by one, and a `match` routes it:

@@ -18,6 +18,7 @@
 //! | `controller_ref_manager` `pod_control` `expectations` `controller_revisions` | what several controllers need |
 //! | `deployment` `replicaset` `statefulset` `daemonset` `job` `cronjob` `garbage_collector` `pod_gc` `namespace` `node_lifecycle` `taint_eviction` `endpoint_slice` `endpoint_slice_mirroring` `api_service_availability` `hpa` `service_account` `service_account_token` `root_ca_publisher` `disruption` `resource_quota` `service_lb` `ingress` `gateway` `csr_approver_and_signer` `volume_binder` `volume_provisioner` `attach_detach` `pvc_protection` `pv_protection` `ephemeral_volume` `resource_claim` `device_taint_eviction` | controllers |
 //! | `prometheus_operator` `longhorn_pod_labels` | programs that people install, and whose manifests alone do not tell which pods there will be |
+//! | `test_harness` | controllers against an in-memory API server, for tests |
 //!
 //! Layer: 3
 //! Imports: kernel, api, programs, wire, client

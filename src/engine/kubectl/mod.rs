@@ -14,6 +14,7 @@
 //! | `three_way_merge` | what an apply makes of three versions of an object |
 //! | `etcdctl` | questions to etcd itself |
 //! | `list_flood` | a careless program on the same machine |
+//! | `set_image_and_restart` | `set image` and `rollout restart` of StatefulSets and DaemonSets |
 //!
 //! Layer: 3
 //! Imports: kernel, api, wire, client

@@ -36,6 +36,7 @@
 //! | `go_list_format` | Go's formatting of lists |
 //! | `client_certificate_rotation` | the client certificate and its expiry |
 //! | `node_registration_and_lease` `node_status` | the Node object and its Lease; node status updates |
+//! | `pvc_mount_checks` | whether a pod's claims are bound, reachable and attached |
 //!
 //! Layer: 3
 //! Imports: kernel, api, programs, wire, client

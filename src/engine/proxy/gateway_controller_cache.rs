@@ -1,7 +1,7 @@
 //! The object cache of the Gateway API controllers whose pods run on this node.
 //!
 //! Simplified: each pod of a controller watches these objects itself. Here it reads what the node's
-//! kube-proxy has written, as long as its own account may list them (`runtime::informers`).
+//! kube-proxy has written, as long as its own account may list them (`runtime::in_pod_informers`).
 
 use std::sync::Arc;
 

@@ -1,7 +1,7 @@
 //! The object cache of the ingress controllers whose pods run on this node.
 //!
 //! Simplified: each pod of a controller watches Ingresses itself. Here it reads what the node's kube-proxy
-//! has written, as long as its own account may list them (`runtime::informers`).
+//! has written, as long as its own account may list them (`runtime::in_pod_informers`).
 
 use std::sync::Arc;
 

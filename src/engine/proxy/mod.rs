@@ -14,6 +14,7 @@
 //! | `network_policy_cache` `untyped_cache` | the network agent beside the proxy: network policies |
 //! | `pod_api_relay` | API requests of programs in the node's pods |
 //! | `ingress_controller_cache` `gateway_controller_cache` | caches of the node's ingress and Gateway controllers |
+//! | `config` | the flags |
 //!
 //! Layer: 3
 //! Imports: kernel, api, wire, client

@@ -1,4 +1,4 @@
-//! Relays API requests of programs in the node's pods to the API server (`wire::pod_calls`).
+//! Relays API requests of programs in the node's pods to the API server (`wire::pod_api_calls`).
 
 use crate::client::Signer;
 use crate::kernel::Span;

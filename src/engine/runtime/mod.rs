@@ -33,6 +33,7 @@
 //! | `kube_proxy_lifetime` | its container, and the process that writes the rules |
 //! | `network_policy_enforcement` | NetworkPolicy enforcement |
 //! | `in_machine_faults` | faults |
+//! | `program_model_cache` | cached program models |
 //!
 //! Layer: 3
 //! Imports: kernel, api, programs, wire

@@ -17,6 +17,8 @@
 //! | `config` `profiles` | defaults and settings · scheduler profiles |
 //! | `scheduling_cycle` | one scheduling cycle: from a pod to a node |
 //! | `plugin_result_cache` | cached per-node results for pods of the same shape |
+//! | `lazy_watch_cache` | caches whose watch starts on first use |
+//! | `pods_awaiting_volumes` | assigned pods that wait for their volumes |
 //!
 //! Layer: 3
 //! Imports: kernel, api, wire, client

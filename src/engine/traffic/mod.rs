@@ -1,7 +1,7 @@
 //! Clients that send requests to Services, so that availability is measured per request.
 //!
 //! A client calls at a rate that may change over time, whether the answers come or not (people
-//! do not wait for each other). It stands on a node, or outside before a `balancer` that spreads
+//! do not wait for each other). It stands on a node, or outside before a `node_load_balancer` that spreads
 //! connections over the healthy nodes; the rules of that node decide which pod answers.
 //!
 //! Layer: 3

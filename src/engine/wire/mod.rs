@@ -27,6 +27,11 @@
 //! | `pod_network_routes` | the machine of each node name |
 //! | `named_setting` | named settings that override defaults |
 //! | `admission_webhook_messages` | admission webhook calls and responses |
+//! | `apiserver_balancer_messages` | messages to the API servers' load balancer |
+//! | `external_writes` | writes of clients outside the simulation |
+//! | `pod_api_calls` | API requests of programs in pods |
+//! | `subresource` | subresources, as URLs and RBAC rules spell them |
+//! | `msg` | the enum of all components' messages |
 //!
 //! Layer: 1
 //! Imports: kernel, raft, api, programs

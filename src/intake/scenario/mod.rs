@@ -24,6 +24,7 @@
 //! | `source_from_arguments` | the text of a scenario that plays what the command line named |
 //! | `windows_paths` | file names of Windows |
 //! | `source` `diagnostic` `did_you_mean` `render_diagnostics` | places, findings, did-you-mean, how they are shown |
+//! | `caveats` | what is not simulated and could change a verdict |
 //!
 //! Imports: api, programs, cluster, controllers, hosts, kernel, runtime, texts, wire
 //! Layer: 5

@@ -1,6 +1,6 @@
 //! The settings that a scenario may change, by the names of the real flags.
 //!
-//! The components list their own settings (see [`crate::cluster::settings`]); here a name from a
+//! The components list their own settings (see `cluster::settings_by_flag_name`); here a name from a
 //! scenario or a command line finds its setting. `kube-scheduler.kube-api-qps` names a component and
 //! its flag; the flag alone does where only one component has it. Hyphens and capitals do not matter,
 //! because the kubelet's flag `--max-pods` is `maxPods` in its configuration file.

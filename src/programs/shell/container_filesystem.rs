@@ -252,7 +252,7 @@ impl<'s> Inside<'s> {
     }
 
     /// Whether a new disk is behind a claim. The kubelet says so by a file system without a driver
-    /// (`with_storage` in kubelet/storage.rs); a `csi` volume in a manifest always has a driver.
+    /// (`with_storage` in kubelet/pvc_mount_checks.rs); a `csi` volume in a manifest always has a driver.
     fn is_disk(&self, mount: &VolumeMount) -> bool {
         self.source(mount, "csi/fsType").is_some_and(|own| own.starts_with("ext"))
             && self.source(mount, "csi/driver").is_none()

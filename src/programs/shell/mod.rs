@@ -25,6 +25,7 @@
 //! | `python_exit_codes` | small programs whose exit code follows from their environment |
 //! | `daemonizing_servers` | servers that daemonize |
 //! | `skipped_entrypoint_failures` | servers without the entry point of their image |
+//! | `localhost_bound_servers` | servers that bind to `127.0.0.1` |
 //!
 //! Simplified: no files but those that a script makes and removes by name.
 

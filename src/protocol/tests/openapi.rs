@@ -1,7 +1,7 @@
 //! What clients look for in the OpenAPI documents.
 
 use prova_protocol::openapi::{self, Resource};
-use prova_protocol::schema::table;
+use prova_protocol::schema::builtin_type_table;
 use serde_json::{Value, json};
 
 fn resource(api_version: &str, kind: &str) -> Resource {
@@ -19,7 +19,7 @@ fn resource(api_version: &str, kind: &str) -> Resource {
 
 #[test]
 fn every_reference_of_every_kind_resolves() {
-    for kind in table::kinds() {
+    for kind in builtin_type_table::kinds() {
         let resources = [resource(kind.api_version, kind.kind)];
         let document =
             openapi::document(&resources[0].group, &resources[0].version, &resources).unwrap();

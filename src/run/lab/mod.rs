@@ -19,6 +19,7 @@
 //! | `legacy_wrappers` | names from before 0.1.0 |
 //! | `api_clients` `kubectl_session` | API clients of a timeline; the built-in kubectl as one of them |
 //! | `shrink` | the fewest steps with which a seed still fails |
+//! | `operating_cost` | downtime and manual work, for expectations and comparisons |
 //!
 //! A [`Run`] is a value: a clone is a checkpoint, and stepping a clone is a what-if.
 //!

@@ -6,6 +6,7 @@
 //! | `zone_eviction_rates` | per-zone eviction rates |
 //! | `condition_taints` | taints derived from conditions |
 //! | `config` | the flags |
+//! | `health_check_writes` | the updates after a node health check |
 //!
 //! The death of a node, step by step: its Lease is no longer renewed; 50 s later a look at all
 //! nodes (every 5 s) finds it silent and writes its conditions as Unknown; at once the taint

@@ -1,7 +1,7 @@
 //! The bulk of a store's data: every version of every key, and their order.
 //!
 //! Members that have applied the same commands have the same versions, so a cluster keeps them once
-//! (see `etcd::members`). Whoever comes to a command first writes; what it gave is kept as a
+//! (see `etcd::members_with_shared_versions`). Whoever comes to a command first writes; what it gave is kept as a
 //! [`Step`] until the others have come there too, a moment later. Until then they read the
 //! versions as these were at their own revision.
 

@@ -14,6 +14,7 @@
 //! | `placeholder_objects` | what the dump leaves out and its pods use |
 //! | `link_replica_sets` | the ReplicaSets of Deployments, where the dump leaves them out |
 //! | `syntax_tree_to_json` | trees become JSON |
+//! | `missing_volumes` | volumes and storage classes that the dump omits |
 
 mod fill_missing_fields;
 mod inferred_container_behavior;

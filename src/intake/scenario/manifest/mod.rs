@@ -1,6 +1,6 @@
 //! Kubernetes manifests: converts YAML trees to the objects of [`crate::api`].
 //!
-//! A document goes three ways at once. The types in `type_schemas` say whether its *shape* is that of
+//! A document goes three ways at once. The types in `schema_check` say whether its *shape* is that of
 //! Kubernetes 1.37 (every unknown field and wrong type with its place); the tables in [`rules`] say what
 //! is missing, and whether its *values* are ones the API server would take; `crate::api`'s own
 //! types say what Prova simulates; everything else is kept, and listed as not simulated.
