@@ -47,10 +47,12 @@ pub(crate) fn resolve_target(env: Env<'_>, target: &Target) -> Result<Route, Res
         true => is_named && !target.is_in_namespace,
         false => target.is_in_namespace,
     };
-    if is_misplaced
-        || !subresource.is_empty() && !resource.subresources.contains(&subresource)
-        || target.has_suffix && subresource != "proxy"
-    {
+    let is_unknown = !subresource.is_empty() && !resource.subresources.contains(&subresource);
+    // Source: kubernetes/apiextensions-apiserver:pkg/apiserver/customresource_handler.go `ServeHTTP`.
+    if is_unknown && !is_misplaced && resource.definition.is_some() {
+        return Err(status_responses::not_found(&resource.qualified_name(), &target.name));
+    }
+    if is_misplaced || is_unknown || target.has_suffix && subresource != "proxy" {
         return Err(status_responses::no_such_resource());
     }
     let verbs: &[&str] = match () {

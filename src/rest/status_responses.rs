@@ -85,13 +85,48 @@ pub(crate) fn cause(reason: &str, field: &str, message: &str) -> Value {
 
 /// 422 for a nameless object; `kind` is qualified by its group.
 pub(crate) fn invalid(kind: &str, causes: &[Value]) -> Response {
+    let mut details = details(kind, "");
+    details["causes"] = causes.into();
+    failure(422, "Invalid", &format!("{kind} \"\" is invalid: {}", listed(causes)), details)
+}
+
+/// The refusal of an invalid object, in the form of the simulated API server.
+pub(crate) fn invalid_status(kind: &str, name: &str, causes: &[Value]) -> Status {
+    let message = format!("{kind} {name:?} is invalid: {}", listed(causes));
+    let cause = Value::from(causes).to_string().into();
+    Status { cause, ..Status::new(StatusReason::Invalid, message) }
+}
+
+/// The causes as the message of a 422 lists them.
+fn listed(causes: &[Value]) -> String {
     let text = |cause: &Value, field: &str| cause[field].as_str().unwrap_or_default().to_owned();
     let line = |cause: &Value| format!("{}: {}", text(cause, "field"), text(cause, "message"));
     let lines = causes.iter().map(line).collect::<Vec<_>>().join(", ");
-    let lines = if causes.len() > 1 { format!("[{lines}]") } else { lines };
-    let mut details = details(kind, "");
-    details["causes"] = causes.into();
-    failure(422, "Invalid", &format!("{kind} \"\" is invalid: {lines}"), details)
+    if causes.len() > 1 { format!("[{lines}]") } else { lines }
+}
+
+/// A 422 of the simulated API server, with the causes that the real one gives; none without causes.
+fn with_upstream_causes(status: &Status) -> Option<Status> {
+    let mut causes: Vec<Value> = serde_json::from_str(&status.cause).ok()?;
+    let says = |cause: &Value, text: &str| {
+        cause["message"].as_str().is_some_and(|message| message.contains(text))
+    };
+    // Source: kubernetes/apiextensions-apiserver:pkg/apiserver/validation/validation.go.
+    for cause in &mut causes {
+        if cause["reason"] == "FieldValueInvalid" && says(cause, " in body must be of type ") {
+            cause["reason"] = "FieldValueTypeInvalid".into();
+        }
+    }
+    // Where a Service's name must be a DNS-1035 label, that rule replaces the newer one.
+    let of_name =
+        |cause: &Value, rule: &str| cause["field"] == "metadata.name" && says(cause, rule);
+    if causes.iter().any(|cause| of_name(cause, "a DNS-1035 label"))
+        && let Some((kind @ "Service", name)) = subject(&status.message)
+    {
+        causes.retain(|cause| !of_name(cause, "a lowercase RFC 1123 label"));
+        return Some(invalid_status(kind, name, &causes));
+    }
+    Some(Status { cause: Value::from(causes).to_string().into(), ..status.clone() })
 }
 
 /// 504 for a `resourceVersion` that etcd has not reached. Its cause makes client-go list anew.
@@ -104,6 +139,9 @@ pub(crate) fn too_large_version(wanted: i64, current: i64) -> Response {
 
 /// The response for a refusal of the simulated API server.
 pub(crate) fn response(status: &Status, route: &Route) -> Response {
+    let is_invalid = status.reason == StatusReason::Invalid;
+    let reworded = is_invalid.then(|| with_upstream_causes(status)).flatten();
+    let status = reworded.as_ref().unwrap_or(status);
     let (code, message) = (status.reason.code(), status.message.as_str());
     let subject = || {
         let named = subject(message).map(|(resource, name)| details(resource, name));
@@ -136,6 +174,14 @@ pub(crate) fn response(status: &Status, route: &Route) -> Response {
         }
         StatusReason::TooManyRequests => {
             json!({"causes": [{"reason": "DisruptionBudget", "message": status.cause.as_str()}]})
+        }
+        // Source: kubernetes/kubernetes:pkg/registry/core/pod/storage/eviction.go `Create`.
+        StatusReason::InternalError if message.starts_with("This pod has more than one") => {
+            let mut body = body(code, "", message, Value::Null);
+            if let Some(fields) = body.as_object_mut() {
+                fields.remove("reason");
+            }
+            return Response::json(code, &body);
         }
         StatusReason::InternalError => {
             let cause = message.strip_prefix("Internal error occurred: ").unwrap_or(message);

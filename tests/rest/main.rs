@@ -1,5 +1,6 @@
 //! The REST layer, against whole simulated clusters.
 
+mod defaults;
 #[path = "../dialogue/mod.rs"]
 mod dialogue;
 mod mutated;

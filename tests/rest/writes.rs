@@ -210,3 +210,28 @@ fn a_write_without_credentials_changes_nothing() {
     }
     assert_eq!((session.timeline.run().sim().digest(), session.timeline.cursor()), before);
 }
+
+#[test]
+fn scaling_records_no_manager_while_nobody_owns_the_replicas() {
+    let mut session = Session::of(EMPTY);
+    let apply = format!("{DEPLOYMENTS}/web?fieldManager=helm");
+    let mut unscaled = deployment("web", 1);
+    unscaled["spec"].as_object_mut().expect("a spec").remove("replicas");
+    session.send_as("PATCH", &apply, (APPLY, &unscaled));
+    let scale = format!("{DEPLOYMENTS}/web/scale?fieldManager=me");
+    session.send_as("PATCH", &scale, (MERGE, &json!({"spec": {"replicas": 3}})));
+    let (_, scaled) = session.get(&format!("{DEPLOYMENTS}/web"));
+    assert_eq!((&scaled["spec"]["replicas"], managers(&scaled)), (&json!(3), vec!["helm"]));
+    assert_eq!(session.send_as("PATCH", &apply, (APPLY, &deployment("web", 2))).0, 200);
+}
+
+#[test]
+fn an_unsupported_enum_value_is_invalid_and_names_its_field() {
+    let mut session = Session::of(EMPTY);
+    session.send("POST", DEPLOYMENTS, &deployment("web", 1));
+    let patch = json!({"spec": {"template": {"spec": {"restartPolicy": "Sometimes"}}}});
+    let (code, status) = session.send_as("PATCH", &format!("{DEPLOYMENTS}/web"), (MERGE, &patch));
+    let message = r#"Deployment.apps "web" is invalid: spec.template.spec.restartPolicy: Unsupported value: "Sometimes": supported values: "Always", "OnFailure", "Never""#;
+    assert_eq!((code, &status["message"]), (422, &json!(message)));
+    assert_eq!(status["details"]["causes"][0]["reason"], "FieldValueNotSupported");
+}

@@ -1,9 +1,6 @@
 //! Fills in the fields that clients expect and the simulation does not store, and strips them again.
 //!
 //! Each rule is written once for both directions: its value follows from stored fields alone.
-//!
-//! Simplified: the defaults in pod specs that nothing acts on (`terminationMessagePath`, an empty
-//! `securityContext`) stay absent. Stripping one that a manifest states would start a rollout.
 
 use prova_engine::api::Kind;
 use serde_json::{Value, json};
@@ -65,6 +62,8 @@ fn omit_zeros(direction: Direction, json: &mut Value) {
     let has_template = json["spec"]["template"].is_object();
     let (pointer, name) = match json["kind"].as_str() {
         Some("Lease") => ("/spec", "leaseDurationSeconds"),
+        // A namespace is deleted without a grace period.
+        Some("Namespace") => ("/metadata", "deletionGracePeriodSeconds"),
         Some("CronJob") => ("/spec/jobTemplate/spec/template/spec", "priority"),
         _ if has_template => ("/spec/template/spec", "priority"),
         _ => return,

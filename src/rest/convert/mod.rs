@@ -3,12 +3,14 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `derived_fields` | fields that clients expect and the simulation does not store |
+//! | `defaults` | defaults that it does not store, and how a write keeps them from becoming changes |
 //! | `api_versions` | `autoscaling/v1` and `events.k8s.io/v1` |
 //!
 //! Simplified: the versions of a custom kind differ only in `apiVersion`, as with the conversion
 //! strategy `None`.
 
 mod api_versions;
+mod defaults;
 mod derived_fields;
 
 use std::ops::Range;
@@ -22,6 +24,8 @@ use serde_json::{Value, json};
 
 use self::derived_fields::Direction;
 use crate::served_resources::Resource;
+
+pub(crate) use self::defaults::align as align_defaults;
 
 /// The times that are shifted, from 1971 to the year 9000. Others stand for "never" or "always".
 /// Unit: Unix seconds.
@@ -52,8 +56,8 @@ fn canonical_time(text: &mut String, is_micro_time: bool) {
 
 /// Gives the status exactly the empty values that the Go type prints.
 ///
-/// Simplified: the spec stays as it was written. A client that sends it back must not change it,
-/// because a change of a pod template starts a rollout.
+/// Simplified: the spec keeps the empty values that it was written with. A client that sends it back
+/// must not change it, because a change of a pod template starts a rollout.
 fn normalize_status(schema: &Schema, json: &mut Value) {
     let Some(fields) = json.as_object_mut() else { return };
     let mut alone = Value::Object(fields.remove_entry("status").into_iter().collect());
@@ -66,13 +70,14 @@ fn normalize_status(schema: &Schema, json: &mut Value) {
 pub(crate) fn to_served(resource: &Resource, object: &Object, time_offset: i64) -> Value {
     let mut json = object.to_json();
     derived_fields::apply(resource.kind, Direction::Fill, &mut json);
+    defaults::fill(resource.kind, &mut json);
     api_versions::to_served(resource, &mut json);
     json["apiVersion"] = resource.api_version().into();
     shift_times(&resource.schema, &mut json, time_offset);
     json
 }
 
-/// The inverse of [`to_served`] without a time offset.
+/// The inverse of [`to_served`] without a time offset, after [`align_defaults`].
 ///
 /// Invariant: serving the result gives what was served. A field that the stored object stated with
 /// the value that would be filled in is not stored again.

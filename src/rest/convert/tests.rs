@@ -47,7 +47,8 @@ fn a_served_object_converts_back_to_the_stored_one() {
     for (kind, api_version, mut json) in cases {
         json["metadata"] = metadata.clone();
         let (resource, object) = (Resource::known(kind, api_version), stored(kind, json));
-        let served = to_served(&resource, &object, 0);
+        let mut served = to_served(&resource, &object, 0);
+        align_defaults(&mut served, &object, &[]);
         assert_eq!(from_served(&resource, served.clone()), Ok(object), "{served}");
     }
 }

@@ -7,6 +7,7 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `request_body` | request bodies: media types, YAML, field validation |
+//! | `enum_errors` | the refusal of an unsupported enum value |
 //! | `create` `update_and_patch` `delete` | the API calls for each verb |
 //! | `eviction_binding_token` | eviction, binding and token |
 //! | `in_flight` | a submitted write, until it is answered |
@@ -14,6 +15,7 @@
 
 mod create;
 mod delete;
+mod enum_errors;
 mod eviction_binding_token;
 mod in_flight;
 mod request_body;
@@ -152,6 +154,7 @@ fn translate(env: Env<'_>, route: &Route, request: &Request) -> Result<Write, Re
     if let Some(value) = route.query.get("dryRun") {
         write.dry_run |= is_dry_run(value)?;
     }
+    write.warnings.splice(..0, route.resource.deprecation(env));
     Ok(write)
 }
 

@@ -15,7 +15,7 @@ use prova_protocol::message::{JSON, Request, Response};
 use prova_protocol::protobuf;
 use serde_json::Value;
 
-use super::bad_request;
+use super::{bad_request, enum_errors};
 use crate::convert;
 use crate::resource_routing::Route;
 
@@ -176,6 +176,10 @@ pub(super) fn to_object(route: &Route, mut json: Value) -> Result<Object, Status
     } else if let Some(metadata) = json.get_mut("metadata") {
         remove_nulls(metadata);
     }
-    let object = convert::from_served(&route.resource, json);
-    object.map_err(|why| Status::new(StatusReason::BadRequest, cannot_handle(route, &why)))
+    let name = json["metadata"]["name"].as_str().unwrap_or_default().to_owned();
+    let spec = json["spec"].clone();
+    convert::from_served(&route.resource, json).map_err(|why| {
+        enum_errors::refusal(&route.resource, &name, &spec, &why)
+            .unwrap_or_else(|| Status::new(StatusReason::BadRequest, cannot_handle(route, &why)))
+    })
 }

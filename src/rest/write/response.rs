@@ -139,10 +139,35 @@ impl Answered {
             Answer::Malformed(response) => Some(response.clone()),
             Answer::Served { route, outcome, warnings, at } => {
                 let response = render(route, outcome, *at, time_offset);
-                Some(Response { warnings: warnings.clone(), ..response })
+                let mut warnings = warnings.clone();
+                if let Outcome::Created(object) | Outcome::Updated(object) = outcome
+                    && route.subresource.is_empty()
+                {
+                    warnings.extend(ignored_fields(object));
+                }
+                Some(Response { warnings, ..response })
             }
         }
     }
+}
+
+/// The warnings about fields that have no effect in a headless Service.
+///
+/// Simplified: they are sent in every version.
+/// Source: kubernetes/kubernetes:pkg/api/service/warnings.go `GetWarningsForService`.
+fn ignored_fields(object: &Object) -> Vec<String> {
+    if !matches!(object, Object::Service(service) if service.spec.is_headless()) {
+        return Vec::new();
+    }
+    let json = object.to_json();
+    let spec = &json["spec"];
+    let fields = [
+        ("loadBalancerIP", spec["loadBalancerIP"].as_str().is_some_and(|own| !own.is_empty())),
+        ("externalIPs", !spec["externalIPs"][0].is_null()),
+        ("SessionAffinity", spec["sessionAffinity"] == "ClientIP"),
+    ];
+    let stated = fields.into_iter().filter(|(_, is_stated)| *is_stated);
+    stated.map(|(field, _)| format!("spec.{field} is ignored for headless services")).collect()
 }
 
 fn render(route: &Route, outcome: &Outcome, at: SimTime, time_offset: i64) -> Response {

@@ -18,6 +18,7 @@ use super::create::{self, manager, take_managed_fields, with_defaults};
 use super::request_body::{self, APPLY_PATCH, JSON_PATCH, MERGE_PATCH, STRATEGIC_MERGE_PATCH};
 use super::{Call, Write, bad_request, response};
 use crate::resource_routing::Route;
+use crate::status_responses::{self, cause, invalid_status};
 use crate::{Env, authn_and_authz, convert};
 
 /// Kinds that `PUT` creates when they are missing.
@@ -56,6 +57,8 @@ enum Change {
 struct Update {
     route: Route,
     change: Change,
+    /// The ReplicaSets or ControllerRevisions of a workload.
+    revisions: Vec<Object>,
 }
 
 pub(super) fn update(
@@ -68,7 +71,9 @@ pub(super) fn update(
     let refuse = |status: Status| response::failure(&status, route);
     let change = change(route, content_type, json)?;
     let current = env.sim.world().find(route.resource.kind, &route.key());
-    let update = Update { route: route.clone(), change };
+    let workload = current.as_ref().filter(|_| subresource.is_empty());
+    let revisions = workload.map(|workload| revisions(env, workload)).unwrap_or_default();
+    let update = Update { route: route.clone(), change, revisions };
     // A caller who may not update learns nothing about the object: the API server refuses the update.
     let may_create = || {
         let user = authn_and_authz::authenticate(env, &request.caller);
@@ -101,6 +106,20 @@ pub(super) fn update(
     Ok(Write { calls: vec![call], dry_run: false, warnings })
 }
 
+fn revisions(env: Env<'_>, workload: &Object) -> Vec<Object> {
+    let kind = if workload.kind() == Kind::Deployment {
+        Kind::ReplicaSet
+    } else if matches!(workload.kind(), Kind::DaemonSet | Kind::StatefulSet) {
+        Kind::ControllerRevision
+    } else {
+        return Vec::new();
+    };
+    let uid = workload.meta().uid;
+    let is_owned =
+        |revision: &Object| revision.meta().owner_references.iter().any(|owner| owner.uid == uid);
+    env.sim.world().stored(kind).into_iter().filter(is_owned).collect()
+}
+
 /// The subresource's name, and the part of the object that it writes.
 fn part(route: &Route) -> Result<(&'static str, Part), Response> {
     Ok(match route.subresource.as_str() {
@@ -120,19 +139,20 @@ fn part(route: &Route) -> Result<(&'static str, Part), Response> {
 }
 
 fn change(route: &Route, content_type: &str, mut json: Value) -> Result<Change, Response> {
-    let invalid = |message: &str| {
-        let message = format!("PatchOptions.meta.k8s.io \"\" is invalid: {message}");
-        Err(Response::failure(422, "Invalid", &message))
+    let invalid = |reason: &str, field: &str, message: &str| {
+        Err(status_responses::invalid("PatchOptions.meta.k8s.io", &[cause(reason, field, message)]))
     };
     if content_type == APPLY_PATCH {
         if route.query.get("fieldManager").is_none_or(str::is_empty) {
-            return invalid("fieldManager: Required value: is required for apply patch");
+            let why = "Required value: is required for apply patch";
+            return invalid("FieldValueRequired", "fieldManager", why);
         }
         if json["apiVersion"].is_null() || json["kind"].is_null() {
             return Err(bad_request("invalid object type: /, Kind="));
         }
     } else if route.query.get("force").is_some() && content_type != JSON {
-        return invalid("force: Forbidden: may not be specified for non-apply patch");
+        let why = "Forbidden: may not be specified for non-apply patch";
+        return invalid("FieldValueForbidden", "force", why);
     }
     if content_type == JSON_PATCH {
         let operations: Vec<_> =
@@ -167,14 +187,16 @@ impl UpdatedObject for Update {
     fn updated(&self, current: &Object, now: SimTime) -> Result<Object, Status> {
         let route = &self.route;
         let live = convert::to_served(&route.resource, current, 0);
-        let (desired, _) = self.desired(&live, now)?;
+        let (mut desired, _) = self.desired(&live, now)?;
+        convert::align_defaults(&mut desired, current, &self.revisions);
         let mut object = request_body::to_object(route, desired)?;
         if object.meta().resource_version == 0 && matches!(route.resource.kind, Kind::Custom(_)) {
             let why = "Invalid value: 0: must be specified for an update";
-            return Err(self.invalid("metadata.resourceVersion", why));
+            let cause = cause("FieldValueInvalid", "metadata.resourceVersion", why);
+            return Err(invalid_status(&route.resource.qualified_name(), &route.name, &[cause]));
         }
         let mut defaulted = with_defaults(route, &object);
-        if !matches!(self.change, Change::Apply(_)) {
+        if !matches!(self.change, Change::Apply(_)) && self.is_tracked(&live) {
             let schema = &route.resource.schema;
             managed_fields::update(schema, Some(&live), &mut defaulted, &manager(route, now));
             take_managed_fields(&mut object, &defaulted);
@@ -185,6 +207,24 @@ impl UpdatedObject for Update {
 }
 
 impl Update {
+    /// Whether an update records its manager. A `Scale` inherits only the entries that own the
+    /// replicas, and an object without entries is not tracked until its first apply.
+    ///
+    /// Source: kubernetes/apimachinery:pkg/util/managedfields/{scalehandler,internal/skipnonapplied}.go.
+    fn is_tracked(&self, live: &Value) -> bool {
+        let owns_replicas = |entry: &Value| {
+            let steps = self.replicas_path().split('.').filter(|step| !step.is_empty());
+            !steps.fold(&entry["fieldsV1"], |set, step| &set[format!("f:{step}")]).is_null()
+        };
+        let mut entries = live["metadata"]["managedFields"].as_array().into_iter().flatten();
+        self.route.subresource != "scale" || entries.any(owns_replicas)
+    }
+
+    fn replicas_path(&self) -> &str {
+        let scale = self.route.resource.definition.as_ref().map(|it| &it["subresources"]["scale"]);
+        scale.and_then(|it| it["specReplicasPath"].as_str()).unwrap_or(".spec.replicas")
+    }
+
     /// The whole object after the change, and the warnings of field validation.
     fn desired(&self, live: &Value, now: SimTime) -> Result<(Value, Vec<String>), Status> {
         let route = &self.route;
@@ -268,8 +308,7 @@ impl Update {
             let why = format!("Invalid value: {replicas}: must be greater than or equal to 0");
             return Err(self.invalid("spec.replicas", &why));
         }
-        let path = resource.definition.as_ref().map(|it| &it["subresources"]["scale"]);
-        let path = path.and_then(|it| it["specReplicasPath"].as_str()).unwrap_or(".spec.replicas");
+        let path = self.replicas_path();
         let steps = path.rsplit('.').filter(|step| !step.is_empty()).take(DEPTH_MAX);
         let mut partial = steps.fold(Value::from(replicas), |inner, step| json!({step: inner}));
         let mut scaled = live.clone();
@@ -289,9 +328,7 @@ impl Update {
 
     fn invalid(&self, field: &str, why: &str) -> Status {
         let (kind, name) = (&self.route.resource.kind_name, &self.route.name);
-        let cause = json!([{"reason": "FieldValueInvalid", "message": why, "field": field}]);
-        let message = format!("{kind} {name:?} is invalid: {field}: {why}");
-        Status { cause: cause.to_string().into(), ..Status::new(StatusReason::Invalid, message) }
+        invalid_status(kind, name, &[cause("FieldValueInvalid", field, why)])
     }
 }
 

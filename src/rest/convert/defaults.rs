@@ -1,0 +1,187 @@
+//! Defaults that the real API server stores and the simulation does not.
+//!
+//! They are filled in towards the client. When the client writes an object back, [`align`] makes it
+//! state them as the stored object does: to the controllers any difference in a template is a change.
+//!
+//! Invariant: the simulation treats an absent field as its default, so neither direction changes
+//! what an object means.
+//! Source: kubernetes/kubernetes:pkg/apis/{core,batch}/v1/defaults.go.
+
+use prova_engine::api::{Kind, Object};
+use serde_json::{Map, Value, json};
+
+/// The path to some objects, in which `*` is every item of a list; a field of them; its default.
+type Rule = (&'static str, &'static str, fn() -> Value);
+
+const POD_SPEC: [Rule; 9] = [
+    ("", "dnsPolicy", || "ClusterFirst".into()),
+    ("", "securityContext", || json!({})),
+    ("volumes/*/configMap", "defaultMode", file_mode),
+    ("volumes/*/secret", "defaultMode", file_mode),
+    ("volumes/*/projected", "defaultMode", file_mode),
+    ("volumes/*/downwardAPI", "defaultMode", file_mode),
+    ("volumes/*/downwardAPI/items/*/fieldRef", "apiVersion", || "v1".into()),
+    ("volumes/*/projected/sources/*/downwardAPI/items/*/fieldRef", "apiVersion", || "v1".into()),
+    ("volumes/*/hostPath", "type", || "".into()),
+];
+
+const CONTAINER: [Rule; 4] = [
+    ("", "resources", || json!({})),
+    ("", "terminationMessagePath", || "/dev/termination-log".into()),
+    ("", "terminationMessagePolicy", || "File".into()),
+    ("env/*/valueFrom/fieldRef", "apiVersion", || "v1".into()),
+];
+
+/// The fields of a container that may have an `httpGet`.
+const HANDLERS: [&str; 5] =
+    ["livenessProbe", "readinessProbe", "startupProbe", "lifecycle/postStart", "lifecycle/preStop"];
+
+const HTTP_GET: [Rule; 2] =
+    [("httpGet", "path", || "/".into()), ("httpGet", "scheme", || "HTTP".into())];
+
+fn file_mode() -> Value {
+    0o644.into()
+}
+
+/// What is done to each object at the end of a path, beside its counterpart in the stored object.
+type Visit<'a> = &'a mut dyn FnMut(&mut Map<String, Value>, &Value);
+
+/// The JSON pointer to the pod spec of a kind.
+fn pod_spec_pointer(kind: Kind) -> Option<&'static str> {
+    Some(match kind.name() {
+        _ if matches!(kind, Kind::Custom(_)) => return None,
+        "Pod" => "/spec",
+        "PodTemplate" => "/template/spec",
+        "CronJob" => "/spec/jobTemplate/spec/template/spec",
+        // `rollout undo` compares a revision with the served template.
+        "ControllerRevision" => "/data/spec/template/spec",
+        "DaemonSet" | "Deployment" | "Job" | "StatefulSet" => "/spec/template/spec",
+        "ReplicaSet" | "ReplicationController" => "/spec/template/spec",
+        _ => return None,
+    })
+}
+
+/// Adds each default that is missing.
+pub(super) fn fill(kind: Kind, json: &mut Value) {
+    each_default(kind, json, &Value::Null, |fields, _, name, default| {
+        fields.entry(name).or_insert(default);
+    });
+    if let Some(Value::Object(spec)) = pod_spec_pointer(kind).and_then(|at| json.pointer_mut(at))
+        && let Some(account) = spec.get("serviceAccountName").cloned()
+    {
+        spec.insert("serviceAccount".to_owned(), account);
+    }
+}
+
+/// Makes `json` state a default where `stored` states it, and omit it where `stored` does.
+///
+/// A pod spec that means the same as that of one of `revisions` follows that one instead, so that a
+/// rollback finds its ReplicaSet or ControllerRevision again.
+pub(crate) fn align(json: &mut Value, stored: &Object, revisions: &[Object]) {
+    let (kind, mut model) = (stored.kind(), stored.to_json());
+    let pointer = pod_spec_pointer(kind);
+    if let Some(at) = pointer.filter(|_| !revisions.is_empty())
+        && let (Some(wanted), Some(spec)) = (json.pointer(at), model.pointer_mut(at))
+        && let Some(wanted) = meaning(wanted)
+        && meaning(spec).as_ref() != Some(&wanted)
+        && let Some(earlier) = revisions
+            .iter()
+            .filter_map(pod_spec_of)
+            .find(|own| meaning(own).as_ref() == Some(&wanted))
+    {
+        *spec = earlier;
+    }
+    each_default(kind, json, &model, |fields, stored, name, default| {
+        if fields.get(name).is_some_and(|value| !value.is_null() && *value != default) {
+            return;
+        }
+        if stored[name] == default {
+            fields.insert(name.to_owned(), default);
+        } else if stored[name].is_null() {
+            fields.remove(name);
+        }
+    });
+    if let Some(at) = pointer {
+        visit(json, &model, at, &mut align_service_account);
+    }
+}
+
+/// `serviceAccount` is the older name of `serviceAccountName`, and counts only without it.
+///
+/// Source: kubernetes/kubernetes:pkg/apis/core/v1/conversion.go `Convert_v1_PodSpec_To_core_PodSpec`.
+fn align_service_account(spec: &mut Map<String, Value>, stored: &Value) {
+    let Some(name) = spec.get("serviceAccountName").filter(|own| own.is_string() && *own != "")
+    else {
+        return;
+    };
+    match stored.get("serviceAccount").filter(|_| stored["serviceAccountName"] == *name) {
+        Some(older) => spec.insert("serviceAccount".to_owned(), older.clone()),
+        None => spec.remove("serviceAccount"),
+    };
+}
+
+fn pod_spec_of(object: &Object) -> Option<Value> {
+    object.to_json().pointer_mut(pod_spec_pointer(object.kind())?).map(Value::take)
+}
+
+/// A pod spec with all its defaults; none if it is malformed.
+fn meaning(spec: &Value) -> Option<Value> {
+    let mut json = json!({"spec": spec});
+    prova_engine::api::json_deserializer::remove_nulls(&mut json);
+    let mut pod = Object::from_json(Kind::Pod, json).ok()?;
+    pod.complete();
+    let mut json = pod.to_json();
+    fill(Kind::Pod, &mut json);
+    Some(json)
+}
+
+/// Calls `act` with the fields of each object that has a default, the same object in `stored`, the
+/// name of the field, and the default.
+fn each_default(
+    kind: Kind,
+    json: &mut Value,
+    stored: &Value,
+    act: fn(&mut Map<String, Value>, &Value, &str, Value),
+) {
+    let mut apply = |base: &str, rules: &[Rule]| {
+        for (path, name, default) in rules {
+            let path = format!("{base}/{path}");
+            visit(json, stored, &path, &mut |fields, stored| act(fields, stored, name, default()));
+        }
+    };
+    if kind == Kind::Job {
+        apply("spec", &[("", "manualSelector", || false.into())]);
+    } else if kind == Kind::PersistentVolume {
+        apply("spec", &[("hostPath", "type", || "".into())]);
+    }
+    let Some(spec) = pod_spec_pointer(kind) else { return };
+    apply(spec, &POD_SPEC);
+    for list in ["containers", "initContainers"] {
+        apply(&format!("{spec}/{list}/*"), &CONTAINER);
+        for handler in HANDLERS {
+            apply(&format!("{spec}/{list}/*/{handler}"), &HTTP_GET);
+        }
+    }
+}
+
+/// Follows a path in both values. Items of lists correspond by name, or without one by position.
+fn visit(json: &mut Value, stored: &Value, path: &str, act: Visit<'_>) {
+    let path = path.trim_start_matches('/');
+    let (step, rest) = path.split_once('/').unwrap_or((path, ""));
+    if step.is_empty() {
+        if let Some(fields) = json.as_object_mut() {
+            act(fields, stored);
+        }
+    } else if step == "*" {
+        let known = stored.as_array().map_or(&[][..], Vec::as_slice);
+        let mut by_name = std::collections::BTreeMap::new();
+        by_name.extend(known.iter().filter_map(|own| Some((own["name"].as_str()?, own))));
+        for (index, item) in json.as_array_mut().into_iter().flatten().enumerate() {
+            let in_place = known.get(index).filter(|own| own["name"] == item["name"]);
+            let named = item["name"].as_str().and_then(|name| by_name.get(name).copied());
+            visit(item, in_place.or(named).unwrap_or(&Value::Null), rest, act);
+        }
+    } else if let Some(inner) = json.get_mut(step) {
+        visit(inner, &stored[step], rest, act);
+    }
+}

@@ -1,0 +1,66 @@
+//! The 422 for a value that an enum of the stored types cannot hold.
+//!
+//! The real API server decodes any string there, and refuses it in validation.
+//!
+//! Simplified: it is reported alone, without the object's other errors, and the type of a strategy
+//! is reported like any other field.
+//! Source: kubernetes/kubernetes:pkg/apis/{core,apps,batch}/validation/validation.go.
+
+use prova_engine::wire::api::Status;
+use serde_json::Value;
+
+use crate::served_resources::Resource;
+use crate::status_responses::{cause, invalid_status};
+
+/// The fields that may be enums, and whether their supported values are listed alphabetically.
+const FIELDS: [(&str, bool); 11] = [
+    ("action", true),
+    ("completionMode", false),
+    ("concurrencyPolicy", false),
+    ("effect", false),
+    ("operator", false),
+    ("podManagementPolicy", false),
+    ("podReplacementPolicy", false),
+    ("restartPolicy", false),
+    ("type", true),
+    ("whenDeleted", false),
+    ("whenScaled", false),
+];
+
+/// The refusal for the decoder's error `why`; none unless that is about an enum in `spec`.
+pub(super) fn refusal(resource: &Resource, name: &str, spec: &Value, why: &str) -> Option<Status> {
+    let (value, expected) = why.strip_prefix("unknown variant `")?.rsplit_once("`, expected ")?;
+    let mut supported: Vec<&str> = expected.split('`').skip(1).step_by(2).collect();
+    let (path, is_sorted) = find(spec, value)?;
+    if is_sorted {
+        supported.sort_unstable();
+    }
+    let (reason, message) = if path == ".podManagementPolicy" {
+        let message = format!("Invalid value: {value:?}: must be '{}'", supported.join("' or '"));
+        ("FieldValueInvalid", message)
+    } else {
+        let supported = supported.join("\", \"");
+        let message = format!("Unsupported value: {value:?}: supported values: \"{supported}\"");
+        ("FieldValueNotSupported", message)
+    };
+    let dot = if resource.group.is_empty() { "" } else { "." };
+    let kind = format!("{}{dot}{}", resource.kind_name, resource.group);
+    Some(invalid_status(&kind, name, &[cause(reason, &format!("spec{path}"), &message)]))
+}
+
+/// The path of the first of [`FIELDS`] with this value, in the order in which the decoder reads.
+///
+/// Invariant: the depth of a request's JSON is limited when it is parsed or patched.
+fn find(json: &Value, value: &str) -> Option<(String, bool)> {
+    if let Some(items) = json.as_array() {
+        return items.iter().enumerate().find_map(|(index, item)| {
+            find(item, value).map(|(path, is_sorted)| (format!("[{index}]{path}"), is_sorted))
+        });
+    }
+    json.as_object()?.iter().find_map(|(name, inner)| {
+        let field = FIELDS.iter().find(|(own, _)| *own == name.as_str() && *inner == *value);
+        let found = field.map(|(_, is_sorted)| (String::new(), *is_sorted));
+        let (path, is_sorted) = found.or_else(|| find(inner, value))?;
+        Some((format!(".{name}{path}"), is_sorted))
+    })
+}

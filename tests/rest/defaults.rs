@@ -1,0 +1,135 @@
+//! Defaults that responses show and the simulation does not store.
+
+use serde_json::{Value, json};
+
+use crate::session::{APPLY, DEPLOYMENTS, EMPTY, MERGE, Session, deployment};
+
+const STRATEGIC: &str = "application/strategic-merge-patch+json";
+const WEB: &str = "/apis/apps/v1/namespaces/default/deployments/web";
+
+/// A Deployment with a probe and a volume, which states their defaults or omits them.
+fn web(states_defaults: bool) -> Value {
+    let mut web = deployment("web", 1);
+    let spec = &mut web["spec"]["template"]["spec"];
+    spec["serviceAccountName"] = "default".into();
+    spec["volumes"] = json!([{"name": "data", "configMap": {"name": "a", "optional": true}}]);
+    spec["containers"][0]["readinessProbe"] = json!({"httpGet": {"port": 80}});
+    if states_defaults {
+        spec["dnsPolicy"] = "ClusterFirst".into();
+        spec["securityContext"] = json!({});
+        spec["serviceAccount"] = "default".into();
+        spec["volumes"][0]["configMap"]["defaultMode"] = 420.into();
+        spec["containers"][0]["terminationMessagePolicy"] = "File".into();
+        spec["containers"][0]["readinessProbe"]["httpGet"]["path"] = "/".into();
+    }
+    web
+}
+
+fn session_with(web: &Value) -> Session {
+    let mut session = Session::of(EMPTY);
+    assert_eq!(session.send("POST", DEPLOYMENTS, web).0, 201);
+    session.play(20);
+    session
+}
+
+fn items(session: &mut Session, target: &str) -> Vec<Value> {
+    session.get(target).1["items"].as_array().cloned().expect("a list")
+}
+
+fn replica_sets(session: &mut Session) -> usize {
+    session.play(20);
+    items(session, "/apis/apps/v1/namespaces/default/replicasets").len()
+}
+
+#[test]
+fn a_template_shows_the_same_defaults_whether_or_not_it_states_them() {
+    let [omitted, stated] = [false, true]
+        .map(|states| session_with(&web(states)).get(WEB).1["spec"]["template"]["spec"].take());
+    assert_eq!(omitted, stated);
+    let container = &omitted["containers"][0];
+    assert_eq!(container["terminationMessagePath"], "/dev/termination-log");
+    assert_eq!(container["readinessProbe"]["httpGet"]["scheme"], "HTTP");
+    assert_eq!(omitted["volumes"][0]["configMap"]["defaultMode"], 420);
+    assert_eq!(omitted["securityContext"], json!({}));
+}
+
+#[test]
+fn stating_or_omitting_a_default_starts_no_rollout() {
+    for states_defaults in [false, true] {
+        let mut session = session_with(&web(states_defaults));
+        let (_, served) = session.get(WEB);
+        let (_, same) = session.send("PUT", WEB, &served);
+        assert_eq!(same, served);
+        // The label makes each of these a real write.
+        let mut labelled = served.clone();
+        labelled["metadata"]["labels"] = json!({"write": "put"});
+        let label = json!({"metadata": {"labels": {"write": "patch"}}});
+        let apply = format!("{WEB}?fieldManager=test");
+        let writes = [
+            session.send("PUT", WEB, &labelled),
+            session.send_as("PATCH", WEB, (MERGE, &label)),
+            session.send_as("PATCH", &apply, (APPLY, &web(!states_defaults))),
+            session.send("PUT", WEB, &web(!states_defaults)),
+        ];
+        for (code, written) in writes {
+            assert_eq!((code, &written["metadata"]["generation"]), (200, &json!(1)), "{written}");
+        }
+        assert_eq!(replica_sets(&mut session), 1);
+        session.assert_replays();
+    }
+}
+
+#[test]
+fn a_pod_can_be_written_back_with_a_new_label() {
+    let mut session = session_with(&web(false));
+    let pods = "/api/v1/namespaces/default/pods";
+    let mut pod = items(&mut session, pods).remove(0);
+    assert_eq!(pod["spec"]["serviceAccount"], "default");
+    pod["metadata"]["labels"]["tier"] = "front".into();
+    let target = format!("{pods}/{}", pod["metadata"]["name"].as_str().expect("a name"));
+    let (code, written) = session.send("PUT", &target, &pod);
+    assert_eq!((code, &written["spec"]), (200, &pod["spec"]), "{written}");
+}
+
+#[test]
+fn a_rollback_over_a_changed_default_reuses_its_replica_set() {
+    let probes = [json!({"httpGet": {"path": "/ready"}}), Value::Null];
+    for (states_defaults, probe) in [false, true].into_iter().zip(probes) {
+        let mut session = session_with(&web(states_defaults));
+        let before = session.get(WEB).1["spec"]["template"].take();
+        let spec = json!({"containers": [{"name": "main", "readinessProbe": probe}]});
+        let patch = json!({"spec": {"template": {"spec": spec}}});
+        assert_eq!(session.send_as("PATCH", WEB, (STRATEGIC, &patch)).0, 200);
+        assert_eq!(replica_sets(&mut session), 2);
+        assert_eq!(session.kubectl("rollout undo deployment/web").0, 0);
+        assert_eq!(replica_sets(&mut session), 2);
+        assert_eq!(session.get(WEB).1["spec"]["template"], before);
+        session.assert_replays();
+    }
+}
+
+#[test]
+fn a_rollback_of_a_daemon_set_reuses_its_revision() {
+    let mut session = Session::of(EMPTY);
+    let mut set = web(false);
+    set["kind"] = "DaemonSet".into();
+    set["spec"].as_object_mut().expect("a spec").remove("replicas");
+    assert_eq!(session.send("POST", "/apis/apps/v1/namespaces/default/daemonsets", &set).0, 201);
+    for line in ["set image daemonset/web main=app:v2", "rollout undo daemonset/web"] {
+        session.play(20);
+        assert_eq!(session.kubectl(line).0, 0, "{line}");
+    }
+    session.play(20);
+    let revisions = items(&mut session, "/apis/apps/v1/namespaces/default/controllerrevisions");
+    let mut numbers: Vec<_> = revisions.iter().map(|own| own["revision"].as_i64()).collect();
+    numbers.sort_unstable();
+    assert_eq!(numbers, [Some(2), Some(3)]);
+}
+
+#[test]
+fn the_older_service_account_field_follows_the_newer() {
+    let mut session = session_with(&web(true));
+    let patch = json!({"spec": {"template": {"spec": {"serviceAccountName": "other"}}}});
+    let (_, patched) = session.send_as("PATCH", WEB, (MERGE, &patch));
+    assert_eq!(patched["spec"]["template"]["spec"]["serviceAccount"], "other");
+}
