@@ -3,8 +3,8 @@
 //! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
 
 pub(crate) mod root {
-    pub use crate::certificate_signing_request as certificates;
     pub use crate::cron_schedule as schedule;
+    pub use crate::csr_approval_and_signing as certificates;
     pub use crate::custom_resources as custom;
     pub use crate::deployment as workload;
     pub use crate::horizontal_pod_autoscaler as autoscaling;
@@ -16,7 +16,8 @@ pub(crate) mod root {
     pub use crate::pod_probes as pod_handlers;
     pub use crate::pod_scheduling as pod_placement;
     pub use crate::printer_columns as columns;
-    pub use crate::prometheus_operator as monitoring;
+    pub use crate::prometheus_and_alertmanager_kinds as prometheus_operator;
+    pub use crate::prometheus_and_alertmanager_kinds as monitoring;
     pub use crate::quota_usage as quota;
     pub use crate::resource_claims as devices;
     pub use crate::service_traffic as service_reach;

@@ -32,8 +32,8 @@
 //! | `storage` | volumes, claims, storage classes and attachments |
 //! | `limits` | quotas, LimitRanges, disruption budgets and priorities |
 //! | `rbac` `service_account` | roles, bindings and authorization · ServiceAccounts |
-//! | `horizontal_pod_autoscaler` `certificate_signing_request` `small_core_kinds` | the other kinds |
-//! | `prometheus_operator` | the Prometheus operator's custom resources that result in pods |
+//! | `horizontal_pod_autoscaler` `csr_approval_and_signing` `small_core_kinds` | the other kinds |
+//! | `prometheus_and_alertmanager_kinds` | the Prometheus operator's custom resources that result in pods |
 //! | `well_known_constants` | well-known reasons, conditions, taints and labels |
 //!
 //! Layer: 1
@@ -50,8 +50,8 @@ pub mod base64;
 mod batch;
 mod borrowed_object_key;
 pub mod cel;
-pub mod certificate_signing_request;
 pub mod conditions;
+pub mod csr_approval_and_signing;
 pub mod custom_resources;
 mod defaulting;
 pub mod horizontal_pod_autoscaler;
@@ -75,7 +75,7 @@ pub mod omitempty_numbers;
 pub mod pod_security;
 mod pods;
 pub mod printer_columns;
-pub mod prometheus_operator;
+pub mod prometheus_and_alertmanager_kinds;
 pub mod quantity;
 pub mod rbac;
 pub mod service_account;

@@ -307,7 +307,9 @@ mod tests {
             why: "çünkü".to_owned(),
         };
         let shelf = Shelf { questions: vec![ask], ..Shelf::default() };
-        let parsed = crate::course::chapter::parse("x.md", text).value.expect("readable");
+        let parsed = crate::course::chapter_front_matter_passages::parse("x.md", text)
+            .value
+            .expect("readable");
         let (file, front) = ("x.md".to_owned(), parsed.head);
         let chapter = Chapter { file, front, text: text.to_owned() };
         let out = page(&chapter, &shelf);

@@ -12,7 +12,7 @@
 //! | `topic_coverage` `chapter_structure_check` | coverage of the course's topics; the required structure of a chapter |
 //! | `claim_verification` | verifies a claim against a run of its scenario |
 //! | `chapter_ron_schema` | a chapter's numbers, animations and sliders (`book/stages/NN.ron`) |
-//! | `scenario_measurements` `animation_model` `animation_lane_state` `run_cache` | computes them with as few runs as possible |
+//! | `scenario_measurements` `animation_model` `animation_lane_state` `precompute_chapter_runs` | computes them with as few runs as possible |
 //! | `scenario_input_values` `hardcoded_number_check` | a run's input values; hard-coded quantities |
 //! | `turkish_numbers` `interactive_widgets` | number formatting; animations, predictions and sliders as HTML |
 //! | `static_cluster_picture` `sequence_diagram` `dashboard_view_tables` | static pictures; sequence diagrams; dashboard tables |
@@ -44,8 +44,8 @@ pub mod hardcoded_number_check;
 pub mod html_postprocess;
 pub mod interactive_widgets;
 pub mod minify;
+pub mod precompute_chapter_runs;
 pub mod quiz_html;
-pub mod run_cache;
 pub mod scenario_input_values;
 pub mod scenario_measurements;
 pub mod search;

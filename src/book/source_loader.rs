@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use crate::course::chapter::{self, Head};
+use crate::course::chapter_front_matter_passages::{self, Head};
 use crate::course::course_note_corrections::{self, Correction};
 use crate::course::quiz::{self, Quiz};
-use crate::course::topic_coverage::{self, Row};
+use crate::course::topic_to_run_table::{self, Row};
 use crate::lab::each;
 use crate::scenario::Loaded;
 use crate::scenario::diagnostic::Severity;
@@ -20,7 +20,7 @@ use super::chapter_structure_check::unfinished;
 use super::claim_verification::{Proof, prove_all};
 use super::directive_parser::{Directive, directives, words};
 use super::hardcoded_number_check::{REASONS, typed};
-use super::run_cache::Played;
+use super::precompute_chapter_runs::Played;
 use super::search;
 use super::topic_coverage::{uncovered, unshown, untaught};
 
@@ -128,7 +128,7 @@ impl Shelf {
             }
         }
         shelf.corrections = shelf.list(CORRECTIONS_FILE, course_note_corrections::parse);
-        shelf.rows = shelf.list(ROWS_FILE, topic_coverage::parse);
+        shelf.rows = shelf.list(ROWS_FILE, topic_to_run_table::parse);
         for name in names(&root.join("book/quizzes"), "ron") {
             let more = shelf.list(&format!("book/quizzes/{name}"), quiz::parse);
             shelf.questions.extend(more);
@@ -146,7 +146,8 @@ impl Shelf {
 
     fn chapter(&mut self, file: String) {
         let Some(text) = self.text(&file) else { return };
-        if let Some(chapter) = self.value(&file, chapter::parse(&file, &text)) {
+        if let Some(chapter) = self.value(&file, chapter_front_matter_passages::parse(&file, &text))
+        {
             self.chapters.push(Chapter { file, front: chapter.head, text });
         }
     }

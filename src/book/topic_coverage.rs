@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::course::topic_coverage::Row;
+use crate::course::topic_to_run_table::Row;
 use crate::scenario::expect::Demand as _;
 use crate::scenario::source::Sources;
 use crate::scenario::{Overrides, load};

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use glob::{MatchOptions, glob_with};
 
-use crate::scenario::windows_paths::with_slashes;
+use crate::scenario::normalize_windows_paths::with_slashes;
 
 /// The stack of the main thread on Linux and macOS, for which the limits on nesting are set.
 const STACK_BYTES: usize = 8 << 20;

@@ -1,7 +1,7 @@
 //! The lesson panel beside the run: its passages, with the one for the current time highlighted.
 
 use crate::course::Chapter;
-use crate::course::chapter::{Head, Passage as Told, ProseBlock};
+use crate::course::chapter_front_matter_passages::{Head, Passage as Told, ProseBlock};
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::lab::Mark;
 use crate::scenario::schema::Bookmark;

@@ -8,6 +8,7 @@ pub(crate) mod apiserver {
 
 pub(crate) mod controllers {
     pub use crate::controllers::QueueStatus as Desk;
+    pub use crate::controllers::adoption_and_pod_results as adoption;
     pub use crate::controllers::controller_ref_manager as claim;
     pub use crate::controllers::controller_revisions as revisions;
     pub use crate::controllers::controller_trait as reconcile;
@@ -15,7 +16,7 @@ pub(crate) mod controllers {
     pub use crate::controllers::enqueue_causes as causes;
     pub use crate::controllers::informers as caches;
     pub use crate::controllers::longhorn_pod_labels as longhorn_manager;
-    pub use crate::controllers::pod_control as adoption;
+    pub use crate::controllers::pod_counts_by_owner as pod_counts;
     pub use crate::controllers::pods_by_pvc as claim_users;
     pub use crate::controllers::work_queue_runner as runner;
 }
@@ -29,7 +30,7 @@ pub(crate) mod controllers_deployment {
     pub use crate::controllers::deployment::SyncState as Look;
     pub use crate::controllers::deployment::proportional_scaling as scale;
     pub use crate::controllers::deployment::replica_math_and_annotations as util;
-    pub use crate::controllers::deployment::revision_history as history;
+    pub use crate::controllers::deployment::revision_numbering_and_cleanup as history;
     pub use crate::controllers::deployment::rolling_update as rolling;
     pub use crate::controllers::deployment::template_hash as template;
 }
@@ -121,7 +122,6 @@ pub(crate) mod wire {
     pub use crate::wire::kubelet_messages as kubelet;
     pub use crate::wire::manual_deployment_messages as hosts;
     pub use crate::wire::metrics_server_messages as metrics;
-    pub use crate::wire::named_setting as setting;
     pub use crate::wire::network_policy_table as network_policies;
     pub use crate::wire::node_machine_messages as runtime;
     pub use crate::wire::observer_notes as note;
@@ -129,6 +129,7 @@ pub(crate) mod wire {
     pub use crate::wire::pod_network_routes as routes;
     pub use crate::wire::request_hop as hop;
     pub use crate::wire::scheduler_messages as scheduler;
+    pub use crate::wire::setting_definition as setting;
     pub use crate::wire::stats_summary as node_use;
     pub use crate::wire::traffic_client_messages as traffic;
 }

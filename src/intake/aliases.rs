@@ -33,6 +33,7 @@ pub(crate) mod texts {
 pub(crate) mod texts_diagnostics {
     pub use crate::texts::diagnostics::api_validation as kubernetes;
     pub use crate::texts::diagnostics::cluster_dump as dump;
+    pub use crate::texts::diagnostics::component_flags as settings;
     pub use crate::texts::diagnostics::encoding_and_limits as input;
     pub use crate::texts::diagnostics::key_bindings as keys;
     pub use crate::texts::diagnostics::ron_syntax as ron;

@@ -1,6 +1,6 @@
 //! Completion of verbs, flags, resource types and names.
 
-use crate::arguments::{Flag, find_verb};
+use crate::argument_parser::{Flag, find_verb};
 use crate::verbs::{self, Verb};
 
 /// The resource types that are offered: the plural, then other spellings.

@@ -6,9 +6,9 @@ use std::fmt;
 
 use serde_json::Value;
 
-use crate::invocation::Need;
-use crate::json::Json;
-use crate::text::quote;
+use crate::go_formatting::quote;
+use crate::invocation_state_machine::Need;
+use crate::json_field_access::Json;
 
 pub(crate) type Result<T = ()> = std::result::Result<T, Error>;
 

@@ -1,9 +1,9 @@
 //! Help texts, derived from the list of verbs.
 
-use crate::arguments::{Arguments, Flag, GLOBAL};
+use crate::argument_parser::{Arguments, Flag, GLOBAL};
 use crate::error::not_built_in;
-use crate::tabs;
-use crate::text::{join, quote};
+use crate::go_formatting::{join, quote};
+use crate::tab_writer;
 use crate::verbs::{self, ABSENT, VERBS};
 
 /// The help of a verb, of a group of verbs, or of kubectl.
@@ -18,7 +18,7 @@ pub(crate) fn text(args: &Arguments) -> String {
     let below = VERBS.iter().filter(|verb| verb.name.starts_with(prefix.trim_start()));
     let below: String = below.map(|verb| format!("  {}\t{}\n", verb.name, verb.summary)).collect();
     if !below.is_empty() {
-        text += &format!("Commands:\n{}\n", tabs::table(&below));
+        text += &format!("Commands:\n{}\n", tab_writer::table(&below));
     }
     text += &flags("Options of all commands", Flag::all(GLOBAL));
     text + "This is Prova's built-in kubectl. For anything else, use kubectl with `prova serve`.\n"

@@ -4,39 +4,39 @@
 //!
 //! | File | Subject |
 //! |---|---|
-//! | `invocation` | the public state machine |
-//! | `context` | suspending and resuming a verb that is written as straight-line code |
-//! | `words`, `arguments` | from a line to words, and from words to a verb with flags |
+//! | `invocation_state_machine` | the public state machine |
+//! | `suspend_and_resume` | suspending and resuming a verb that is written as straight-line code |
+//! | `shell_words`, `argument_parser` | from a line to words, and from words to a verb with flags |
 //! | `help`, `completion` | texts and candidates, both derived from the list of verbs |
-//! | `client`, `discovery`, `watch` | requests, resource types and streams |
-//! | `selection` | the objects that arguments, selectors and files name |
-//! | `print`, `table`, `tabs` | output formats and column layout |
+//! | `api_client`, `resource_discovery`, `watch` | requests, resource types and streams |
+//! | `object_selection` | the objects that arguments, selectors and files name |
+//! | `output_formats`, `table_output`, `tab_writer` | output formats and column layout |
 //! | `error` | failures and how kubectl words them |
-//! | `json`, `labels`, `quantity`, `text` | helpers for values |
+//! | `json_field_access`, `label_selector_text`, `quantity`, `go_formatting` | helpers for values |
 //! | `verbs/` | one file or folder for each verb, and the list of them |
 
-mod arguments;
-mod client;
+mod api_client;
+mod argument_parser;
 mod completion;
-mod context;
-mod discovery;
 mod error;
+mod go_formatting;
 mod help;
-mod invocation;
-mod json;
-mod labels;
-mod print;
+mod invocation_state_machine;
+mod json_field_access;
+mod label_selector_text;
+mod object_selection;
+mod output_formats;
 mod quantity;
-mod selection;
-mod table;
-mod tabs;
+mod resource_discovery;
+mod shell_words;
+mod suspend_and_resume;
+mod tab_writer;
+mod table_output;
 #[cfg(test)]
 mod tests;
-mod text;
 mod verbs;
 mod watch;
-mod words;
 
 pub use completion::complete;
-pub use invocation::{Answer, Invocation, Need, Step};
-pub use words::split;
+pub use invocation_state_machine::{Answer, Invocation, Need, Step};
+pub use shell_words::split;

@@ -3,7 +3,7 @@
 use prova_protocol::message::{Credential, Request, Response};
 use serde_json::{Value, json};
 
-use crate::arguments::Flag;
+use crate::argument_parser::Flag;
 use crate::quantity::Quantity;
 use crate::verbs::VERBS;
 use crate::{Answer, Invocation, Need, complete, split};

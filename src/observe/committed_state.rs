@@ -25,7 +25,7 @@ use crate::wire::etcd::{Revision, Value};
 use crate::wire::observer_notes::AppliedRevision;
 
 use super::endpoint_slice_index::Slices;
-use super::pod_counts::Tally;
+use super::pod_counts_by_node::Tally;
 use super::pods_by_owner::Owned;
 use super::unsettled_workloads::Backlog;
 

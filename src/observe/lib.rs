@@ -6,14 +6,14 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `committed_state` | the committed truth: all objects at the last revision, as etcd decided them |
-//! | `pod_counts` | its pods by node and state, kept up with every change |
+//! | `pod_counts_by_node` | its pods by node and state, kept up with every change |
 //! | `pods_by_owner` `endpoint_slice_index` | its pods by controller, its EndpointSlices by Service, kept up with every change |
 //! | `unsettled_workloads` | its pods that wait or fail and its rollouts, kept up with every change |
 //! | `etcd_prefix_counts` | etcd's keys by folder, where they are too many to be counted at every look |
 //! | `facts` `notable_changes` `causal_graph` | notable facts, and which caused which |
 //! | `written_volume_data` | what programs have written, by where it lies |
 //! | `api_call_boundaries` | which messages begin and end a call |
-//! | `request_rates` | requests second by second, and of late by machine |
+//! | `service_requests_per_second` | requests second by second, and of late by machine |
 //! | `request_network_paths` | the whole way of each client's last requests, and which pods answered |
 //! | `unresponsive_by_fault` | which fault silences whom |
 //! | `fact_fields` | what a fact says, in words for programs and named values |
@@ -22,7 +22,7 @@
 //! | `json_trace` | facts as JSON lines |
 //! | `audit_log` | the audit trail as JSON |
 //! | `availability_stats` `latency_histogram` | counts and durations: requests, leaderless time, recovery |
-//! | `change_journal` | the latest changes, for readers that evaluate incrementally |
+//! | `invalidation_journal` | the latest changes, for readers that evaluate incrementally |
 //! | `etcd_operation_history` | what clients asked etcd and were told |
 //! | `operating_cost` | commands that people typed, and how long the shop was closed |
 //! | `invariants` `raft_log_terms` | laws of Raft and of the cluster, checked at every step |
@@ -48,8 +48,6 @@ mod audit_log;
 mod availability_stats;
 mod causal_chain;
 mod causal_graph;
-#[doc(hidden)]
-pub mod change_journal;
 mod committed_state;
 mod endpoint_slice_index;
 mod etcd_nospace_alarm;
@@ -57,17 +55,19 @@ mod etcd_operation_history;
 mod etcd_prefix_counts;
 mod fact_fields;
 mod facts;
+#[doc(hidden)]
+pub mod invalidation_journal;
 mod invariants;
 mod json_trace;
 mod latency_histogram;
 mod message_log;
 mod notable_changes;
 mod operating_cost;
-mod pod_counts;
+mod pod_counts_by_node;
 mod pods_by_owner;
 mod raft_log_terms;
 mod request_network_paths;
-mod request_rates;
+mod service_requests_per_second;
 mod timer_names;
 mod unresponsive_by_fault;
 mod unsettled_workloads;
@@ -88,9 +88,9 @@ pub use json_trace::{TRACE_SCHEMA, trace_lines};
 pub use latency_histogram::Latency;
 pub use message_log::{Call, Delivery, MessageLog};
 pub use operating_cost::Upkeep;
-pub use pod_counts::{Alike, Asked, Health, PodState, Tally};
+pub use pod_counts_by_node::{Alike, Asked, Health, PodState, Tally};
 pub use request_network_paths::{ClientWays, Way, Ways};
-pub use request_rates::{Answers, Flow};
+pub use service_requests_per_second::{Answers, Flow};
 pub use unsettled_workloads::Backlog;
 pub use written_volume_data::Disks;
 
@@ -113,7 +113,7 @@ use crate::wire::Msg;
 use crate::wire::Note;
 use crate::wire::audit_event::AuditEvent;
 use crate::wire::observer_notes::{AppliedRevision, RaftNote};
-use change_journal::{Entry, Journal};
+use invalidation_journal::{Entry, Journal};
 
 #[doc(hidden)]
 pub use crate::aliases::root::*;
@@ -264,7 +264,7 @@ impl Observation {
         if let Note::Request(request) = &noted.note {
             self.flow.note(noted.at, request, (&self.model, &self.directory));
             if request.lost.is_none()
-                && request_rates::is_near(request, &self.model, &self.directory)
+                && service_requests_per_second::is_near(request, &self.model, &self.directory)
             {
                 self.metrics.near(request);
             }

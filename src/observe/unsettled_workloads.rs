@@ -7,7 +7,7 @@ use crate::api::{Object, ObjectKey, Pod, ReplicaSet, Resource, Str, Time, well_k
 use crate::kernel::{SharedMap, SortedMap};
 
 use super::committed_state::is_of_system;
-use super::pod_counts::{Health, PodState};
+use super::pod_counts_by_node::{Health, PodState};
 
 /// Where a pod stands among those without a node: whether the scheduler has yet to look at it, and
 /// since when it is there.

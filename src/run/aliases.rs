@@ -3,6 +3,7 @@
 //! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
 
 pub(crate) mod course {
+    pub use crate::course::chapter_front_matter_passages as chapter;
     pub use crate::course::course_note_corrections as correction;
     pub use crate::course::embedded_assets as shelf;
     pub use crate::course::exercise_attempt as attempt;
@@ -19,7 +20,7 @@ pub(crate) mod course {
     pub use crate::course::ron_loader as read;
     pub use crate::course::scenario_translations as scenario_texts;
     pub use crate::course::solution_variants as variants;
-    pub use crate::course::topic_coverage as row;
+    pub use crate::course::topic_to_run_table as row;
 }
 
 pub(crate) mod tell {

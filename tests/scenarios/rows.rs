@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use prova::course::topic_coverage::{self, Row};
+use prova::course::topic_to_run_table::{self, Row};
 use prova::scenario::source::Sources as _;
 
 /// How many rows table A of the course has.
@@ -20,7 +20,7 @@ pub(crate) type Played = BTreeMap<(String, String), (&'static str, bool)>;
 /// Holds the table against what was played.
 pub(crate) fn hold(played: &Played) {
     let text = crate::common::Files.read("book/rows.ron").expect("the file of the rows");
-    let rows = topic_coverage::parse("book/rows.ron", &text).value.expect("rows");
+    let rows = topic_to_run_table::parse("book/rows.ron", &text).value.expect("rows");
     let ids: Vec<&str> = rows.iter().map(|row| row.id.as_str()).collect();
     assert_eq!(ids, (1..=COUNT).map(|number| format!("A{number}")).collect::<Vec<_>>());
     let table = table(&rows, played);

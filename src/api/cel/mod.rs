@@ -11,7 +11,7 @@
 //! | `numbers` `string_functions` `regexp` `string_format` `list_equality` `list_functions` `timestamps` | functions by type |
 //! | `ip_cidr_url` `ip_cidr_parser` `semantic_versions` `named_formats` `authorizer_library` | Kubernetes' CEL libraries |
 //! | `runtime_cost` `cost_estimate` | runtime cost; a static lower bound of it |
-//! | `undeclared_names` `type_inference` `type_errors` | static checks before evaluation |
+//! | `undeclared_names` `expression_result_type` `find_type_errors` | static checks before evaluation |
 //! | `types` `function_signatures` `type_checker` | type checking when all variables are declared |
 //!
 //! Simplified: in the expressions of policies, types are checked only where `type_inference` can tell them, and the
@@ -24,6 +24,8 @@ mod authorizer_library;
 mod comprehensions;
 mod cost_estimate;
 mod evaluate;
+mod expression_result_type;
+mod find_type_errors;
 mod function_signatures;
 mod functions_and_operators;
 mod ip_cidr_parser;
@@ -41,8 +43,6 @@ mod string_functions;
 mod timestamps;
 mod type_checker;
 mod type_conversions;
-mod type_errors;
-mod type_inference;
 mod types;
 mod undeclared_names;
 mod value;
@@ -56,6 +56,7 @@ use super::meta::Str;
 
 pub use authorizer_library::{Check, Decision};
 pub use cost_estimate::Sizes;
+pub use expression_result_type::{Own, Type};
 pub use ip_cidr_url::Url;
 pub use list_equality::{Items, Order};
 pub(crate) use named_formats::dns1035_label_faults;
@@ -63,7 +64,6 @@ pub use named_formats::{has_format, with_format};
 pub use opaque_values::Special;
 pub use regexp::{is_beyond, pattern};
 pub use runtime_cost::{BUDGET, CONDITIONS_BUDGET, EXCEEDED};
-pub use type_inference::{Own, Type};
 pub use types::{CelType, Fields};
 pub use value::{Key, RESERVED, Value};
 
@@ -126,13 +126,13 @@ impl Expression {
     /// What does not fit together in it, in CEL's words; `own` are the policy's variables.
     #[must_use]
     pub fn mismatch(&self, own: &Own) -> Option<String> {
-        type_errors::mismatch(&self.tree, own)
+        find_type_errors::mismatch(&self.tree, own)
     }
 
     /// Of what type it is; `dyn` can be anything. None: that cannot be told here.
     #[must_use]
     pub fn result(&self, own: &Own) -> Type {
-        type_inference::of(&self.tree, own)
+        expression_result_type::of(&self.tree, own)
     }
 
     /// Its type, where the types of all names that it may use are known: those of `self` in a

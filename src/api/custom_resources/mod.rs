@@ -11,7 +11,7 @@
 //! | `crd_update_validation` | validation of CRD updates |
 //! | `crd_schema_validation` `structural_schema_check` `schema_keyword_validation` | validation of a CRD's schemas and rules |
 //! | `cel_cost_budget` | the cost budget of rules |
-//! | `cel_types` `json_path` | the CEL types of an object's fields; JSON paths to them |
+//! | `cel_types` `field_path_in_schema` | the CEL types of an object's fields; JSON paths to them |
 //!
 //! Simplified: the parts of the Gateway API have their rules in `validation`, whatever a definition says.
 //! Source: kubernetes/apiextensions-apiserver:pkg/registry/customresource/strategy.go.
@@ -24,7 +24,7 @@ mod conversion_validation;
 mod crd_schema_validation;
 mod crd_update_validation;
 mod crd_validation;
-mod json_path;
+mod field_path_in_schema;
 mod object_validation;
 mod printer_column_validation;
 mod pruning_and_defaulting;

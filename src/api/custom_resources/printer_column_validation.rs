@@ -9,7 +9,7 @@ use serde_json::Value as Json;
 use crate::api::validation::FieldError;
 
 use super::crd_validation::{spread, text};
-use super::json_path::follow;
+use super::field_path_in_schema::follow;
 use super::structural_schema_check::kind;
 
 /// Types that a column can have. Source: as above, `printerColumnDatatypes`.

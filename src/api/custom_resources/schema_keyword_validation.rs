@@ -11,7 +11,7 @@ use serde_json::Value as Json;
 use crate::api::validation::FieldError;
 
 use super::structural_schema_check::{fields, has, kind};
-use super::{COMMON, json_path, pruning_and_defaulting};
+use super::{COMMON, field_path_in_schema, pruning_and_defaulting};
 
 /// Types that a schema can have. Source: as above, `openapiV3Types`.
 const TYPES: [&str; 6] = ["array", "boolean", "integer", "number", "object", "string"];
@@ -243,7 +243,7 @@ fn rules(schema: &Json, path: &str, errors: &mut Vec<FieldError>) {
             (is_blank("fieldPath"), BLANK),
             (blamed.contains(['\n', '\r']), LINES),
             (
-                !blamed.is_empty() && json_path::follow(schema, blamed, true).is_err(),
+                !blamed.is_empty() && field_path_in_schema::follow(schema, blamed, true).is_err(),
                 "must be a valid path",
             ),
         ];

@@ -18,7 +18,7 @@ use crate::cli::clap_command_tree::{option, positional, sub};
 use crate::cli::exit_codes::Exit;
 use crate::cli::kubectl_files::{self, Files, edited, file};
 use crate::cli::output::console::{Screen, whisper};
-use crate::cli::serving::open_ended_timeline::{self, fail};
+use crate::cli::serving::boot_served_cluster::{self, fail};
 use crate::cli::serving::real_time_pacing::later;
 use crate::cli::{read_text_file, shared_options};
 
@@ -38,7 +38,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(words.num_args(1..).last(true))
         .arg(span(option(lang, ("at", "an"), "2m30s", Help::At)))
         .arg(span(option(lang, ("limit", "sinir"), "15m", Serve::KubectlLimit)))
-        .args(open_ended_timeline::scenario_args(lang))
+        .args(boot_served_cluster::scenario_args(lang))
 }
 
 fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
@@ -53,7 +53,7 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
             return Exit::Failed;
         }
     };
-    let (prepared, mut timeline) = match open_ended_timeline::open(matches, screen) {
+    let (prepared, mut timeline) = match boot_served_cluster::open(matches, screen) {
         Ok(opened) => opened,
         Err(exit) => return exit,
     };

@@ -8,7 +8,7 @@ use std::io::{BufRead as _, IsTerminal as _};
 use clap::ArgMatches;
 
 use crate::course::quiz::{Quiz, QuizKind, of_chapter, spoken};
-use crate::course::{chapter, embedded_assets, ron_loader};
+use crate::course::{chapter_front_matter_passages, embedded_assets, ron_loader};
 use crate::scenario::did_you_mean::nearest;
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -108,7 +108,8 @@ fn asked(id: &str, questions: &[Quiz], screen: &mut Screen) -> Exit {
     let lang = screen.lang;
     let all = questions.len();
     let path = format!("book/src/{id}.md");
-    let parsed = embedded_assets::text(&path).and_then(|text| chapter::parse(&path, text).value);
+    let parsed = embedded_assets::text(&path)
+        .and_then(|text| chapter_front_matter_passages::parse(&path, text).value);
     let title = parsed.map_or_else(|| id.to_owned(), |chapter| chapter.head.name(lang).to_owned());
     let args = [("title", title), ("count", all.to_string())];
     let head = screen.painted(&Course::QuizHead.fill(lang, &args), Paint::Bold);

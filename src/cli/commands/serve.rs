@@ -19,7 +19,7 @@ use crate::cli::clap_command_tree::{flag, option, place, positional, sub};
 use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
 use crate::cli::output::io_error_messages::reason;
-use crate::cli::serving::open_ended_timeline::{self, fail};
+use crate::cli::serving::boot_served_cluster::{self, fail};
 use crate::cli::serving::real_time_pacing::{Clock, Speed};
 use crate::cli::serving::save_as_scenario::Session;
 use crate::cli::serving::{Serving, kubeconfig_location};
@@ -31,7 +31,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let port = Arg::new("port").long("port").value_name("N").value_parser(value_parser!(u16));
     sub(lang, names, Serve::About, "[DOSYA…]")
         .arg(positional(lang, "files", "DOSYA", Serve::Files).num_args(1..))
-        .args(open_ended_timeline::scenario_args(lang))
+        .args(boot_served_cluster::scenario_args(lang))
         .arg(speed_arg(lang))
         .arg(flag(lang, "paused", Some("duraklat"), Serve::Paused))
         .arg(port.help(Serve::Port.text(lang)))
@@ -60,7 +60,7 @@ fn serve(matches: &ArgMatches, screen: &mut Screen) -> Result<Exit, Exit> {
         lang,
     )
     .map_err(|why| fail(screen, &why, Exit::Files))?;
-    let (prepared, mut timeline) = open_ended_timeline::open(matches, screen)?;
+    let (prepared, mut timeline) = boot_served_cluster::open(matches, screen)?;
     let (session, save) = (Session::new(&prepared), shared_options::text(matches, "save"));
     match session.check(&timeline, &save.clone().unwrap_or_else(|| session.free_name()), lang) {
         Err(why) if save.is_some() => return Err(fail(screen, &why, Exit::Files)),
@@ -68,7 +68,7 @@ fn serve(matches: &ArgMatches, screen: &mut Screen) -> Result<Exit, Exit> {
         Ok(()) => {}
     }
     prepared.remarks.iter().for_each(|remark| screen.talk(remark));
-    open_ended_timeline::boot(&mut timeline);
+    boot_served_cluster::boot(&mut timeline);
 
     let speed = matches.get_one::<Speed>("speed").copied().unwrap_or(Speed::Times(1));
     let clock = Clock::new(speed, matches.get_flag("paused"));

@@ -9,13 +9,13 @@
 //! | `real_time_pacing` | pacing virtual time against the wall clock |
 //! | `clock_endpoints` | the endpoints under `/prova/v1/` |
 //! | `kubeconfig_location` `owner_only_file` | writing and finding the kubeconfig; files that only their owner reads |
-//! | `save_as_scenario` `open_ended_timeline` | saving a session and its branches; a timeline without an end |
+//! | `save_as_scenario` `boot_served_cluster` | saving a session and its branches; a timeline without an end |
 
 #![expect(clippy::disallowed_types, reason = "clients live by the wall clock")]
 
+pub(super) mod boot_served_cluster;
 pub(super) mod clock_endpoints;
 pub(super) mod kubeconfig_location;
-pub(super) mod open_ended_timeline;
 pub(super) mod owner_only_file;
 pub(super) mod real_time_pacing;
 pub(super) mod save_as_scenario;

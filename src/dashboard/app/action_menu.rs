@@ -15,7 +15,7 @@ use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::dashboard::prompts_and_notices::Say;
 
 use super::App;
-use super::kubectl_line::kubectl_line;
+use super::menu_kubectl_equivalents::kubectl_line;
 use super::open_scenario_state::{Focus, Stage};
 use super::prompt_actions::Doing;
 use super::prompt_overlay::{Ask, Item};

@@ -4,7 +4,7 @@ use std::sync::{Arc, LazyLock};
 
 use crate::course::State;
 use crate::course::chapter;
-use crate::course::chapter::Head;
+use crate::course::chapter_front_matter_passages::Head;
 use crate::course::embedded_assets;
 use crate::course::embedded_assets::Shelf;
 use crate::course::scenario_translations::Texts;

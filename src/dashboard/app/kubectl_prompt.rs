@@ -10,7 +10,7 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::dashboard::prompts_and_notices::Say;
 
-use super::clients::Position;
+use super::lend_timeline_to_clients::Position;
 use super::line_editor::{LineEditor, before_last_word};
 use super::scrollback::Scrollback;
 use super::{App, Effect};

@@ -1,7 +1,7 @@
 //! Shows a chapter beside the run: opens on its text, asks a question before an event occurs, and
 //! hides the answer until then.
 
-use crate::course::chapter::Moment;
+use crate::course::chapter_front_matter_passages::Moment;
 use crate::course::embedded_assets;
 use crate::dashboard::effective_keymap::Words;
 use crate::dashboard::key_press::{Key, Press};

@@ -22,9 +22,9 @@
 //! | `display_options` | display options |
 //! | `lesson_reader` | a chapter beside the run |
 //! | `action_menu` | the action menu of the selected item |
-//! | `kubectl_line` | the kubectl line of each action in that menu |
+//! | `menu_kubectl_equivalents` | the kubectl line of each action in that menu |
 //! | `kubectl_prompt` `line_editor` `scrollback` | the kubectl prompt; its input; its output |
-//! | `clients` `serving` | lending the timeline to API clients; the state of `:serve` |
+//! | `lend_timeline_to_clients` `serving` | lending the timeline to API clients; the state of `:serve` |
 //! | `home_page` | the list of lessons and scenarios |
 //! | `open_exercise` `exercise_questions` `jump_to_violation` `exercise_commands` | an exercise: state, answers, violations, commands |
 //! | `side_panel_content` | previews in the space that a page leaves |
@@ -32,7 +32,6 @@
 
 mod action_menu;
 mod build_screen;
-mod clients;
 mod command_dispatch;
 mod command_palette;
 mod display_options;
@@ -46,10 +45,11 @@ mod home_page;
 mod incremental_seek;
 mod jump_to_violation;
 mod key_bar;
-mod kubectl_line;
 mod kubectl_prompt;
+mod lend_timeline_to_clients;
 mod lesson_reader;
 mod line_editor;
+mod menu_kubectl_equivalents;
 mod open_exercise;
 mod open_scenario_state;
 mod playback_controls;

@@ -154,7 +154,7 @@ fn lesson_for(id: Option<&str>, scenario: &str, plan: &Plan) -> Option<Chapter> 
         return chapter(id)?.value;
     }
     let about = |one: &Chapter| {
-        let about = |passage: &&crate::course::chapter::Passage| {
+        let about = |passage: &&crate::course::chapter_front_matter_passages::Passage| {
             passage.moment.as_ref().is_some_and(|moment| moment.scenario == scenario)
         };
         one.passages.iter().filter(about).count()

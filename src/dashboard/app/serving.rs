@@ -12,7 +12,7 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::serve_clock_kubectl::Serve;
 
-use super::clients::Position;
+use super::lend_timeline_to_clients::Position;
 use super::open_scenario_state::Stage;
 use super::playback_controls::Pace;
 use super::prompt_overlay::Ask;

@@ -9,7 +9,7 @@ use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::screen_model::{Over, tier};
 
 use super::styled_line::{Line, width, wrap};
-use super::{Brush, Hit, What, page_layout, timeline_strip};
+use super::{Brush, Hit, What, page_to_lines, timeline_strip};
 
 impl Brush<'_> {
     pub(super) fn over(&mut self, over: &Over, area: Rect) {
@@ -17,7 +17,7 @@ impl Brush<'_> {
         let lines = {
             // Two columns of the frame, one that tells of more.
             let room = self.room(usize::from(broad.saturating_sub(3)), tier(self.screen.size));
-            page_layout::lines(&over.page, room).len()
+            page_to_lines::lines(&over.page, room).len()
         };
         let input = u16::from(over.input.is_some());
         let wanted = u16::try_from(lines).unwrap_or(u16::MAX).saturating_add(2 + input);

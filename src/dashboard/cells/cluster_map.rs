@@ -3,7 +3,7 @@
 use crate::dashboard::page_model::{Bar, Cell, Machine, Map, Role};
 use crate::dashboard::selectable_lines::Stop;
 
-use super::page_layout::Room;
+use super::page_to_lines::Room;
 use super::styled_line::{Bit, Line, cut, cut_text, width};
 
 /// The lines of a map; on wide screens machines stand in boxes.

@@ -4,7 +4,7 @@ use crate::dashboard::flow_diagram_model::{Diagram, Passing, Station};
 use crate::dashboard::page_model::{Role, Text, Tier};
 use crate::dashboard::selectable_lines::Stop;
 
-use super::page_layout::Room;
+use super::page_to_lines::Room;
 use super::styled_line::{Line, cut, cut_text, width, wrap};
 
 /// Rows inside a box. Always so many, so that nothing below moves when another way is shown.

@@ -7,7 +7,7 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `styled_line` | lines of styled spans; wrapping and truncation |
-//! | `page_layout` `table_layout` `cluster_map` `space_time_diagram` `flow_diagram` | blocks as lines |
+//! | `page_to_lines` `table_layout` `cluster_map` `space_time_diagram` `flow_diagram` | blocks as lines |
 //! | `picture` | the cluster, or an election, as a picture |
 //! | `timeline_strip` `bars_and_overlays` | the timeline; all elements around and over the panels |
 //! | `console` | the kubectl prompt |
@@ -19,7 +19,7 @@ mod bars_and_overlays;
 mod cluster_map;
 mod console;
 mod flow_diagram;
-mod page_layout;
+mod page_to_lines;
 mod picture;
 mod side_panel_layout;
 mod space_time_diagram;
@@ -40,7 +40,7 @@ use super::screen_model::{Panel, Screen, of_width, tier};
 use super::selectable_lines::Stop;
 use super::theme::Theme;
 
-use page_layout::Room;
+use page_to_lines::Room;
 use styled_line::{Line, cut_text, width, without_stumps, wrap};
 
 /// Where something that can be pointed at was drawn.
@@ -172,7 +172,7 @@ impl Brush<'_> {
         let task = column.first().is_some_and(|panel| panel.focus == Focus::Task);
         let most = area.height / if task { 3 } else { 2 };
         let full = |panel: &Panel| {
-            let lines = page_layout::lines(&panel.page, self.room(width, of_width(area.width)));
+            let lines = page_to_lines::lines(&panel.page, self.room(width, of_width(area.width)));
             u16::try_from(lines.len() + 2).unwrap_or(u16::MAX).min(most)
         };
         let above = column.first().map(|_| Constraint::Fill(1));
@@ -336,7 +336,7 @@ impl Brush<'_> {
     ) {
         // The last column tells whether there is more above or below.
         let room = self.room(usize::from(area.width.saturating_sub(1)), tier);
-        let all = page_layout::lines(page, room);
+        let all = page_to_lines::lines(page, room);
         // A diagram stays in sight, where that leaves the lines below it half of the room.
         let drawn = matches!(page.blocks.first(), Some(Block::Diagram(_)));
         let fixed = all.iter().take_while(|line| drawn && line.block == 0).count();

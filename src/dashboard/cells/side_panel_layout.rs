@@ -7,9 +7,9 @@ use ratatui::layout::Rect;
 use crate::dashboard::page_model::{Block, Page, Role, Text};
 use crate::dashboard::screen_model::of_width;
 
-use super::page_layout::Room;
+use super::page_to_lines::Room;
 use super::styled_line::{Line, cut_text, width};
-use super::{Brush, page_layout};
+use super::{Brush, page_to_lines};
 
 /// Less than so many rows, or columns, are a margin.
 const ROWS_MIN: u16 = 5;
@@ -28,13 +28,13 @@ fn reach(line: &Line) -> u16 {
 /// The part of an area that a page keeps, and the room that it leaves. One that fills all rows moves up to
 /// the left, if only its prose has to break its lines for that.
 pub(super) fn share(page: &Page, room: Room, area: Rect) -> (Rect, Option<Rect>) {
-    let lines = page_layout::lines(page, room);
+    let lines = page_to_lines::lines(page, room);
     let divided = divide(&lines, area);
     if divided.1.is_some() || area.width < 3 * COLUMNS_MIN {
         return divided;
     }
     let wide = area.width - COLUMNS_MIN;
-    let narrow = page_layout::lines(page, Room { width: usize::from(wide - 1), ..room });
+    let narrow = page_to_lines::lines(page, Room { width: usize::from(wide - 1), ..room });
     let measure = |all: &[Line]| {
         let is_fixed = |line: &&Line| !matches!(page.blocks.get(line.block), Some(Block::Prose(_)));
         (all.iter().filter(is_fixed).count(), all.iter().filter(|line| is_cut(line)).count())
@@ -74,7 +74,7 @@ impl Brush<'_> {
         let Some((first, others)) = pages.split_first() else { return };
         let lines_in = |area: Rect| {
             let room = self.room(usize::from(area.width.saturating_sub(1)), of_width(area.width));
-            [vec![Line::default()], page_layout::lines(first, room)].concat()
+            [vec![Line::default()], page_to_lines::lines(first, room)].concat()
         };
         // A page that would be cut gives way to the next.
         if !others.is_empty() && lines_in(area).iter().any(is_cut) {
@@ -90,7 +90,7 @@ impl Brush<'_> {
         if let Some(left) = left {
             let room = self.room(usize::from(left.width.saturating_sub(1)), of_width(left.width));
             let whole =
-                others.iter().filter(|own| !page_layout::lines(own, room).iter().any(is_cut));
+                others.iter().filter(|own| !page_to_lines::lines(own, room).iter().any(is_cut));
             self.spare(&whole.cloned().collect::<Vec<_>>(), left);
         }
     }

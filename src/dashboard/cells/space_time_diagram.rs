@@ -3,7 +3,7 @@
 use crate::dashboard::page_model::{Arrow, Lanes, Role};
 use crate::dashboard::selectable_lines::Stop;
 
-use super::page_layout::Room;
+use super::page_to_lines::Room;
 use super::styled_line::{Line, cut, width};
 
 /// Columns of the time.

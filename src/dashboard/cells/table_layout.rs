@@ -3,7 +3,7 @@
 use crate::dashboard::page_model::{Column, Role, Row, Table, Target, Text};
 use crate::dashboard::selectable_lines::Stop;
 
-use super::page_layout::Room;
+use super::page_to_lines::Room;
 use super::styled_line::{Line, cut_text, width, wrap};
 
 /// Blanks between two columns.

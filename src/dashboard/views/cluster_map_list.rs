@@ -20,7 +20,7 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_map::MapWords;
 
 use super::process_detail;
-use super::resource_bars;
+use super::resource_request_bars;
 use super::shared_helpers::{
     States, all_states, count_states, in_order, node_state, pod_state, shown,
 };
@@ -187,7 +187,7 @@ fn node_box(scene: &Scene<'_>, node: &Node) -> Machine {
         target: Some(Target::Object(Kind::Node, node.metadata.key())),
         title,
         notes,
-        bars: resource_bars::bars(&[node], asked, scene.lang),
+        bars: resource_request_bars::bars(&[node], asked, scene.lang),
         cells: pods(scene, name),
     }
 }

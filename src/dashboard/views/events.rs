@@ -13,7 +13,7 @@ use crate::wire::Note;
 use crate::wire::observer_notes::RequestNote;
 
 use super::View;
-use super::fact_fields::fields;
+use super::format_fact_fields::fields;
 use super::shared_helpers::{column, first_said, said, told};
 use super::why;
 

@@ -8,7 +8,7 @@
 //! | `map` | Harita: the cluster as a picture |
 //! | `cluster_map_list` | the same as a list: every machine with all that runs there |
 //! | `zone_summary` | the summary by zone of a large cluster |
-//! | `resource_bars` | requests against capacities |
+//! | `resource_request_bars` | requests against capacities |
 //! | `process_detail` | a process as a cell, and its page |
 //! | `objects` | Nesne: kinds, and the objects of a kind |
 //! | `kubectl_columns` | kubectl's columns of each kind |
@@ -30,7 +30,7 @@
 //! | `compare` | Fark: field differences between two points in time or branches |
 //! | `branch_outcomes` | the outcomes of two branches |
 //! | `shared_helpers` | helpers shared by views |
-//! | `fact_fields` | formats the named fields of a fact |
+//! | `format_fact_fields` | formats the named fields of a fact |
 
 mod api_call_diagram;
 mod api_requests;
@@ -41,7 +41,7 @@ mod compare;
 mod controllers;
 mod etcd;
 mod events;
-mod fact_fields;
+mod format_fact_fields;
 mod kubectl_columns;
 mod map;
 mod messages;
@@ -54,7 +54,7 @@ mod process_detail;
 mod raft_election;
 mod raft_tables;
 mod request_and_dns_details;
-mod resource_bars;
+mod resource_request_bars;
 mod scheduler;
 mod shared_helpers;
 mod time_series;

@@ -11,7 +11,7 @@ use crate::observe::{Alike, Asked};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_map::MapWords;
 
-use super::resource_bars;
+use super::resource_request_bars;
 use super::shared_helpers::{States, count_states, node_state};
 
 /// The zones as boxes.
@@ -43,7 +43,7 @@ fn machine(scene: &Scene<'_>, zone: &str, nodes: &[&Node]) -> Machine {
         target: Some(Target::Named(format!("zone/{zone}"))),
         title: Text::new(Role::Strong, MapWords::NodeCount.fill(scene.lang, &args)),
         notes: notes.collect(),
-        bars: resource_bars::bars(nodes, asked, scene.lang),
+        bars: resource_request_bars::bars(nodes, asked, scene.lang),
         cells: cells(&pods),
     }
 }

@@ -17,7 +17,7 @@ use crate::api::{Kind, ObjectKey, Str};
 use crate::kernel::SimTime;
 use crate::wire::api::{ApiOk, Status, WatchStart};
 use crate::wire::audit_event::{AuditEvent, AuditLevel, AuditStage};
-use crate::wire::named_setting::SettingValue;
+use crate::wire::setting_definition::SettingValue;
 use crate::wire::{Cx, Note};
 
 use super::actor::ApiServer;

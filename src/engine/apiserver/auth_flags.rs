@@ -5,7 +5,7 @@
 use crate::api::Str;
 use crate::kernel::{SimTime, Span};
 use crate::wire::credentials::CLUSTER_CA;
-use crate::wire::named_setting::SettingValue;
+use crate::wire::setting_definition::SettingValue;
 
 use super::authorize::{PolicyFile, is_mode};
 

@@ -7,7 +7,7 @@ use crate::api::validation::Gates;
 use crate::kernel::{OrderedMap, Span};
 use crate::setting;
 use crate::wire::admission_webhook_messages::WebhookSaid;
-use crate::wire::named_setting::{Setting, read};
+use crate::wire::setting_definition::{Setting, read};
 
 use super::audit::AuditPolicy;
 use super::auth_flags::Access;

@@ -1,7 +1,7 @@
 //! Value types of API server flags: CIDRs, port ranges and plugin names.
 
 use crate::api::Str;
-use crate::wire::named_setting::SettingValue;
+use crate::wire::setting_definition::SettingValue;
 
 /// A range of IPv4 addresses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -13,7 +13,7 @@ use crate::wire::Msg;
 use crate::wire::api::ApiReply;
 use crate::wire::apiserver_balancer_messages::BalancerIn;
 use crate::wire::apiserver_messages::ApiServerIn;
-use crate::wire::named_setting::Setting;
+use crate::wire::setting_definition::Setting;
 
 /// What can be changed of the balancer.
 #[derive(Clone, Debug, PartialEq, Eq)]

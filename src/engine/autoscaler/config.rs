@@ -2,7 +2,7 @@
 
 use crate::kernel::Span;
 use crate::setting;
-use crate::wire::named_setting::Setting;
+use crate::wire::setting_definition::Setting;
 
 /// Where the flags and their defaults stand.
 const FLAGS: &str = "kubernetes/autoscaler:cluster-autoscaler/config/flags/flags.go";

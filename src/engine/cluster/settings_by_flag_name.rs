@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use crate::wire::named_setting::Setting;
+use crate::wire::setting_definition::Setting;
 
 use super::spec::ClusterSpec;
 

@@ -4,7 +4,7 @@ use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::api::time_zone::{Unix, date, days};
 use crate::kernel::Span;
 use crate::setting;
-use crate::wire::named_setting::{Setting, SettingValue};
+use crate::wire::setting_definition::{Setting, SettingValue};
 
 use super::{hpa, node_lifecycle, service_lb, volume_binder};
 

@@ -11,9 +11,7 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use crate::api::certificate_signing_request::{
-    BACKDATE, end, has_condition, is_of_kubelet, signed,
-};
+use crate::api::csr_approval_and_signing::{BACKDATE, end, has_condition, is_of_kubelet, signed};
 use crate::api::{Kind, Object, ObjectKey, Stored, Time};
 use crate::kernel::Span;
 use crate::wire::api::{ApiCall, Spelling};
@@ -124,7 +122,7 @@ mod tests {
     use super::super::test_harness::Rig;
     use super::super::work_queue_runner::Runner;
     use super::*;
-    use crate::api::certificate_signing_request::{request, sign_request, user_of};
+    use crate::api::csr_approval_and_signing::{request, sign_request, user_of};
 
     /// What became of the request of a kubelet that `caller` wrote.
     fn asked(caller: &str) -> Stored {

@@ -19,11 +19,11 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::wire::Cx;
 
 use super::metadata_cache::{Others, informer_of};
-use super::pod_counts::{PodCounts, shared_labels};
+use super::pod_counts_by_owner::{PodCounts, shared_labels};
 use super::pods_by_pvc::ClaimUsers;
 
 pub use super::cache_event::{Change, Sides};
-pub use super::pod_counts::Selects;
+pub use super::pod_counts_by_owner::Selects;
 
 /// Index of every kind: the uid of the managing controller.
 const BY_CONTROLLER: IndexId = IndexId(0);

@@ -6,7 +6,7 @@ use crate::kernel::{Dist, Span};
 use crate::raft;
 use crate::raft::NodeId;
 use crate::setting;
-use crate::wire::named_setting::Setting;
+use crate::wire::setting_definition::Setting;
 
 /// How one member behaves. All members of a cluster should have the same settings.
 #[derive(Debug, Clone, PartialEq, Eq)]

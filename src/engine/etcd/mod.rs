@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `config` | the settings, each default once |
 //! | `member` | the actor: Raft, disk, clients, each in a file of its own |
-//! | `members_with_shared_versions` | all members of a cluster and their shared data |
+//! | `member_set` | all members of a cluster and their shared data |
 //! | `disk` | durable state and write latency |
 //! | `store` | the multi-version store: revisions, ranges, transactions, compaction; pure and deterministic |
 //! | `lease` | leases and their expiry on the leader |
@@ -18,7 +18,7 @@
 mod config;
 mod disk;
 mod member;
-mod members_with_shared_versions;
+mod member_set;
 
 pub mod lease;
 pub mod request_routing;
@@ -32,4 +32,4 @@ pub use crate::aliases::etcd::*;
 pub use config::{EtcdConfig, SETTINGS};
 pub use disk::Disk;
 pub use member::Member;
-pub use members_with_shared_versions::Members;
+pub use member_set::Members;

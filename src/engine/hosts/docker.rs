@@ -12,7 +12,7 @@ use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, RunState, RuntimeRe
 use crate::wire::manual_deployment_messages::{Address, Hand, HostsIn, HostsTimer, Listed, Table};
 use crate::wire::node_machine_messages::{Rules, RuntimeIn, ServiceRules};
 
-use super::config::{ByHand, Script};
+use super::manual_deployment_config::{ByHand, Script};
 use super::{Container, Seat, note};
 
 /// The one container of each of Docker's own.

@@ -7,18 +7,18 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `config` | the containers to run and the administrator's schedule |
+//! | `manual_deployment_config` | the containers to run and the administrator's schedule |
 //! | `docker` | the Docker engine of one machine, its network, its script |
-//! | `administrator` | the administrator: inspects and repairs, sequentially and not at night |
+//! | `manual_repair_actor` | the administrator: inspects and repairs, sequentially and not at night |
 //! | `administrator_activity` | the administrator's activity and beliefs, for observers |
 //!
 //! Layer: 3
 //! Imports: kernel, api, wire
 
-mod administrator;
 mod administrator_activity;
-mod config;
 mod docker;
+mod manual_deployment_config;
+mod manual_repair_actor;
 
 use std::sync::Arc;
 
@@ -29,10 +29,10 @@ use crate::wire::Note;
 use crate::wire::kubelet_messages::KubeletIn;
 use crate::wire::manual_deployment_messages::{Address, Hand, HandNote, HostsIn};
 
-use administrator::Person;
 pub use administrator_activity::{Doing, Known, Line, Watch};
-pub use config::{ByHand, Container, Script};
 use docker::Docker;
+pub use manual_deployment_config::{ByHand, Container, Script};
+use manual_repair_actor::Person;
 
 /// Everybody of that world who has no successor in a cluster.
 #[derive(Clone, Debug)]

@@ -9,7 +9,7 @@ use crate::api::pod::{Affinity, NodeSelectorTerm};
 use crate::api::toleration::find_untolerated;
 use crate::api::{Node, Pod, PodSpec, ResourceList, Str, Taint, TaintEffect, well_known_constants};
 
-use super::phase::is_sidecar;
+use super::compute_pod_phase::is_sidecar;
 
 /// What a pod asks of a node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -16,7 +16,7 @@
 
 use std::sync::Arc;
 
-use crate::api::certificate_signing_request::{BACKDATE, NODES, end, request, user_of};
+use crate::api::csr_approval_and_signing::{BACKDATE, NODES, end, request, user_of};
 use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::{SimTime, Span, Ticket, Timer};
 use crate::wire::Cx;

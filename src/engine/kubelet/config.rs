@@ -8,9 +8,9 @@ use crate::api::{
 };
 use crate::kernel::{Slot, Span};
 use crate::setting;
-use crate::wire::named_setting::Setting;
+use crate::wire::setting_definition::Setting;
 
-use super::kube_reserved;
+use super::kube_reserved_settings;
 
 /// The configuration of all kubelets.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -351,8 +351,8 @@ pub const SETTINGS: &[Setting<Config>] = &[
         "kubernetes.io/docs/tasks/administer-cluster/reserve-compute-resources",
         "0"
     ),
-    kube_reserved::CPU,
-    kube_reserved::MEMORY,
+    kube_reserved_settings::CPU,
+    kube_reserved_settings::MEMORY,
     setting!(
         Config,
         eviction_hard_memory,

@@ -9,7 +9,7 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `config` `kube_reserved` | defaults; what distinguishes a node |
+//! | `config` `kube_reserved_settings` | defaults; what distinguishes a node |
 //! | `pod_worker_context` | what all workers share: the API, the runtime, events |
 //! | `pod_worker_state` | what is remembered of one pod |
 //! | `pod_updates` | pods come, change and go |
@@ -32,7 +32,7 @@
 //! | `pleg` | the pod lifecycle event generator (PLEG) |
 //! | `probes` `probe_thresholds` | probes |
 //! | `status_manager` | the status manager |
-//! | `phase` `restart_policy` `container_status` `pod_status` | status computation, as pure functions |
+//! | `compute_pod_phase` `restart_policy` `container_status` `pod_status` | status computation, as pure functions |
 //! | `go_list_format` | Go's formatting of lists |
 //! | `client_certificate_rotation` | the client certificate and its expiry |
 //! | `node_registration_and_lease` `node_status` | the Node object and its Lease; node status updates |
@@ -43,6 +43,7 @@
 
 mod admission;
 mod client_certificate_rotation;
+mod compute_pod_phase;
 mod config;
 mod configmap_secret_cache;
 mod configmap_secret_refresh;
@@ -53,13 +54,12 @@ pub mod eviction_thresholds_and_ranking;
 mod go_list_format;
 mod image_puller;
 mod initial_state_from_dump;
-mod kube_reserved;
+mod kube_reserved_settings;
 mod network_readiness;
 mod node_registration_and_lease;
 mod node_shutdown;
 mod node_status;
 mod os_sysctl_volume_checks;
-mod phase;
 mod pleg;
 mod pod_status;
 mod pod_termination;
@@ -94,9 +94,9 @@ use crate::wire::cri::{CriCall, RuntimeReply, SandboxInfo};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 pub use admission::{Rejection, Requests, admit};
+pub use compute_pod_phase::{has_started, is_sidecar, pod_phase};
 pub use config::{Config, NodeFacts, SETTINGS};
 pub use container_status::{About, Known, container_status};
-pub use phase::{has_started, is_sidecar, pod_phase};
 use pod_worker_context::{Hub, Tag};
 use pod_worker_state::Worker;
 pub use probe_thresholds::Thresholds;

@@ -7,8 +7,8 @@ use crate::api::pod::{ContainerState, ContainerStatus, PodStatus};
 use crate::api::pod_resize::is_of_resize;
 use crate::api::{Container, Pod, PodPhase, PodSpec, Str, Time, well_known_constants};
 
+use super::compute_pod_phase::is_sidecar;
 use super::go_list_format::go_list;
-use super::phase::is_sidecar;
 
 /// Reason of a condition: containers are not ready.
 const CONTAINERS_NOT_READY: Str = arcstr::literal!("ContainersNotReady");
@@ -158,7 +158,7 @@ fn initialized(spec: &PodSpec, status: &PodStatus) -> Condition {
         return Condition::new(kind, true, POD_COMPLETED, Str::new());
     }
     let good = unknown.is_empty() && incomplete.is_empty();
-    if good || super::phase::has_started(status) {
+    if good || super::compute_pod_phase::has_started(status) {
         return Condition::new(kind, true, Str::new(), Str::new());
     }
     failing(kind, CONTAINERS_NOT_INITIALIZED, &unknown, ("incomplete", &incomplete))

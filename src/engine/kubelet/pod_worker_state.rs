@@ -9,9 +9,9 @@ use crate::kernel::{SimTime, Span, Timer};
 use crate::wire::cri::{ContainerId, ContainerIndex, ProbeKind, RunState, SandboxId};
 
 use super::admission::Requests;
+use super::compute_pod_phase::is_sidecar;
 use super::configmap_secret_refresh::Files;
 use super::container_status::Known;
-use super::phase::is_sidecar;
 use super::pod_termination::Ending;
 use super::probe_thresholds::Thresholds;
 use super::resize::Resize;

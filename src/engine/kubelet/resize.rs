@@ -24,7 +24,7 @@ use crate::wire::cri::{ContainerIndex, CriCall};
 
 use super::Kubelet;
 use super::admission::{Requests, fits};
-use super::phase::is_sidecar;
+use super::compute_pod_phase::is_sidecar;
 use super::pod_termination::grace;
 use super::pod_worker_context::Hub;
 use super::pod_worker_state::{Stage, Step, Worker};

@@ -15,8 +15,8 @@ use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 use super::Kubelet;
 use super::admission::Rejection;
+use super::compute_pod_phase::{has_started, pod_phase};
 use super::container_status::{About, container_status, ended_unseen};
-use super::phase::{has_started, pod_phase};
 use super::pod_status::{ended_well, own_conditions, set_conditions};
 use super::pod_updates::is_final;
 use super::pod_worker_context::{Hub, Tag};

@@ -2,7 +2,7 @@
 
 use crate::kernel::Span;
 use crate::setting;
-use crate::wire::named_setting::Setting;
+use crate::wire::setting_definition::Setting;
 
 /// The configuration of the metrics server.
 #[derive(Clone, Debug, PartialEq, Eq)]

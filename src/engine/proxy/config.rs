@@ -3,7 +3,7 @@
 use crate::kernel::Span;
 use crate::setting;
 use crate::wire::kube_proxy_messages::{Balancing, ProxyMode};
-use crate::wire::named_setting::{Setting, SettingValue, read_from};
+use crate::wire::setting_definition::{Setting, SettingValue, read_from};
 
 /// The configuration of all proxies.
 #[derive(Clone, Debug, PartialEq, Eq)]

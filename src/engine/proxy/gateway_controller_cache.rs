@@ -11,7 +11,7 @@ use crate::client::{Feed, Informer, InformerId};
 use crate::wire::gateway_routing_table::GatewayTable;
 
 use super::network_policy_cache::version;
-use super::untyped_cache::{Kept, Mark};
+use super::object_version_tracker::{Kept, Mark};
 
 /// The kinds that are followed, each with its number.
 pub(super) const KINDS: [(InformerId, Kind); 4] = [

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use crate::client::{Feed, InformerId};
 use crate::wire::ingress_routing_table::IngressTable;
 
-use super::untyped_cache::{Kept, Mark};
+use super::object_version_tracker::{Kept, Mark};
 
 pub(super) const INGRESSES: InformerId = InformerId(5);
 pub(super) const CLASSES: InformerId = InformerId(6);

@@ -11,7 +11,7 @@
 //! |---|---|
 //! | `service_cache` | a proxy's cache and the rules derived from it |
 //! | `memoized_cache_updates` | recent cache updates, shared with proxies that get the same events |
-//! | `network_policy_cache` `untyped_cache` | the network agent beside the proxy: network policies |
+//! | `network_policy_cache` `object_version_tracker` | the network agent beside the proxy: network policies |
 //! | `pod_api_relay` | API requests of programs in the node's pods |
 //! | `ingress_controller_cache` `gateway_controller_cache` | caches of the node's ingress and Gateway controllers |
 //! | `config` | the flags |
@@ -24,9 +24,9 @@ mod gateway_controller_cache;
 mod ingress_controller_cache;
 mod memoized_cache_updates;
 mod network_policy_cache;
+mod object_version_tracker;
 mod pod_api_relay;
 mod service_cache;
-mod untyped_cache;
 
 use std::sync::Arc;
 

@@ -10,7 +10,7 @@ use crate::api::{Namespace, Pod, Resource};
 use crate::client::{Feed, Informer, InformerId};
 use crate::wire::network_policy_table::Policies;
 
-use super::untyped_cache::{Kept, Mark};
+use super::object_version_tracker::{Kept, Mark};
 
 pub(super) const POLICIES: InformerId = InformerId(2);
 pub(super) const PODS: InformerId = InformerId(3);

@@ -11,7 +11,7 @@ use crate::wire::node_machine_messages::{Rules, ServiceRules};
 use super::gateway_controller_cache::{self, KnownGateways};
 use super::ingress_controller_cache::{CLASSES, INGRESSES, KnownIngresses};
 use super::network_policy_cache::{Agent, version};
-use super::untyped_cache::Mark;
+use super::object_version_tracker::Mark;
 
 pub(super) const SERVICES: InformerId = InformerId(0);
 pub(super) const SLICES: InformerId = InformerId(1);

@@ -8,8 +8,8 @@ use crate::programs::Catalog;
 use crate::programs::shell::TERMINATED;
 use crate::setting;
 use crate::wire::kube_proxy_messages::Balancing;
-use crate::wire::named_setting::Setting;
 use crate::wire::node_machine_messages::{AppModel, AppSaid};
+use crate::wire::setting_definition::Setting;
 
 /// The configuration of all machines.
 ///

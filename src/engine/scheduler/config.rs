@@ -4,7 +4,7 @@ use crate::api::{ObjectKey, Str, well_known_constants};
 use crate::client::{ClientConfig, LeaderConfig};
 use crate::kernel::Span;
 use crate::setting;
-use crate::wire::named_setting::{Setting, SettingValue, read};
+use crate::wire::setting_definition::{Setting, SettingValue, read};
 
 use super::framework::{Profile, Weights};
 use super::plugins::inter_pod_affinity::InterPodAffinity;

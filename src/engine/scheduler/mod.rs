@@ -24,6 +24,8 @@
 //! Imports: kernel, api, wire, client
 
 mod actor;
+#[cfg(test)]
+mod actor_tests;
 mod binding_cycle;
 pub mod cluster_events;
 pub mod cluster_snapshot;
@@ -51,8 +53,6 @@ pub mod queue;
 pub mod resource_amounts;
 pub mod scheduling_cycle;
 pub mod spread_count_index;
-#[cfg(test)]
-mod tests;
 pub mod topology_interning;
 pub mod volume_binder;
 pub mod zone_round_robin;

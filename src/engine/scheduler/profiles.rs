@@ -11,7 +11,7 @@
 
 use crate::api::name_syntax::is_dns1123_subdomain;
 use crate::api::{Pod, Str};
-use crate::wire::named_setting::SettingValue;
+use crate::wire::setting_definition::SettingValue;
 
 use super::actor::Scheduler;
 use super::config::{Config, NAME, SETTINGS};

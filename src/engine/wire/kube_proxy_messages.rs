@@ -3,8 +3,8 @@
 use crate::kernel::{Digest, Ticket};
 
 use super::api::{ApiReply, ClientTimer};
-use super::named_setting::SettingValue;
 use super::pod_api_calls::PodCalls;
+use super::setting_definition::SettingValue;
 
 /// The inbox of a node's kube-proxy.
 #[derive(Clone, Debug)]

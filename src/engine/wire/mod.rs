@@ -25,12 +25,12 @@
 //! | `network_policy_table` | a node's NetworkPolicy table |
 //! | `etcd_restore_losses` | the changes lost in an etcd restore |
 //! | `pod_network_routes` | the machine of each node name |
-//! | `named_setting` | named settings that override defaults |
+//! | `setting_definition` | named settings that override defaults |
 //! | `admission_webhook_messages` | admission webhook calls and responses |
 //! | `apiserver_balancer_messages` | messages to the API servers' load balancer |
 //! | `external_writes` | writes of clients outside the simulation |
 //! | `pod_api_calls` | API requests of programs in pods |
-//! | `subresource` | subresources, as URLs and RBAC rules spell them |
+//! | `subresource_names` | subresources, as URLs and RBAC rules spell them |
 //! | `msg` | the enum of all components' messages |
 //!
 //! Layer: 1
@@ -60,7 +60,6 @@ pub mod kubectl_messages;
 pub mod kubelet_messages;
 pub mod manual_deployment_messages;
 pub mod metrics_server_messages;
-pub mod named_setting;
 pub mod network_policy_table;
 pub mod node_machine_messages;
 pub mod observer_notes;
@@ -68,13 +67,14 @@ pub mod pod_api_calls;
 pub mod pod_network_routes;
 pub mod request_hop;
 pub mod scheduler_messages;
+pub mod setting_definition;
 pub mod stats_summary;
 pub mod traffic_client_messages;
 
 mod api_reply;
 mod msg;
 mod status_errors;
-mod subresource;
+mod subresource_names;
 
 #[doc(hidden)]
 pub use crate::aliases::wire::*;

@@ -9,22 +9,22 @@
 mod admission;
 pub(super) mod client_requests;
 pub(super) mod container_commands;
-mod external_pod_prerequisites;
-pub(super) mod generated_secrets;
 mod host_volumes;
 mod impossible_mounts;
 mod missing_files;
 pub(super) mod missing_ingress_controller;
 mod missing_rbac_permissions;
-pub(super) mod network_policies;
+pub(super) mod missing_service_account_tokens;
+pub(super) mod network_policy_unspecified_caller;
 mod nginx_config;
 pub(super) mod object_index;
-pub(super) mod operators;
+mod pod_node_prerequisites;
+pub(super) mod predict_generated_secrets;
 mod probes;
-mod program_requirements;
-pub(super) mod service_accounts;
+mod program_resource_requirements;
 mod service_selectors;
 mod service_target_ports;
+pub(super) mod simulated_operator_outputs;
 mod stateful_set_peer_dns;
 pub(super) mod unreadable_dump_objects;
 
@@ -100,7 +100,7 @@ const EXTERNAL_NAME: &str = "spec.externalName";
 /// Everything in the manifests that could turn the answer about them.
 pub(super) fn find(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Caveat> {
     let written = || manifests.iter().flat_map(|manifest| &manifest.objects).map(|it| &it.object);
-    let made = operators::made(&written().collect::<Vec<_>>());
+    let made = simulated_operator_outputs::made(&written().collect::<Vec<_>>());
     let objects = || written().chain(&made);
     let all = Objects::of(objects().collect()).knowing(catalog);
     let bound = host_volumes::bound(&all);
@@ -108,10 +108,10 @@ pub(super) fn find(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Caveat> {
     for object in objects() {
         let mut doubt = |field: &str, turn: Turn| doubts.push(Caveat::new(object, field, turn));
         if let Some(spec) = object.pod_spec() {
-            for (field, turn) in external_pod_prerequisites::undecided(spec, &all) {
+            for (field, turn) in pod_node_prerequisites::undecided(spec, &all) {
                 doubt(field, turn);
             }
-            if external_pod_prerequisites::has_unknown_user(catalog, spec) {
+            if pod_node_prerequisites::has_unknown_user(catalog, spec) {
                 doubt("spec.containers[].securityContext.runAsNonRoot", Turn::Waits);
             }
         }
@@ -119,7 +119,7 @@ pub(super) fn find(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Caveat> {
         if let Some(spec) = object.pod_spec() {
             doubts.extend(host_volumes::volumes(object, spec, (&all, &bound)));
             doubts.extend(container_commands::ends(object, spec, &all));
-            doubts.extend(program_requirements::lacks(catalog, object, spec));
+            doubts.extend(program_resource_requirements::lacks(catalog, object, spec));
             doubts.extend(service_target_ports::closed(object, spec, &all));
             doubts.extend(probes::failing(object, spec, &all));
             doubts.extend(stateful_set_peer_dns::unknown(object, spec, &all));
@@ -135,10 +135,10 @@ pub(super) fn find(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Caveat> {
     doubts.extend(admission::vetoes(&all));
     doubts.extend(missing_rbac_permissions::missing(&all));
     doubts.extend(missing_rbac_permissions::astray(&all));
-    doubts.extend(service_accounts::without_token(&all));
-    doubts.extend(external_pod_prerequisites::held_back(manifests));
+    doubts.extend(missing_service_account_tokens::without_token(&all));
+    doubts.extend(pod_node_prerequisites::held_back(manifests));
     doubts.extend(brought(manifests, &all));
-    doubts.extend(operators::hindrances(&all));
+    doubts.extend(simulated_operator_outputs::hindrances(&all));
     doubts.extend(service_selectors::services(manifests, &all));
     doubts.sort();
     doubts.dedup();

@@ -5,13 +5,13 @@
 //! for it.
 
 use super::diagnostic::Diagnostics;
+use super::normalize_windows_paths::{is_absolute, portable};
 use super::ron;
 use super::schema::Scenario;
 use super::settings;
 use super::source::{Files, Span, join};
 use super::syntax_tree::deserializer::{self, Cx};
 use super::syntax_tree::{Node, Value};
-use super::windows_paths::{is_absolute, portable};
 
 /// The text with `entry` at the end of its list `list` (`steps`, `expect`); the list is made when
 /// it is not there. None when the text is no scenario.

@@ -2,7 +2,7 @@
 
 mod common_mistake_hints;
 mod from_dump;
-mod manifests_by_argument;
+mod group_manifests_by_argument;
 mod program_catalog_entries;
 mod read_source_files;
 mod single_step_or_predicate;
@@ -255,7 +255,7 @@ impl<'s> Loading<'s> {
     ) -> OrderedMap<usize, Vec<Manifest>> {
         let all: Vec<&Manifest> = manifests.iter().collect();
         let mut later = OrderedMap::new();
-        for made in caveats::generated_secrets::secrets(catalog, &all) {
+        for made in caveats::predict_generated_secrets::secrets(catalog, &all) {
             let text = made.manifest();
             let manifest = self.read_manifest(made.name.clone(), text.clone());
             later.insert(scenario.steps.len(), vec![manifest]);
@@ -321,10 +321,13 @@ impl<'s> Loading<'s> {
         let objects: Vec<_> =
             all.iter().flat_map(|manifest| &manifest.objects).map(|it| &it.object).collect();
         doubts.extend(caveats::missing_ingress_controller::beside(&objects, &scenario.traffic));
-        doubts.extend(caveats::network_policies::strangers(&objects, &scenario.traffic));
+        doubts.extend(caveats::network_policy_unspecified_caller::strangers(
+            &objects,
+            &scenario.traffic,
+        ));
         doubts.extend(caveats::client_requests::hindered(&objects, &scenario.traffic));
         let steps: Vec<_> = scenario.steps.iter().map(|step| &step.action.value).collect();
-        doubts.extend(caveats::service_accounts::deleted(&steps));
+        doubts.extend(caveats::missing_service_account_tokens::deleted(&steps));
         doubts.retain(|it| if is_bare { it.holds_pods_back() } else { it.is_asked() });
         doubts.retain(|it| it.is_called(&scenario.traffic) && it.turn != Turn::Answers);
         Some(

@@ -22,7 +22,7 @@
 //! | `text_encoding` `lookalike_characters` `limits` | bytes become text; characters that look like others; all limits on input |
 //! | `insert_source_entry` `remove_source_entry` | one more entry in a text, and one less |
 //! | `source_from_arguments` | the text of a scenario that plays what the command line named |
-//! | `windows_paths` | file names of Windows |
+//! | `normalize_windows_paths` | file names of Windows |
 //! | `source` `diagnostic` `did_you_mean` `render_diagnostics` | places, findings, did-you-mean, how they are shown |
 //! | `caveats` | what is not simulated and could change a verdict |
 //!
@@ -46,6 +46,8 @@ pub mod limits;
 pub mod load;
 mod lookalike_characters;
 pub mod manifest;
+#[doc(hidden)]
+pub mod normalize_windows_paths;
 pub mod plan;
 pub mod remove_source_entry;
 pub mod render_diagnostics;
@@ -60,8 +62,6 @@ pub mod syntax_tree;
 pub mod target;
 #[doc(hidden)]
 pub mod text_encoding;
-#[doc(hidden)]
-pub mod windows_paths;
 pub mod yaml;
 
 #[doc(hidden)]

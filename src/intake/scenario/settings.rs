@@ -7,7 +7,7 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `upstream_flags` | every name that the real components accept |
+//! | `upstream_flag_list` | every name that the real components accept |
 //! | `value_conversion` | values as the real components spell them, and their upper limits |
 //! | `resolve_assignments` | a written name and value become assignments, or a diagnostic |
 //! | `list_valued_flags` | flags that hold several settings: `feature-gates`, `eviction-hard` |
@@ -19,7 +19,7 @@ mod list_valued_flags;
 #[doc(hidden)]
 pub mod printed_catalog;
 mod resolve_assignments;
-mod upstream_flags;
+mod upstream_flag_list;
 mod value_conversion;
 
 use std::sync::LazyLock;
@@ -29,9 +29,9 @@ use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::source::Files;
 use crate::scenario::yaml;
-use crate::texts::diagnostics::settings::{Form, Kind as Expected};
+use crate::texts::diagnostics::component_flags::{Form, Kind as Expected};
 use crate::texts::{Key as _, Lang, Pair};
-use crate::wire::named_setting::AT_LEAST;
+use crate::wire::setting_definition::AT_LEAST;
 
 pub(crate) use conflicts::{Conflict, conflicts};
 pub(crate) use resolve_assignments::{

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::windows_paths::{is_absolute, portable};
+use super::normalize_windows_paths::{is_absolute, portable};
 
 /// Where texts come from: a name goes in, its text comes out.
 ///

@@ -1,9 +1,9 @@
 //! `kubectl api-resources` and `kubectl api-versions`.
 
-use crate::context::Context;
-use crate::discovery::qualified;
 use crate::error::{Result, fail, not_built_in};
-use crate::tabs;
+use crate::resource_discovery::qualified;
+use crate::suspend_and_resume::Context;
+use crate::tab_writer;
 use crate::verbs::Verb;
 
 pub(super) const RESOURCES: Verb = Verb {
@@ -85,5 +85,5 @@ fn resources(cx: &mut Context<'_>) -> Result {
             _ => cells.join("\t") + "\n",
         };
     }
-    cx.print(tabs::table(&text))
+    cx.print(tab_writer::table(&text))
 }

@@ -3,14 +3,14 @@
 use prova_protocol::{merge_patch, strategic_merge};
 use serde_json::{Value, json};
 
-use crate::client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, decode, with_query};
-use crate::context::Context;
+use crate::api_client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, decode, with_query};
 use crate::error::{Catch, Error, Result, all_of, fail};
-use crate::json::{Json, go_json, is_empty};
-use crate::print::{self, Format, Printer};
-use crate::selection::{Item, Select};
-use crate::text::quote;
-use crate::verbs::change::{LAST_APPLIED, require_files, with_last_applied};
+use crate::go_formatting::quote;
+use crate::json_field_access::{Json, go_json, is_empty};
+use crate::object_selection::{Item, Select};
+use crate::output_formats::{self, Format, Printer};
+use crate::suspend_and_resume::Context;
+use crate::verbs::mutation_helpers::{LAST_APPLIED, require_files, with_last_applied};
 use crate::verbs::{FILES, VALIDATE, Verb, WRITE};
 
 pub(super) const VERB: Verb = Verb {
@@ -22,7 +22,7 @@ pub(super) const VERB: Verb = Verb {
         FILES,
         WRITE,
         VALIDATE,
-        print::FLAGS,
+        output_formats::FLAGS,
         "l/selector= server-side force-conflicts !subresource= !all !cascade=?background !force \
          !grace-period= !openapi-patch !overwrite !prune !prune-allowlist= !timeout= !wait !record",
     ],
@@ -175,7 +175,8 @@ fn client_side(
 
 fn three_way(item: &Item, modified: &Value, current: &Value) -> Result<(&'static str, Value)> {
     let original = decode(
-        crate::text::or(current.annotation(LAST_APPLIED).unwrap_or_default(), "{}").as_bytes(),
+        crate::go_formatting::or(current.annotation(LAST_APPLIED).unwrap_or_default(), "{}")
+            .as_bytes(),
     )?;
     Ok(match item.schema() {
         Some(schema) => {

@@ -2,11 +2,11 @@
 
 use serde_json::{Value, json};
 
-use crate::context::Context;
 use crate::error::{Error, Result, fail};
-use crate::json::{Json, go_format};
-use crate::print::{self, Format, Printer};
-use crate::tabs;
+use crate::json_field_access::{Json, go_format};
+use crate::output_formats::{self, Format, Printer};
+use crate::suspend_and_resume::Context;
+use crate::tab_writer;
 use crate::verbs::Verb;
 use crate::verbs::describe::rule_rows;
 
@@ -24,7 +24,7 @@ pub(super) const WHOAMI: Verb = Verb {
     aliases: &[],
     usage: "",
     summary: "Print the attributes of the current user",
-    flags: &[print::FLAGS],
+    flags: &[output_formats::FLAGS],
     run: whoami,
 };
 
@@ -140,7 +140,7 @@ fn list(cx: &mut Context<'_>) -> Result {
     } else {
         "Resources\tNon-Resource URLs\tResource Names\tVerbs\n"
     };
-    cx.print(tabs::table(
+    cx.print(tab_writer::table(
         &rule_rows(&rules).iter().fold(header.to_owned(), |text, row| text + row + "\n"),
     ))
 }
@@ -160,5 +160,5 @@ fn whoami(cx: &mut Context<'_>) -> Result {
     for (key, values) in user["extra"].as_object().into_iter().flatten() {
         text += &format!("Extra: {key}\t{}\n", go_format(values));
     }
-    cx.print(tabs::table(&text))
+    cx.print(tab_writer::table(&text))
 }

@@ -2,14 +2,14 @@
 
 use serde_json::{Value, json};
 
-use crate::context::Context;
-use crate::discovery;
 use crate::error::{Result, fail};
-use crate::json::Json;
-use crate::print::{self, Printer};
+use crate::json_field_access::Json;
+use crate::object_selection::Select;
+use crate::output_formats::{self, Printer};
 use crate::quantity::Quantity;
-use crate::selection::Select;
-use crate::verbs::change::with_saved_config;
+use crate::resource_discovery;
+use crate::suspend_and_resume::Context;
+use crate::verbs::mutation_helpers::with_saved_config;
 use crate::verbs::{FILES, Verb, WRITE};
 
 pub(super) const VERB: Verb = Verb {
@@ -20,7 +20,7 @@ pub(super) const VERB: Verb = Verb {
     flags: &[
         FILES,
         WRITE,
-        print::FLAGS,
+        output_formats::FLAGS,
         "min=int max=int cpu= memory= cpu-percent=int name= save-config !record",
     ],
     run,
@@ -76,7 +76,7 @@ fn run(cx: &mut Context<'_>) -> Result {
         if printer.is_client_dry_run() {
             return printer.print(cx, &autoscaler, "created");
         }
-        let path = discovery::path("autoscaling/v2", "horizontalpodautoscalers", &item.namespace, "");
+        let path = resource_discovery::path("autoscaling/v2", "horizontalpodautoscalers", &item.namespace, "");
         let created = cx.write("POST", &path, "kubectl-autoscale", &with_saved_config(args, &autoscaler))?;
         printer.print(cx, &created, "autoscaled")
     })

@@ -3,12 +3,12 @@
 use prova_protocol::message::{JSON, Request};
 use serde_json::{Value, json};
 
-use crate::arguments::{Arguments, DryRun};
-use crate::context::Context;
+use crate::argument_parser::{Arguments, DryRun};
 use crate::error::{Catch, Result, all_of, fail};
-use crate::json::Json;
-use crate::selection::{Item, Select};
-use crate::verbs::change::refuse_all_with_selector;
+use crate::json_field_access::Json;
+use crate::object_selection::{Item, Select};
+use crate::suspend_and_resume::Context;
+use crate::verbs::mutation_helpers::refuse_all_with_selector;
 use crate::verbs::{FILES, Verb, wait};
 
 pub(super) const VERB: Verb = Verb {
@@ -152,5 +152,6 @@ fn delete(cx: &mut Context<'_>, item: &Item, options: &Value) -> Result<String> 
         "name" => cx.say(format!("{kind}/{name}"))?,
         _ => cx.say(format!("{kind} \"{name}\" {force}deleted{place}{}", dry_run.suffix()))?,
     }
-    Ok(crate::text::or(response.text("metadata.uid"), response.text("details.uid")).to_owned())
+    Ok(crate::go_formatting::or(response.text("metadata.uid"), response.text("details.uid"))
+        .to_owned())
 }

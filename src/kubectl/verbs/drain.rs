@@ -5,13 +5,13 @@
 use prova_protocol::message::{JSON, Request};
 use serde_json::{Value, json};
 
-use crate::arguments::DryRun;
-use crate::context::Context;
-use crate::discovery;
+use crate::argument_parser::DryRun;
 use crate::error::{Catch, Error, Result, all_of};
-use crate::json::Json;
-use crate::text::{SECOND_NANOS, format_duration, join, quote};
-use crate::verbs::{Verb, cordon, pods};
+use crate::go_formatting::{SECOND_NANOS, format_duration, join, quote};
+use crate::json_field_access::Json;
+use crate::resource_discovery;
+use crate::suspend_and_resume::Context;
+use crate::verbs::{Verb, cordon, find_pod_and_container};
 
 pub(super) const VERB: Verb = Verb {
     name: "drain",
@@ -39,7 +39,7 @@ struct Victim {
 
 impl Victim {
     fn path(&self) -> String {
-        discovery::path("v1", "pods", &self.namespace, &self.name)
+        resource_discovery::path("v1", "pods", &self.namespace, &self.name)
     }
 }
 
@@ -155,9 +155,11 @@ fn plan(cx: &mut Context<'_>, node: &str) -> Result<Plan> {
 
 fn judge(cx: &mut Context<'_>, pod: &Value) -> Result<Verdict> {
     let args = cx.args;
-    let controller = pods::controller(pod).filter(|_| !pods::is_finished(pod));
+    let controller = find_pod_and_container::controller(pod)
+        .filter(|_| !find_pod_and_container::is_finished(pod));
     if let Some(owner) = controller.filter(|owner| owner["kind"] == "DaemonSet") {
-        let path = discovery::path("apps/v1", "daemonsets", pod.namespace(), owner.text("name"));
+        let path =
+            resource_discovery::path("apps/v1", "daemonsets", pod.namespace(), owner.text("name"));
         match cx.get(&path).caught()? {
             Err(error) if error.code() == 404 && args.is_on("force") => {}
             Err(error) => return Ok(Verdict::Refuse(error.to_string())),
@@ -174,7 +176,7 @@ fn judge(cx: &mut Context<'_>, pod: &Value) -> Result<Verdict> {
     let has_local_storage = pod.list("spec.volumes").iter().any(|volume| volume.has("emptyDir"));
     Ok(if pod.annotation("kubernetes.io/config.mirror").is_some() {
         Verdict::Keep(None)
-    } else if pods::is_finished(pod) {
+    } else if find_pod_and_container::is_finished(pod) {
         Verdict::Remove(None)
     } else if has_local_storage && !args.is_on("delete-emptydir-data") {
         Verdict::Refuse("Pods with local storage (use --delete-emptydir-data to override)".into())

@@ -5,14 +5,14 @@
 use prova_protocol::yaml;
 use serde_json::Value;
 
-use crate::client::items_of;
-use crate::context::Context;
+use crate::api_client::items_of;
 use crate::error::{Result, all_of, fail};
-use crate::invocation::Need;
-use crate::json::{Json, go_json};
-use crate::print::{self, Format, Printer};
-use crate::selection::{Item, Select};
-use crate::verbs::change::{LAST_APPLIED, difference, with_last_applied};
+use crate::invocation_state_machine::Need;
+use crate::json_field_access::{Json, go_json};
+use crate::object_selection::{Item, Select};
+use crate::output_formats::{self, Format, Printer};
+use crate::suspend_and_resume::Context;
+use crate::verbs::mutation_helpers::{LAST_APPLIED, difference, with_last_applied};
 use crate::verbs::{FILES, VALIDATE, Verb};
 
 pub(super) const VERB: Verb = Verb {
@@ -48,10 +48,10 @@ fn run(cx: &mut Context<'_>) -> Result {
     let original = match &items[..] {
         [] => return fail("edit cancelled, no objects found"),
         [only] => only.object.clone(),
-        _ => print::list_of(items.iter().map(|item| item.object.clone()).collect()),
+        _ => output_formats::list_of(items.iter().map(|item| item.object.clone()).collect()),
     };
     let text = match args.text("output") {
-        "json" => print::pretty(&original, false),
+        "json" => output_formats::pretty(&original, false),
         _ => format!("{HEADER}{}", yaml::to_string(&original)),
     };
     let documents = cx.documents(Need::Edit(text))?.into_iter().filter(|(_, d)| !d.is_null());

@@ -4,15 +4,15 @@ use prova_protocol::message::Request;
 use prova_protocol::time;
 use serde_json::{Value, json};
 
-use crate::client::{decode, with_query};
-use crate::context::Context;
-use crate::discovery;
+use crate::api_client::{decode, with_query};
 use crate::error::{Error, Result, fail};
-use crate::json::Json;
-use crate::print::{self, Format, Printer};
-use crate::selection::type_and_name;
-use crate::tabs::{self, Tabs};
-use crate::text::{age, escape_terminal, or};
+use crate::go_formatting::{age, escape_terminal, or};
+use crate::json_field_access::Json;
+use crate::object_selection::type_and_name;
+use crate::output_formats::{self, Format, Printer};
+use crate::resource_discovery;
+use crate::suspend_and_resume::Context;
+use crate::tab_writer::{self, Tabs};
 use crate::verbs::Verb;
 
 pub(super) const VERB: Verb = Verb {
@@ -20,7 +20,10 @@ pub(super) const VERB: Verb = Verb {
     aliases: &[],
     usage: "[--for TYPE/NAME] [--types=Normal,Warning] [--watch]",
     summary: "List events",
-    flags: &[print::FLAGS, "A/all-namespaces for= types= no-headers w/watch chunk-size=int"],
+    flags: &[
+        output_formats::FLAGS,
+        "A/all-namespaces for= types= no-headers w/watch chunk-size=int",
+    ],
     run,
 };
 
@@ -39,7 +42,7 @@ fn run(cx: &mut Context<'_>) -> Result {
         true => String::new(),
         false => format!("{namespace}LAST SEEN\tTYPE\tREASON\tOBJECT\tMESSAGE\n"),
     };
-    let path = discovery::path("v1", "events", args.scope(), "");
+    let path = resource_discovery::path("v1", "events", args.scope(), "");
     if args.is_on("watch") {
         let request = Request::new(
             "GET",
@@ -82,7 +85,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             cx.note(format!("No events found in {namespace} namespace."))
         }
         _ if printer.format == Format::Report => {
-            cx.print(tabs::table(
+            cx.print(tab_writer::table(
                 &events.iter().fold(header, |text, event| text + &line(cx, event)),
             ))?;
         }

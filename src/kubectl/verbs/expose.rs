@@ -2,16 +2,16 @@
 
 use serde_json::{Value, json};
 
-use crate::context::Context;
-use crate::discovery::qualified;
 use crate::error::{Result, fail};
-use crate::json::Json;
-use crate::labels;
-use crate::print::{self, Printer};
-use crate::selection::{Item, Select};
-use crate::text::{or, quote};
-use crate::verbs::change::{apply_overrides, int_or_string};
-use crate::verbs::{FILES, Verb, WRITE, create, pods};
+use crate::go_formatting::{or, quote};
+use crate::json_field_access::Json;
+use crate::label_selector_text;
+use crate::object_selection::{Item, Select};
+use crate::output_formats::{self, Printer};
+use crate::resource_discovery::qualified;
+use crate::suspend_and_resume::Context;
+use crate::verbs::mutation_helpers::{apply_overrides, int_or_string};
+use crate::verbs::{FILES, Verb, WRITE, create, find_pod_and_container};
 
 pub(super) const VERB: Verb = Verb {
     name: "expose",
@@ -21,7 +21,7 @@ pub(super) const VERB: Verb = Verb {
     flags: &[
         FILES,
         WRITE,
-        print::FLAGS,
+        output_formats::FLAGS,
         "port= target-port= protocol= name= type= l/labels= selector= cluster-ip= external-ip= \
          load-balancer-ip= session-affinity= overrides= override-type= save-config !record",
     ],
@@ -67,12 +67,12 @@ fn service(cx: &Context<'_>, item: &Item) -> Result<Value> {
             return fail(format!("{problem}: the {what}"));
         }
         "" => own_selector.clone(),
-        text => labels::parse_set(text)?,
+        text => label_selector_text::parse_set(text)?,
     };
     let name: String = or(args.text("name"), &item.name).chars().take(63).collect();
     let mut service = create::service_named(&name);
     service.set("spec.selector", selector);
-    let labels = args.get("labels").map(labels::parse_set).transpose()?;
+    let labels = args.get("labels").map(label_selector_text::parse_set).transpose()?;
     service.set_unless_empty(
         "metadata.labels",
         labels.unwrap_or(object.at("metadata.labels").clone()),
@@ -95,7 +95,7 @@ fn service(cx: &Context<'_>, item: &Item) -> Result<Value> {
 
 fn ports(cx: &Context<'_>, object: &Value) -> Result<Vec<Value>> {
     let args = cx.args;
-    let containers = pods::spec_path(object.text("kind"))
+    let containers = find_pod_and_container::spec_path(object.text("kind"))
         .map_or(&[][..], |path| object.at(path).list("containers"));
     let declared = containers
         .iter()

@@ -3,15 +3,15 @@
 use prova_protocol::message::Request;
 use serde_json::{Value, json};
 
-use crate::client::{decode, items_of, with_query};
-use crate::context::Context;
+use crate::api_client::{decode, items_of, with_query};
 use crate::error::{Error, Result, all_of, fail};
-use crate::invocation::Need;
-use crate::json::{Json, go_json};
-use crate::print::{self, Format, Printer};
-use crate::selection::{Item, Select};
-use crate::table::{self, TablePrinter};
-use crate::tabs::{self, Tabs};
+use crate::invocation_state_machine::Need;
+use crate::json_field_access::{Json, go_json};
+use crate::object_selection::{Item, Select};
+use crate::output_formats::{self, Format, Printer};
+use crate::suspend_and_resume::Context;
+use crate::tab_writer::{self, Tabs};
+use crate::table_output::{self, TablePrinter};
 use crate::verbs::{FILES, Verb};
 
 pub(super) const VERB: Verb = Verb {
@@ -21,7 +21,7 @@ pub(super) const VERB: Verb = Verb {
     summary: "Display one or many resources",
     flags: &[
         FILES,
-        print::FLAGS,
+        output_formats::FLAGS,
         "A/all-namespaces l/selector= field-selector= L/label-columns= show-labels show-kind \
          no-headers sort-by= ignore-not-found raw= subresource= w/watch watch-only \
          output-watch-events chunk-size=int !server-print",
@@ -61,7 +61,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     let selection = cx.select(select)?;
     let mut errors = selection.errors.clone();
     errors.retain(|error| !(args.is_on("ignore-not-found") && error.code() == 404));
-    let output = match table::custom_columns(cx)? {
+    let output = match table_output::custom_columns(cx)? {
         Some(columns) => Output::Columns(columns),
         None if as_table => Output::Table,
         None => Output::Objects(Printer::new(cx)?),
@@ -77,13 +77,15 @@ fn run(cx: &mut Context<'_>) -> Result {
         return all_of(errors);
     }
     let mut objects: Vec<Value> = selection.items.iter().map(|item| item.object.clone()).collect();
-    table::sort_by(&mut objects, "", args.text("sort-by"))?;
+    table_output::sort_by(&mut objects, "", args.text("sort-by"))?;
     match (&output, &objects[..]) {
         (Output::Objects(printer), [only]) if selection.is_single => printer.print(cx, only, "")?,
-        (Output::Objects(printer), _) => printer.print(cx, &print::list_of(objects), "")?,
+        (Output::Objects(printer), _) => {
+            printer.print(cx, &output_formats::list_of(objects), "")?
+        }
         (Output::Columns(columns), _) => {
-            let lines = table::custom_lines(columns, &objects, !args.is_on("no-headers"))?;
-            cx.print(tabs::table(&lines))?;
+            let lines = table_output::custom_lines(columns, &objects, !args.is_on("no-headers"))?;
+            cx.print(tab_writer::table(&lines))?;
         }
         (Output::Table, _) => {}
     }
@@ -116,7 +118,7 @@ fn raw(cx: &mut Context<'_>, is_watch: bool) -> Result {
     } else if !args.text("output").is_empty() {
         return fail("--raw and --output are mutually exclusive");
     } else if !target.starts_with('/') {
-        let target = crate::text::quote(target);
+        let target = crate::go_formatting::quote(target);
         return fail(format!(
             "--raw must be a valid URL path: parse {target}: invalid URI for request"
         ));
@@ -140,10 +142,10 @@ fn table_printer(cx: &Context<'_>, item: &Item, with_kind: bool) -> TablePrinter
 }
 
 fn sorted_table(cx: &Context<'_>, response: &Value) -> Value {
-    let mut table = table::as_table(response, cx.now_nanos);
+    let mut table = table_output::as_table(response, cx.now_nanos);
     let rows = table.list_mut("rows");
     // kubectl prints a table that it cannot sort as an empty one.
-    if rows.len() > 1 && table::sort_by(rows, "object", cx.args.text("sort-by")).is_err() {
+    if rows.len() > 1 && table_output::sort_by(rows, "object", cx.args.text("sort-by")).is_err() {
         table.remove("", "rows");
     }
     table
@@ -159,7 +161,7 @@ fn print_tables(cx: &mut Context<'_>, items: &[Item], errors: Vec<Error>) -> Res
         for item in *group {
             lines += &printer.lines(cx.args, &sorted_table(cx, &item.object), "");
         }
-        tables.extend((!lines.is_empty()).then(|| tabs::table(&lines)));
+        tables.extend((!lines.is_empty()).then(|| tab_writer::table(&lines)));
     }
     if tables.is_empty() && errors.is_empty() && !cx.args.is_on("ignore-not-found") {
         note_nothing_found(cx, items.iter().all(|item| item.resource.is_namespaced));
@@ -195,9 +197,9 @@ impl Watcher {
             };
             text += &match output {
                 Output::Table => {
-                    self.table.lines(cx.args, &table::as_table(object, cx.now_nanos), event)
+                    self.table.lines(cx.args, &table_output::as_table(object, cx.now_nanos), event)
                 }
-                Output::Columns(columns) => table::custom_lines(
+                Output::Columns(columns) => table_output::custom_lines(
                     columns,
                     &[wrapped],
                     is_first && !cx.args.is_on("no-headers"),

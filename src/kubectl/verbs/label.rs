@@ -3,15 +3,15 @@
 use prova_protocol::merge_patch;
 use serde_json::Value;
 
-use crate::arguments::Arguments;
-use crate::client::MERGE_PATCH;
-use crate::context::Context;
+use crate::api_client::MERGE_PATCH;
+use crate::argument_parser::Arguments;
 use crate::error::{Result, all_of, fail};
-use crate::json::Json;
-use crate::print::{self, Printer};
-use crate::selection::{Item, Select};
-use crate::text::quote;
-use crate::verbs::change::objects_and_changes;
+use crate::go_formatting::quote;
+use crate::json_field_access::Json;
+use crate::object_selection::{Item, Select};
+use crate::output_formats::{self, Printer};
+use crate::suspend_and_resume::Context;
+use crate::verbs::mutation_helpers::objects_and_changes;
 use crate::verbs::{FILES, Verb, WRITE};
 
 pub(super) const VERB: Verb = Verb {
@@ -26,7 +26,7 @@ pub(super) const VERB: Verb = Verb {
 pub(super) const FLAGS: &[&str] = &[
     FILES,
     WRITE,
-    print::FLAGS,
+    output_formats::FLAGS,
     "all A/all-namespaces l/selector= field-selector= list overwrite resource-version= !local \
      !record",
 ];

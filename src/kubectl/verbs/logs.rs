@@ -3,16 +3,16 @@
 use prova_protocol::message::Request;
 use serde_json::Value;
 
-use crate::arguments::Arguments;
-use crate::client::with_query;
-use crate::context::Context;
-use crate::discovery;
+use crate::api_client::with_query;
+use crate::argument_parser::Arguments;
 use crate::error::{Catch, Result, fail, not_built_in};
-use crate::invocation::Need;
-use crate::json::Json;
-use crate::selection::Select;
-use crate::text::{SECOND_NANOS, quote};
-use crate::verbs::{Verb, get, pods};
+use crate::go_formatting::{SECOND_NANOS, quote};
+use crate::invocation_state_machine::Need;
+use crate::json_field_access::Json;
+use crate::object_selection::Select;
+use crate::resource_discovery;
+use crate::suspend_and_resume::Context;
+use crate::verbs::{Verb, find_pod_and_container, get};
 
 pub(super) const VERB: Verb = Verb {
     name: "logs",
@@ -73,12 +73,18 @@ fn run(cx: &mut Context<'_>) -> Result {
         let mut sources = Vec::new();
         for pod in find_pods(cx)? {
             let names = match named_container(args) {
-                _ if args.is_on("all-containers") => pods::container_names(&pod),
-                Some(name) if pods::container_names(&pod).contains(&name) => vec![name],
+                _ if args.is_on("all-containers") => find_pod_and_container::container_names(&pod),
+                Some(name) if find_pod_and_container::container_names(&pod).contains(&name) => {
+                    vec![name]
+                }
                 Some(name) => {
                     return fail(format!("container {name} is not valid for pod {}", pod.name()));
                 }
-                None => vec![pods::default_container(cx, &pod, args.is_on("all-pods"))],
+                None => vec![find_pod_and_container::default_container(
+                    cx,
+                    &pod,
+                    args.is_on("all-pods"),
+                )],
             };
             sources.extend(names.into_iter().map(|container| source(args, &pod, container)));
         }
@@ -100,7 +106,10 @@ fn run(cx: &mut Context<'_>) -> Result {
 
 fn find_pods(cx: &mut Context<'_>) -> Result<Vec<Value>> {
     let args = cx.args;
-    let operands = args.operands.first().map_or(["pods".to_owned()], |word| pods::operand(word));
+    let operands = args
+        .operands
+        .first()
+        .map_or(["pods".to_owned()], |word| find_pod_and_container::operand(word));
     let selection =
         cx.select_all(Select::named(&operands)).map_err(|error| match error.code() {
             404 => format!(
@@ -113,7 +122,7 @@ fn find_pods(cx: &mut Context<'_>) -> Result<Vec<Value>> {
     match &selection.items[..] {
         [] => get::note_nothing_found(cx, true),
         [owner] if owner.resource.kind != "Pod" => {
-            let mut found = pods::of(cx, &owner.object, "get the logs from", 20)?;
+            let mut found = find_pod_and_container::of(cx, &owner.object, "get the logs from", 20)?;
             if found.len() > 1 && !args.is_on("all-pods") {
                 cx.note(format!("Found {} pods, using pod/{}", found.len(), found[0].name()));
                 found.truncate(1);
@@ -142,8 +151,10 @@ fn source(args: &Arguments, pod: &Value, container: &str) -> Source {
         ("tailLines", &number(tail)),
         ("timestamps", switch("timestamps")),
     ];
-    let target =
-        with_query(&(discovery::path("v1", "pods", pod.namespace(), pod.name()) + "/log"), &query);
+    let target = with_query(
+        &(resource_discovery::path("v1", "pods", pod.namespace(), pod.name()) + "/log"),
+        &query,
+    );
     let has_prefix = args.is_on("prefix") || args.is_on("all-pods");
     Source {
         target,

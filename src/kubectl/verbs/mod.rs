@@ -5,7 +5,6 @@ mod api_resources;
 mod apply;
 mod auth;
 mod autoscale;
-mod change;
 mod cordon;
 mod create;
 mod delete;
@@ -15,11 +14,12 @@ mod edit;
 mod events;
 mod exec;
 mod expose;
+mod find_pod_and_container;
 mod get;
 mod label;
 mod logs;
+mod mutation_helpers;
 mod patch;
-mod pods;
 mod replace;
 mod rollout;
 mod run;
@@ -30,8 +30,8 @@ mod top;
 mod version;
 mod wait;
 
-use crate::context::Context;
 use crate::error::Result;
+use crate::suspend_and_resume::Context;
 
 /// One command of kubectl.
 #[derive(Debug)]
@@ -43,7 +43,7 @@ pub(crate) struct Verb {
     /// Its operands. A leading `TYPE`, `POD` or `NODE` selects what is completed.
     pub(crate) usage: &'static str,
     pub(crate) summary: &'static str,
-    /// Lists in the notation of [`crate::arguments::Flag`].
+    /// Lists in the notation of [`crate::argument_parser::Flag`].
     pub(crate) flags: &'static [&'static str],
     pub(crate) run: fn(&mut Context<'_>) -> Result,
 }

@@ -4,14 +4,14 @@ use prova_protocol::schema::Schema;
 use prova_protocol::{merge_patch, strategic_merge};
 use serde_json::Value;
 
-use crate::client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH};
-use crate::context::Context;
+use crate::api_client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH};
 use crate::error::{Catch, Result, fail};
-use crate::invocation::Need;
-use crate::print::{self, Printer};
-use crate::selection::Select;
-use crate::text::quote;
-use crate::verbs::change::parse_json;
+use crate::go_formatting::quote;
+use crate::invocation_state_machine::Need;
+use crate::object_selection::Select;
+use crate::output_formats::{self, Printer};
+use crate::suspend_and_resume::Context;
+use crate::verbs::mutation_helpers::parse_json;
 use crate::verbs::{FILES, Verb, WRITE};
 
 pub(super) const VERB: Verb = Verb {
@@ -19,7 +19,12 @@ pub(super) const VERB: Verb = Verb {
     aliases: &[],
     usage: "(TYPE NAME | TYPE/NAME | -f FILE) (-p PATCH | --patch-file FILE)",
     summary: "Update fields of a resource",
-    flags: &[FILES, WRITE, print::FLAGS, "p/patch= patch-file= type= subresource= !local !record"],
+    flags: &[
+        FILES,
+        WRITE,
+        output_formats::FLAGS,
+        "p/patch= patch-file= type= subresource= !local !record",
+    ],
     run,
 };
 

@@ -1,12 +1,14 @@
 //! `kubectl replace`.
 
-use crate::arguments::DryRun;
-use crate::context::Context;
+use crate::argument_parser::DryRun;
 use crate::error::{Catch, Result, fail};
-use crate::json::Json;
-use crate::print::{self, Printer};
-use crate::selection::{Item, Select};
-use crate::verbs::change::{LAST_APPLIED, require_files, with_last_applied, with_saved_config};
+use crate::json_field_access::Json;
+use crate::object_selection::{Item, Select};
+use crate::output_formats::{self, Printer};
+use crate::suspend_and_resume::Context;
+use crate::verbs::mutation_helpers::{
+    LAST_APPLIED, require_files, with_last_applied, with_saved_config,
+};
 use crate::verbs::{FILES, VALIDATE, Verb, WRITE, delete};
 
 pub(super) const VERB: Verb = Verb {
@@ -18,7 +20,7 @@ pub(super) const VERB: Verb = Verb {
         FILES,
         WRITE,
         VALIDATE,
-        print::FLAGS,
+        output_formats::FLAGS,
         delete::FLAGS,
         "save-config !raw= !subresource= !record",
     ],

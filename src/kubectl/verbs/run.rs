@@ -2,14 +2,14 @@
 
 use serde_json::{Value, json};
 
-use crate::arguments::Arguments;
-use crate::context::Context;
+use crate::argument_parser::Arguments;
 use crate::error::{Result, fail};
-use crate::json::Json;
-use crate::labels;
-use crate::print::{self, Format, Printer};
-use crate::text::quote;
-use crate::verbs::change::apply_overrides;
+use crate::go_formatting::quote;
+use crate::json_field_access::Json;
+use crate::label_selector_text;
+use crate::output_formats::{self, Format, Printer};
+use crate::suspend_and_resume::Context;
+use crate::verbs::mutation_helpers::apply_overrides;
 use crate::verbs::{Verb, WRITE, create};
 
 pub(super) const VERB: Verb = Verb {
@@ -19,7 +19,7 @@ pub(super) const VERB: Verb = Verb {
     summary: "Run a particular image on the cluster",
     flags: &[
         WRITE,
-        print::FLAGS,
+        output_formats::FLAGS,
         "image= image-pull-policy= env= port= l/labels= annotations= restart= command expose \
          privileged overrides= override-type= save-config !attach !i/stdin !t/tty !rm !q/quiet \
          !leave-stdin-open !pod-running-timeout= !cascade=?background !f/filename= !k/kustomize= \
@@ -44,7 +44,8 @@ fn run(cx: &mut Context<'_>) -> Result {
     if !["Always", "OnFailure", "Never"].contains(&restart) {
         return args.usage(format!("invalid restart policy: {restart}"));
     }
-    let labels = args.get("labels").map_or(Ok(json!({"run": name})), labels::parse_set)?;
+    let labels =
+        args.get("labels").map_or(Ok(json!({"run": name})), label_selector_text::parse_set)?;
     let container = container(args, name)?;
     let port = container["ports"][0]["containerPort"].clone();
     let mut pod = json!({

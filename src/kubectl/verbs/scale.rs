@@ -2,14 +2,14 @@
 
 use serde_json::json;
 
-use crate::arguments::DryRun;
-use crate::client::MERGE_PATCH;
-use crate::context::Context;
+use crate::api_client::MERGE_PATCH;
+use crate::argument_parser::DryRun;
 use crate::error::{Result, all_of, fail};
-use crate::json::Json;
-use crate::print::{self, Printer};
-use crate::selection::{Item, Select};
-use crate::text::quote;
+use crate::go_formatting::quote;
+use crate::json_field_access::Json;
+use crate::object_selection::{Item, Select};
+use crate::output_formats::{self, Printer};
+use crate::suspend_and_resume::Context;
 use crate::verbs::{FILES, Verb};
 
 pub(super) const VERB: Verb = Verb {
@@ -19,7 +19,7 @@ pub(super) const VERB: Verb = Verb {
     summary: "Set a new size for a deployment, replica set or stateful set",
     flags: &[
         FILES,
-        print::FLAGS,
+        output_formats::FLAGS,
         "all l/selector= dry-run=?unchanged replicas=int current-replicas=int resource-version= \
          timeout=duration !record",
     ],

@@ -2,20 +2,20 @@
 
 use serde_json::{Value, json};
 
-use crate::context::Context;
 use crate::error::{Catch, Result, all_of, fail};
-use crate::json::Json;
-use crate::print::{self, Printer};
-use crate::selection::{Item, Select};
-use crate::text::{join, quote};
-use crate::verbs::{VALIDATE, Verb, WRITE, change, label};
+use crate::go_formatting::{join, quote};
+use crate::json_field_access::Json;
+use crate::object_selection::{Item, Select};
+use crate::output_formats::{self, Printer};
+use crate::suspend_and_resume::Context;
+use crate::verbs::{VALIDATE, Verb, WRITE, label, mutation_helpers};
 
 pub(super) const VERB: Verb = Verb {
     name: "taint",
     aliases: &[],
     usage: "TYPE NAME... (KEY[=VALUE]:EFFECT | KEY[:EFFECT]-)...",
     summary: "Update the taints on one or more nodes",
-    flags: &[WRITE, VALIDATE, print::FLAGS, "all l/selector= overwrite"],
+    flags: &[WRITE, VALIDATE, output_formats::FLAGS, "all l/selector= overwrite"],
     run,
 };
 
@@ -122,6 +122,6 @@ fn update(
     let mut changed = node.object.clone();
     changed.remove("spec", "taints");
     changed.set_unless_empty("spec.taints", taints);
-    let result = change::send(cx, printer, node, "kubectl-taint", changed)?;
+    let result = mutation_helpers::send(cx, printer, node, "kubectl-taint", changed)?;
     printer.without_dry_run_note().print(cx, &result, operation)
 }

@@ -4,13 +4,13 @@ use std::cmp::Reverse;
 
 use serde_json::Value;
 
-use crate::context::Context;
-use crate::discovery;
 use crate::error::{Result, fail};
-use crate::json::Json;
+use crate::go_formatting::{SECOND_NANOS, format_duration};
+use crate::json_field_access::Json;
 use crate::quantity::Quantity;
-use crate::tabs;
-use crate::text::{SECOND_NANOS, format_duration};
+use crate::resource_discovery;
+use crate::suspend_and_resume::Context;
+use crate::tab_writer;
 use crate::verbs::{Verb, get};
 
 const FLAGS: &str = "l/selector= no-headers sort-by= use-protocol-buffers !show-swap";
@@ -43,9 +43,11 @@ fn fetch(
 ) -> Result<Vec<Value>> {
     let args = cx.args;
     match args.operands.first() {
-        Some(name) => Ok(vec![cx.get(&discovery::path(api_version, plural, namespace, name))?]),
+        Some(name) => {
+            Ok(vec![cx.get(&resource_discovery::path(api_version, plural, namespace, name))?])
+        }
         None => cx.list(
-            &discovery::path(api_version, plural, namespace, ""),
+            &resource_discovery::path(api_version, plural, namespace, ""),
             args.text("selector"),
             args.text("field-selector"),
         ),
@@ -133,7 +135,7 @@ fn nodes(cx: &mut Context<'_>) -> Result {
     {
         text += &format!("{}\t{}\n", node.name(), "<unknown>\t".repeat(4));
     }
-    cx.print(tabs::table(&text))
+    cx.print(tab_writer::table(&text))
 }
 
 fn pods(cx: &mut Context<'_>) -> Result {
@@ -169,7 +171,7 @@ fn pods(cx: &mut Context<'_>) -> Result {
         let (indent, all) = ("\t".repeat(leading.len() + 1), metrics.iter().collect::<Vec<_>>());
         text += &format!("{indent}________\t________\t\n{indent}{}\n", cells(&all).concat());
     }
-    cx.print(tabs::table(&text))
+    cx.print(tab_writer::table(&text))
 }
 
 fn explain_missing_metrics(cx: &mut Context<'_>) -> Result {

@@ -3,13 +3,13 @@
 use prova_protocol::jsonpath;
 use serde_json::Value;
 
-use crate::context::Context;
 use crate::error::{Catch, Result, all_of, fail};
-use crate::json::{Json, go_format};
-use crate::print::{self, Printer};
-use crate::selection::{Item, Select};
-use crate::table::relaxed_path;
-use crate::text::{SECOND_NANOS, quote};
+use crate::go_formatting::{SECOND_NANOS, quote};
+use crate::json_field_access::{Json, go_format};
+use crate::object_selection::{Item, Select};
+use crate::output_formats::{self, Printer};
+use crate::suspend_and_resume::Context;
+use crate::table_output::relaxed_path;
 use crate::verbs::Verb;
 
 pub(super) const VERB: Verb = Verb {
@@ -18,7 +18,7 @@ pub(super) const VERB: Verb = Verb {
     usage: "(TYPE [NAME... | -l SELECTOR | --all] | TYPE/NAME... | -f FILE) --for=CONDITION",
     summary: "Wait for a specific condition on one or many resources",
     flags: &[
-        print::FLAGS,
+        output_formats::FLAGS,
         "f/filename= all A/all-namespaces l/selector= field-selector= for= timeout=duration \
          !local !R/recursive",
     ],

@@ -2,9 +2,9 @@
 //!
 //! Source: distribution/reference:reference.go.
 
-mod validate;
+mod validate_image_reference;
 
-pub use validate::check;
+pub use validate_image_reference::check;
 
 /// The version of `latest`: it is after all others.
 pub const LATEST: (u32, u32) = (u32::MAX, u32::MAX);

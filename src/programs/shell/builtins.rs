@@ -1,7 +1,7 @@
 //! Shell builtins: `exit`, `exec`, `wait`, `trap`, `set`, `[`, functions.
 
+use super::command_duration_models::Argument;
 use super::interpreter::{Flow, Place, Play, STEPS_MAX, Trap, Way};
-use super::known_commands::Argument;
 
 /// Parts of a script, functions and programs that stand deeper in one another are not played.
 pub(super) const DEPTH_MAX: u32 = 120;

@@ -4,11 +4,11 @@ use crate::kernel::Span;
 
 use super::Need;
 use super::builtins::DEPTH_MAX;
+use super::command_duration_models::{Argument, Ran, brings, is_in, run};
 use super::contacted_hosts;
 use super::container_filesystem::{Inside, is_no_name};
 use super::daemonizing_servers::{Server, leaves, listens};
 use super::interpreter::{Flow, Options, Place, Play, Way};
-use super::known_commands::{Argument, Ran, brings, is_in, run};
 use super::lexer::is_name;
 use super::parser::read;
 use super::program_argument_checks::{self, Told};

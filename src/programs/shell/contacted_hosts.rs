@@ -2,7 +2,7 @@
 //! responds.
 
 use super::Need;
-use super::known_commands::{Argument, is_in};
+use super::command_duration_models::{Argument, is_in};
 
 /// Programs that look a name up, and their options that have a value.
 const FINDS: &[(&str, &str)] = &[

@@ -9,8 +9,8 @@ use crate::api::pod_env_and_volumes::UNTOLD;
 use crate::api::{Container, ObjectMeta, PodSpec, Str};
 use crate::kernel::OrderedMap;
 
+use super::command_duration_models::Argument;
 use super::expansion::TEXT_MAX;
-use super::known_commands::Argument;
 use super::service_env_conflicts;
 use super::service_env_vars::{self, Links};
 

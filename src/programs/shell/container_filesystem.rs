@@ -14,7 +14,7 @@ use crate::reference::{repository, tag};
 use crate::rules::user_of;
 use crate::version_ranges_word_lists::Names as _;
 
-use super::known_commands::is_in;
+use super::command_duration_models::is_in;
 
 /// Where a command runs.
 #[derive(Clone, Copy, Debug)]

@@ -1,8 +1,8 @@
 //! Interprets a script's loops and `case` statements.
 
-use super::endless_loops::Loop;
+use super::command_duration_models::Argument;
+use super::endless_loop_transcript::Loop;
 use super::interpreter::{Flow, Place, Play, STEPS_MAX, Way};
-use super::known_commands::Argument;
 use super::lexer::Word;
 use super::parser::{Node, is_constant, leaves};
 use super::script_stdout::plain;

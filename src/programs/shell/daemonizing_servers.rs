@@ -4,8 +4,8 @@
 //! Source: the manuals of nginx (`daemon`), httpd(8), sshd(8), cron(8), crond(8), lighttpd(8),
 //! dnsmasq(8), redis.conf (`daemonize`), mongod(1), memcached(1), haproxy(1), php-fpm(8).
 
+use super::command_duration_models::{Argument, can_listen, value_of};
 use super::container_filesystem::Inside;
-use super::known_commands::{Argument, can_listen, value_of};
 
 /// Programs that leave at once, but for those that are given one of these words.
 const LEAVE: &[(&str, &[&str])] = &[

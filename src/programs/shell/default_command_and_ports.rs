@@ -9,8 +9,8 @@ use crate::catalog_rule_types::{Entrypoint, Runs};
 use crate::container_index_probe_outcome::ContainerIndex;
 use crate::reference::{may_be_private, repository, tag};
 
+use super::command_duration_models::is_in;
 use super::container_filesystem::{PATH, is_no_name, lies_in};
-use super::known_commands::is_in;
 
 /// Whether an image is there to put a program into, and has none to start.
 ///

@@ -4,11 +4,11 @@
 
 use crate::kernel::OrderedMap;
 
+use super::command_duration_models::{Argument, is_in};
 use super::command_results::NOT_FOUND;
 use super::container_env_and_command::{Environment, host_name};
 use super::container_filesystem::Inside;
 use super::interpreter::Play;
-use super::known_commands::{Argument, is_in};
 use super::parser::{Command, Node, read};
 use super::script_stdout::{echoed, plain};
 use super::transcript::{Subject, printf};

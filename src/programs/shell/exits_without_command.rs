@@ -6,11 +6,11 @@ use crate::api::Container;
 use crate::kernel::Span;
 use crate::reference::{official, tag};
 
+use super::command_duration_models::{Argument, is_in};
 use super::container_env_and_command::Environment;
 use super::container_filesystem::Inside;
 use super::default_command_and_ports::is_server;
 use super::image_contents::ENTRY;
-use super::known_commands::{Argument, is_in};
 use super::program_argument_checks::{Told, refused};
 use super::{Behavior, End, Files, Load, Term};
 

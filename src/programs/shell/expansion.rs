@@ -1,8 +1,8 @@
 //! Evaluates a script's words, tests and arithmetic, as far as their values are known.
 
+use super::command_duration_models::{Argument, Ran, is_in, run};
 use super::control_flow::fits_pattern;
 use super::interpreter::{Play, STEPS_MAX};
-use super::known_commands::{Argument, Ran, is_in, run};
 use super::lexer::{Fallback, Part, Word, is_name};
 use super::parser::{Node, read};
 use super::script_stdout::{SOME_WORD, plain};

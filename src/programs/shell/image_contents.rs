@@ -4,7 +4,7 @@
 //! busybox.net/downloads/BusyBox.html, and the lists of Debian's essential packages
 //! (packages.debian.org).
 
-use super::known_commands::is_in;
+use super::command_duration_models::is_in;
 use crate::catalog_rule_types::{Base, Contents};
 
 /// The entry point of official images.

@@ -10,9 +10,9 @@ use crate::api::Str;
 use crate::kernel::{OrderedMap, Span};
 
 use super::builtins::DEPTH_MAX;
+use super::command_duration_models::Argument;
+use super::command_duration_models::is_in;
 use super::container_filesystem::Inside;
-use super::known_commands::Argument;
-use super::known_commands::is_in;
 use super::parser::{Command, Node};
 use super::script_stdout::Output;
 use super::stress_resource_usage::Load;

@@ -10,7 +10,7 @@
 //! | `lexer` `parser` `arithmetic` | lexer, parser, arithmetic |
 //! | `container_env_and_command` `service_env_vars` | a program's environment; Service environment variables |
 //! | `interpreter` `control_flow` `subshell` `builtins` `expansion` | the interpreter: time, results, exits |
-//! | `known_commands` `command_results` | models of well-known commands, and their outcomes |
+//! | `command_duration_models` `command_results` | models of well-known commands, and their outcomes |
 //! | `stress_resource_usage` | resource usage of load generators |
 //! | `contacted_hosts` | commands that wait for a Service |
 //! | `default_command_and_ports` `exits_without_command` | the default commands of images |
@@ -21,7 +21,7 @@
 //! | `failures_after_startup` | programs that start but fail at their work |
 //! | `probe_responses` `known_health_ports` | probe responses and health ports of well-known servers |
 //! | `script_stdout` `termination_message` | a script's output; the termination message |
-//! | `transcript` `endless_loops` `exec` | what a command printed and wrote, for `logs`; the command of `exec` |
+//! | `transcript` `endless_loop_transcript` `exec` | what a command printed and wrote, for `logs`; the command of `exec` |
 //! | `python_exit_codes` | small programs whose exit code follows from their environment |
 //! | `daemonizing_servers` | servers that daemonize |
 //! | `skipped_entrypoint_failures` | servers without the entry point of their image |
@@ -31,6 +31,7 @@
 
 mod arithmetic;
 mod builtins;
+mod command_duration_models;
 mod command_results;
 mod contacted_hosts;
 mod container_env_and_command;
@@ -38,14 +39,13 @@ mod container_filesystem;
 mod control_flow;
 mod daemonizing_servers;
 mod default_command_and_ports;
-mod endless_loops;
+mod endless_loop_transcript;
 mod exec;
 mod exits_without_command;
 mod expansion;
 mod failures_after_startup;
 mod image_contents;
 mod interpreter;
-mod known_commands;
 mod known_health_ports;
 mod lexer;
 mod localhost_bound_servers;
@@ -72,6 +72,7 @@ use crate::api::{ObjectMeta, PodSpec, Str};
 use crate::container_index_probe_outcome::ContainerIndex;
 use crate::kernel::Span;
 
+use command_duration_models::Argument;
 use container_env_and_command::Environment;
 use container_filesystem::Inside;
 pub use default_command_and_ports::{is_namesake, is_server, is_set, is_told_file, ports, serves};
@@ -79,7 +80,6 @@ pub use default_command_and_ports::{is_namesake, is_server, is_set, is_told_file
 pub use exec::{Finished, Host, execute};
 pub use failures_after_startup::falters;
 use interpreter::{Play, Reached, Trap, Way};
-use known_commands::Argument;
 pub use known_health_ports::{answers as answers_health, opens_by_options};
 pub use localhost_bound_servers::is_local;
 #[doc(hidden)]

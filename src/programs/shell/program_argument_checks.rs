@@ -8,8 +8,8 @@ use crate::kernel::OrderedMap;
 use crate::rules::unknown_options;
 use crate::version_ranges_word_lists::Names as _;
 
+use super::command_duration_models::{Argument, is_in};
 use super::container_filesystem::Inside;
-use super::known_commands::{Argument, is_in};
 use super::service_env_conflicts;
 
 /// What a program is told.

@@ -4,8 +4,8 @@
 //! whole number in a sum. Of any other program nobody knows the end.
 //! Source: docs.python.org/3/library/os.html `environ`, `getenv`; sys.html `exit`.
 
+use super::command_duration_models::{Argument, value_of};
 use super::interpreter::Play;
-use super::known_commands::{Argument, value_of};
 use super::script_stdout::plain;
 
 /// Modules that every Python has.

@@ -12,8 +12,8 @@ use crate::container_index_probe_outcome::ContainerIndex;
 use crate::kernel::Span;
 use crate::reference::{tag, version};
 
+use super::command_duration_models::Argument;
 use super::container_filesystem::Inside;
-use super::known_commands::Argument;
 use super::{Behavior, End, Files, default_command_and_ports, exits_without_command};
 
 /// How long they try.

@@ -6,9 +6,9 @@ use crate::catalog_rule_types::ConfigFile;
 use crate::kernel::Span;
 use crate::reference::official;
 
+use super::command_duration_models::{Argument, is_in};
 use super::container_filesystem::Inside;
 use super::default_command_and_ports::is_told_file;
-use super::known_commands::{Argument, is_in};
 use super::{Behavior, End, exits_without_command};
 
 /// Modules that Python does not come with, and that run a server.

@@ -6,8 +6,8 @@
 //! Source: pubs.opengroup.org/onlinepubs/9799919799/utilities/V3_chap02.html, 2.6.3; getent(1);
 //! redis.io/docs/latest/commands/ping.
 
+use super::command_duration_models::{Argument, Ran, is_in};
 use super::interpreter::{Flow, Place, Play, Way};
-use super::known_commands::{Argument, Ran, is_in};
 use super::parser::{Command, Node};
 
 /// Stands where something was printed that nobody knows; perhaps nothing was.

@@ -3,7 +3,7 @@
 //!
 //! Source: the manual of stress(1); vishh/stress:main.go.
 
-use super::known_commands::{Argument, value_of};
+use super::command_duration_models::{Argument, value_of};
 
 /// What a program takes for itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! Parts of a script that run in their own process: subshells, pipelines, background jobs.
 
+use super::command_duration_models::{Argument, is_in};
 use super::interpreter::{Flow, Job, Place, Play, Reached, Way};
-use super::known_commands::{Argument, is_in};
 use super::lexer::Word;
 use super::parser::Node;
 use super::script_stdout::Output;

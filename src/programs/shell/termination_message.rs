@@ -8,9 +8,9 @@
 use crate::api::Str;
 
 use super::Behavior;
+use super::command_duration_models::Argument;
 use super::container_filesystem::Inside;
 use super::interpreter::Play;
-use super::known_commands::Argument;
 use super::script_stdout::{SOME_WORD, UNKNOWN, echoed, tail};
 
 /// Source: kubernetes/api:core/v1/types.go `TerminationMessagePathDefault`.

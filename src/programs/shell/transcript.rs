@@ -14,8 +14,8 @@ use crate::api::{ObjectMeta, PodSpec, Service};
 use crate::container_index_probe_outcome::ContainerIndex;
 use crate::kernel::Span;
 
+use super::command_duration_models::{Argument, is_in};
 use super::interpreter::{Flow, Place, Play};
-use super::known_commands::{Argument, is_in};
 use super::parser::Command;
 use super::script_stdout::{Output, SOME_WORD, UNKNOWN};
 use super::{End, Links, Need};

@@ -9,8 +9,8 @@ use prova_engine::wire::cri::RunState;
 use prova_protocol::message::{EXEC_RESULT, Response};
 use serde_json::json;
 
+use super::downward_api_and_services::Inputs;
 use super::files::FileSystem;
-use super::inputs::Inputs;
 use super::{container, dns, http_clients};
 use crate::resource_routing::Query;
 use crate::{Env, status_responses};

@@ -9,7 +9,7 @@ use prova_protocol::message::Response;
 use prova_protocol::time;
 
 use super::container::{self, Unreachable};
-use super::inputs::{Inputs, unix_seconds};
+use super::downward_api_and_services::{Inputs, unix_seconds};
 use super::log_lines::{Line, Log};
 use crate::resource_routing::Query;
 use crate::{Chunk, Env, Handled, Source, Stream, status_responses};

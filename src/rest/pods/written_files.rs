@@ -9,9 +9,9 @@ use prova_engine::kernel::SimTime;
 use prova_engine::programs::shell::Effect;
 use prova_engine::runtime::ContainerRun;
 
+use super::downward_api_and_services::Inputs;
 use super::exec::Context;
 use super::files::{Contents, below, mount_of, mounted_at, normalize};
-use super::inputs::Inputs;
 
 /// With more files, or more changed paths, all are forgotten.
 const PATHS_MAX: usize = 256;

@@ -4,9 +4,9 @@
 //! |---|---|
 //! | `embedded_assets` | the embedded assets, and the learner's files that override them |
 //! | `ron_loader` | deserialization from RON, with the diagnostics of the scenario language |
-//! | `chapter`, `markdown_to_blocks` | a chapter: front matter, timed passages, plain text |
+//! | `chapter_front_matter_passages`, `markdown_to_blocks` | a chapter: front matter, timed passages, plain text |
 //! | `course_note_corrections` | corrections of the course notes |
-//! | `topic_coverage` | course topics and the runs that demonstrate them |
+//! | `topic_to_run_table` | course topics and the runs that demonstrate them |
 //! | `quiz` | questions with known answers |
 //! | `exercise_schema` | the schema of `exercise.ron` |
 //! | `exercise_translation` | the English translation of an exercise |
@@ -28,7 +28,7 @@
 //! Layer: 6
 //! Imports: api, kernel, observe, scenario, lab, tell, texts
 
-pub mod chapter;
+pub mod chapter_front_matter_passages;
 mod common_mistakes;
 pub mod course_note_corrections;
 pub mod embedded_assets;
@@ -49,12 +49,12 @@ pub mod quiz;
 pub mod ron_loader;
 pub mod scenario_translations;
 pub mod solution_variants;
-pub mod topic_coverage;
+pub mod topic_to_run_table;
 
 #[doc(hidden)]
 pub use crate::aliases::course::*;
 
-pub use chapter::{Chapter, chapter};
+pub use chapter_front_matter_passages::{Chapter, chapter};
 pub use exercise_attempt::{Attempt, Stretch, attempt};
 pub use exercise_schema::{Exercise, exercise};
 pub use grading::{Line, Verdict, Work, judge, more_seeds, work};

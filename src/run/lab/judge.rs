@@ -14,7 +14,7 @@ use std::sync::Arc;
 use crate::api::{Kind, ObjectKey};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::Observation;
-use crate::observe::change_journal::Entry;
+use crate::observe::invalidation_journal::Entry;
 use crate::scenario::expect::Expectation;
 
 use expectation_state::{Case, Edge};

@@ -46,7 +46,7 @@ mod predicate_across_seeds;
 mod predicate_evaluation;
 mod run;
 #[cfg(test)]
-mod saturation_tests;
+mod saturation_livelock_tests;
 mod shrink;
 mod state_diff;
 mod sweep;

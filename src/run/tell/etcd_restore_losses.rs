@@ -8,7 +8,7 @@ use crate::texts::narration::Restored;
 
 use super::fact_sentence::field;
 use super::number_format;
-use super::severity::Tone;
+use super::severity_levels::Tone;
 
 /// So many names are told, the others are counted.
 const NAMES: usize = 4;

@@ -10,7 +10,7 @@ use crate::texts::narration::Narration;
 
 use super::etcd_restore_losses;
 use super::fault_target;
-use super::severity::Tone;
+use super::severity_levels::Tone;
 
 /// A fact's sentence with its mood.
 pub fn one_sentence(told: &FactFields, lang: Lang) -> (Tone, String) {

@@ -7,7 +7,7 @@ use crate::texts::Lang;
 use crate::texts::narration::{Faults, Summary};
 use crate::wire::FaultEffect;
 
-use super::severity::Tone;
+use super::severity_levels::Tone;
 
 /// The sentence of a fault or of its end.
 pub(super) fn sentence(name: &str, target: &str, lang: Lang) -> (Tone, String) {

@@ -6,7 +6,7 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `severity` | the severity of a line: symbol and label |
+//! | `severity_levels` | the severity of a line: symbol and label |
 //! | `fact_sentence` | one fact as one sentence |
 //! | `fault_target` | the target of a fault |
 //! | `etcd_restore_losses` | the data lost by an etcd restore |
@@ -35,7 +35,7 @@ pub mod number_format;
 pub mod object_state;
 pub mod observed_values;
 pub mod request_network_path;
-mod severity;
+mod severity_levels;
 #[doc(hidden)]
 pub mod shorten_messages;
 mod storage_wait_reason;
@@ -46,4 +46,4 @@ pub mod verdict;
 #[doc(hidden)]
 pub use crate::aliases::tell::*;
 
-pub use severity::Tone;
+pub use severity_levels::Tone;

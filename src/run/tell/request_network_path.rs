@@ -6,10 +6,10 @@ use crate::texts::request_path_and_dns::WayWords as W;
 use crate::texts::{Key as _, Lang};
 use crate::wire::dns_records_and_queries::{self, Answer, Lookup, Record};
 use crate::wire::kube_proxy_messages::IpvsScheduler;
-use crate::wire::named_setting::SettingValue as _;
 use crate::wire::node_machine_messages::EntryPoint;
 use crate::wire::observer_notes::RequestLost;
 use crate::wire::request_hop::{Choice, Chooser, Hop, Nearness};
+use crate::wire::setting_definition::SettingValue as _;
 
 use super::{fact_sentence, number_format};
 

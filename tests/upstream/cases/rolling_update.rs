@@ -10,8 +10,8 @@ use prova::api::{
 };
 use prova::controllers::deployment::proportional_scaling::Resize;
 use prova::controllers::deployment::{
-    proportional_scaling, replica_math_and_annotations, revision_history, rolling_update, status,
-    template_hash,
+    proportional_scaling, replica_math_and_annotations, revision_numbering_and_cleanup,
+    rolling_update, status, template_hash,
 };
 use prova::kernel::{SimTime, Span};
 use serde_json::Value;
@@ -222,7 +222,7 @@ fn cleanup(case: &Case) -> Result<(), String> {
         Arc::new(rs)
     };
     let old: Vec<Arc<ReplicaSet>> = items.iter().zip(1..).map(set).collect();
-    let got = revision_history::superfluous(&deployment, &old).len();
+    let got = revision_numbering_and_cleanup::superfluous(&deployment, &old).len();
     same("deletions", &Some(got as u64), &expect["deletions"].as_u64())
 }
 

@@ -14,7 +14,7 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::narration::Narration;
 
-use super::fact_groups::{Group, Grown};
+use super::fact_group_summaries::{Group, Grown};
 use super::fold_repeats::Repeats;
 use super::lost_requests::Losses;
 use super::ordered_line_buffer::{Line, Page};

@@ -5,7 +5,7 @@ use crate::tell::Tone;
 use crate::texts::narration::Summary;
 use crate::texts::{Key as _, Lang};
 
-use super::fact_groups::names;
+use super::fact_group_summaries::names;
 use super::ordered_line_buffer::{Line, Page, Place};
 
 /// So many objects of a series get a line of their own.

@@ -8,13 +8,13 @@
 //! |---|---|
 //! | `ordered_line_buffer` | lines in the order of time, though some are still growing |
 //! | `aggregate_facts` | which facts are told, and which belong together |
-//! | `fact_groups` | groups that grow, and the one line that each becomes |
+//! | `fact_group_summaries` | groups that grow, and the one line that each becomes |
 //! | `pod_tracking` | what is remembered of pods |
 //! | `fold_repeats` | the same news about many objects |
 //! | `lost_requests` | lost requests as stories with a beginning and an end |
 
 mod aggregate_facts;
-mod fact_groups;
+mod fact_group_summaries;
 mod fold_repeats;
 mod lost_requests;
 mod ordered_line_buffer;

@@ -11,7 +11,7 @@ use crate::texts::dashboard::views::cluster_picture::Label;
 use super::canvas::Canvas;
 use super::headline_and_footer::{Frame, customers};
 use super::medium_cluster_layout::queue;
-use super::node_status::etcd;
+use super::reported_node_status::etcd;
 use super::small_cluster_layout::lid;
 
 pub(super) fn many(canvas: &mut Canvas<'_>, frame: Frame, cluster: &Cluster) {

@@ -53,7 +53,7 @@ pub(super) fn machine(canvas: &mut Canvas<'_>, at: Place, node: &Node, room: boo
         return super::large_font::state(canvas, at, node);
     }
     if room && !down {
-        super::node_cpu_capacity::cores(canvas, at, node);
+        super::node_cpu_requests::cores(canvas, at, node);
     } else {
         pods(canvas, at, &node.pods);
     }

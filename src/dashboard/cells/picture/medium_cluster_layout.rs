@@ -12,7 +12,7 @@ use super::administrator_knowledge;
 use super::api_server_connections::mark;
 use super::canvas::Canvas;
 use super::headline_and_footer::{Frame, customers};
-use super::node_status::{band, fuse};
+use super::reported_node_status::{band, fuse};
 use super::small_cluster_layout::lid;
 
 /// The least left edge of the cards: zones have their names before it.

@@ -6,11 +6,11 @@
 //! | `headline_and_footer` | the surrounding headline, events and other views |
 //! | `time_axis` | the time axis with answered and lost requests |
 //! | `small_cluster_layout` `medium_cluster_layout` `large_cluster_layout` `small_screen_fallback` | layouts by the number of machines and the size of the screen |
-//! | `node_status` | the node status that Kubernetes reports |
+//! | `reported_node_status` | the node status that Kubernetes reports |
 //! | `administrator_knowledge` | the administrator's knowledge, without Kubernetes |
 //! | `api_server_connections` | heartbeats, cut connections, unschedulable pods |
 //! | `large_font` | a large font for lecture halls |
-//! | `machine_with_pods` `node_cpu_capacity` | machines with their pods, by name or by resource requests |
+//! | `machine_with_pods` `node_cpu_requests` | machines with their pods, by name or by resource requests |
 //! | `moving_requests` | requests |
 //! | `raft_election` | an election |
 //! | `branch_timelines` `branch_result_numbers` | the outcomes of two branches; the same in numbers |
@@ -26,9 +26,9 @@ mod large_font;
 mod machine_with_pods;
 mod medium_cluster_layout;
 mod moving_requests;
-mod node_cpu_capacity;
-mod node_status;
+mod node_cpu_requests;
 mod raft_election;
+mod reported_node_status;
 mod small_cluster_layout;
 mod small_screen_fallback;
 mod time_axis;

@@ -72,7 +72,7 @@ fn member(
     ballot: &Ballot,
 ) {
     let lang = canvas.lang;
-    let (sign, tint) = super::node_status::sign(seat.standing);
+    let (sign, tint) = super::reported_node_status::sign(seat.standing);
     let down = seat.standing.is_down();
     let calm = matches!(seat.standing, Standing::Follower | Standing::Leader | Standing::Learner);
     if calm {

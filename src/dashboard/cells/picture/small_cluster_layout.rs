@@ -11,7 +11,7 @@ use super::canvas::Canvas;
 use super::headline_and_footer::{Frame, customers};
 use super::machine_with_pods::{Place, machine};
 use super::moving_requests::rain;
-use super::node_status::{band, node, sign};
+use super::reported_node_status::{band, node, sign};
 
 /// The rows of the layers.
 #[derive(Clone, Copy, Debug)]

@@ -8,7 +8,7 @@ use crate::texts::Key as _;
 use super::administrator_knowledge;
 use super::canvas::Canvas;
 use super::headline_and_footer::{Frame, customers};
-use super::node_status::node;
+use super::reported_node_status::node;
 
 /// The least width of a node.
 const LEAST: usize = 24;

@@ -1,6 +1,8 @@
 //! Collects missing pods, and the evictions that a disruption budget blocks.
 
-use crate::api::{Event, Kind, Object, PodPhase, prometheus_operator, well_known_constants};
+use crate::api::{
+    Event, Kind, Object, PodPhase, prometheus_and_alertmanager_kinds, well_known_constants,
+};
 use crate::controllers::prometheus_operator::{operator_in, set_of, stateful_set};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{Held, Short};
@@ -48,7 +50,11 @@ fn owed(scene: &Scene<'_>) -> u64 {
         let made = model.get(Kind::StatefulSet, &set_of(object)).and_then(Object::replicas);
         u64::try_from(wanted - made.unwrap_or(0)).ok()
     };
-    prometheus_operator::KINDS.iter().flat_map(|kind| model.all(*kind)).filter_map(owed).sum()
+    prometheus_and_alertmanager_kinds::KINDS
+        .iter()
+        .flat_map(|kind| model.all(*kind))
+        .filter_map(owed)
+        .sum()
 }
 
 /// A workload that lacks pods because nobody may create them.

@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::api::Str;
-use crate::wire::named_setting::SettingValue;
+use crate::wire::setting_definition::SettingValue;
 
 use super::super::authenticate::Identity;
 use super::{Attributes, Decision, Rights};

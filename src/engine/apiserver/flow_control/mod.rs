@@ -13,7 +13,7 @@
 //! | `flow_schemas` | classification into priority level and flow |
 //! | `priority_level` | the seats and queues of a level |
 //! | `seat_borrowing` | seat borrowing between levels |
-//! | `dropped_requests` | `Retry-After` for rejected requests |
+//! | `retry_after_tracker` | `Retry-After` for rejected requests |
 //!
 //! Simplified: calls that are not allowed are refused before they need a seat; a watch needs none; a
 //! write gives its seat back when it is answered, however many watchers must hear of it.
@@ -21,9 +21,9 @@
 //! kubernetes.io/docs/concepts/cluster-administration/flow-control.
 
 mod default_levels_and_schemas;
-mod dropped_requests;
 mod flow_schemas;
 mod priority_level;
+mod retry_after_tracker;
 mod seat_borrowing;
 
 use std::sync::Arc;

@@ -6,8 +6,8 @@ use crate::api::Str;
 use crate::kernel::SimTime;
 
 use super::super::in_flight_requests::Admitted;
-use super::dropped_requests::Dropped;
 use super::flow_schemas::{LevelSpec, Queuing};
+use super::retry_after_tracker::Dropped;
 use super::seat_borrowing::Demand;
 
 /// Most seats that one call can take.

@@ -8,7 +8,7 @@ use crate::kernel::Stream;
 use crate::wire::api::Status;
 
 use super::super::status_errors::{bad_request, invalid};
-use super::{Env, strategy};
+use super::{Env, per_kind_update_rules};
 
 /// The letters of generated names: no vowels, so that no words come out, and nothing that looks
 /// like something else.
@@ -43,7 +43,7 @@ pub(crate) fn create(env: &mut Env<'_>, wanted: &Object) -> Result<Object, Statu
     meta.creation_timestamp = Some(now);
     meta.deletion_timestamp = None;
     meta.deletion_grace_period_seconds = None;
-    meta.generation = i64::from(strategy::counts_generations(kind));
+    meta.generation = i64::from(per_kind_update_rules::counts_generations(kind));
     object.prepare_for_create();
     Ok(object)
 }

@@ -13,7 +13,7 @@
 //! | `resize` | in-place pod resize |
 //! | `delete` | grace periods, finalizers, propagation, preconditions |
 //! | `bind` | binding a pod to a node |
-//! | `strategy` | per-kind strategies: spec, status, generation |
+//! | `per_kind_update_rules` | per-kind strategies: spec, status, generation |
 //!
 //! Source: kubernetes/apiserver:pkg/registry/{rest,generic/registry}.
 
@@ -21,8 +21,8 @@ mod bind;
 mod create;
 mod delete;
 mod patch;
+mod per_kind_update_rules;
 mod resize;
-mod strategy;
 mod update;
 
 use crate::api::{Object, ObjectKey, Time};

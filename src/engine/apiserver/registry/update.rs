@@ -11,7 +11,7 @@ use crate::wire::api::{Part, Status};
 use super::super::status_errors::{
     bad_request, invalid, invalid_resource, no_such_resource, stale, wrong_uid,
 };
-use super::{Outcome, strategy};
+use super::{Outcome, per_kind_update_rules};
 
 /// What an update comes to.
 ///
@@ -49,7 +49,7 @@ fn check_preconditions(current: &Object, wanted: &Object) -> Result<(), Status> 
     if !meta.uid.is_unset() && meta.uid != stored.uid {
         return Err(wrong_uid(kind, &stored.name, (meta.uid, stored.uid)));
     }
-    if meta.resource_version == 0 && !strategy::allows_unconditional_update(kind) {
+    if meta.resource_version == 0 && !per_kind_update_rules::allows_unconditional_update(kind) {
         let missing =
             FieldError::invalid("metadata.resourceVersion", "0", "must be specified for an update");
         return Err(invalid_resource(kind, &stored.name, &missing));
@@ -130,7 +130,7 @@ pub(super) fn complete(current: &Object, mut next: Object, part: Part) -> Result
         if !errors.is_empty() {
             return Err(invalid(current.kind(), &current.meta().name, &errors));
         }
-        if strategy::counts_generations(current.kind()) && !next.same_spec(current) {
+        if per_kind_update_rules::counts_generations(current.kind()) && !next.same_spec(current) {
             next.meta_mut().generation += 1;
         }
     }

@@ -30,7 +30,7 @@ use crate::controllers::deployment::replica_math_and_annotations::{
 use crate::controllers::deployment::status::rollout;
 use crate::controllers::deployment::template_hash::{compute_hash, safe_encode};
 use crate::setting;
-use crate::wire::named_setting::Setting;
+use crate::wire::setting_definition::Setting;
 
 use super::kubernetes_versions::Version;
 use super::message_dispatch::Cluster;

@@ -14,7 +14,7 @@
 //! | `rolling_update` `recreate` | the two strategies |
 //! | `proportional_scaling` | proportional scaling during a rollout |
 //! | `status` | counts, conditions, the progress deadline |
-//! | `revision_history` | revision numbers and cleanup of old ReplicaSets |
+//! | `revision_numbering_and_cleanup` | revision numbers and cleanup of old ReplicaSets |
 //! | `replica_math_and_annotations` | bounds, sums, orderings |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/deployment/deployment_controller.go.
@@ -23,7 +23,7 @@ mod new_replica_set;
 pub mod proportional_scaling;
 pub mod recreate;
 pub mod replica_math_and_annotations;
-pub mod revision_history;
+pub mod revision_numbering_and_cleanup;
 pub mod rolling_update;
 pub mod status;
 mod sync;

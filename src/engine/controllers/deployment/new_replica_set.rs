@@ -14,7 +14,7 @@ use super::super::controller_ref_manager::owner_reference;
 use super::super::controller_trait::{Answer, PendingEvent, Plan, View, answered_object};
 use super::super::replicaset::is_namespace_terminating;
 use super::replica_math_and_annotations::new_rs_new_replicas;
-use super::revision_history::{max_revision, set_new_annotations};
+use super::revision_numbering_and_cleanup::{max_revision, set_new_annotations};
 use super::status::{has_progress_deadline, reason};
 use super::sync::{Step, SyncState};
 use super::template_hash::{compute_hash, equal_ignore_hash};

@@ -25,7 +25,7 @@ use super::replica_math_and_annotations::{
     max_replicas, replicas_annotations_need_update, set_replicas_annotations,
 };
 use super::status::{self, reason};
-use super::{recreate, revision_history, rolling_update, template_hash};
+use super::{recreate, revision_numbering_and_cleanup, rolling_update, template_hash};
 
 /// Reason of the Event about a new size.
 const SCALING_REPLICA_SET: Str = arcstr::literal!("ScalingReplicaSet");
@@ -376,7 +376,10 @@ impl SyncState {
             options: DeleteOptions::default(),
         };
         let (_, old) = self.split();
-        revision_history::superfluous(&self.deployment, &old).iter().map(delete).collect()
+        revision_numbering_and_cleanup::superfluous(&self.deployment, &old)
+            .iter()
+            .map(delete)
+            .collect()
     }
 
     fn report(&mut self, view: &View<'_>, rollout: bool) -> Vec<ApiCall> {

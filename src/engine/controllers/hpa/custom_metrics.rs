@@ -14,7 +14,7 @@ use crate::kernel::Span;
 
 use super::desired_replicas::Target;
 use super::replica_calculator::{self, PodMetric, Proposal, Scene};
-use super::resource_metrics::{Failure, Reading};
+use super::replicas_from_resource_metrics::{Failure, Reading};
 
 /// What the API of custom metrics answers where nobody serves it.
 const NO_CUSTOM: &str = "unable to fetch metrics from custom metrics API: no custom metrics API \

@@ -13,7 +13,7 @@ use crate::wire::metrics_server_messages::Usage;
 use super::super::controller_trait::PendingEvent;
 use super::custom_metrics;
 use super::replica_calculator::Scene;
-use super::resource_metrics::{Failure, Source};
+use super::replicas_from_resource_metrics::{Failure, Source};
 use super::scaling_behavior::{Directions, Limited, Range, ScaleEvents, limit, limit_plainly};
 use super::stabilization::{Recommendation, stabilize, stabilize_down};
 

@@ -3,7 +3,7 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `scale_target` | the target's replicas and pods |
-//! | `resource_metrics` `custom_metrics` | the proposal of one metric: CPU or memory; custom or external |
+//! | `replicas_from_resource_metrics` `custom_metrics` | the proposal of one metric: CPU or memory; custom or external |
 //! | `replica_calculator` `resource_requests` | the replica calculator; the pods' resource requests |
 //! | `stabilization` | the stabilization window |
 //! | `scaling_behavior` | scaling rate policies |
@@ -27,7 +27,7 @@ mod config;
 mod custom_metrics;
 pub mod desired_replicas;
 pub mod replica_calculator;
-mod resource_metrics;
+mod replicas_from_resource_metrics;
 mod resource_requests;
 mod scale_target;
 pub mod scaling_behavior;

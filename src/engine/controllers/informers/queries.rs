@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::api::{ObjectKey, Pod, Str, Uid, VolumeAttachment};
 use crate::client::{IndexKey, Lister};
-use crate::controllers::pod_counts::{Class, Selects, tells_apart};
+use crate::controllers::pod_counts_by_owner::{Class, Selects, tells_apart};
 use crate::kernel::OrderedSet;
 
 use super::{

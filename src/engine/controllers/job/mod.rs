@@ -37,10 +37,10 @@ use crate::api::{Job, Kind, LabelSelector, ObjectKey, Pod, Resource};
 use crate::client::RetryLimit;
 use crate::kernel::Span;
 
+use super::adoption_and_pod_results::{matters, owner_of};
 use super::config::Config;
 use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::informers::Change;
-use super::pod_control::{matters, owner_of};
 
 pub use sync::SyncState;
 use sync::{Memory, free};

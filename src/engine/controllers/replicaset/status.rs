@@ -9,7 +9,7 @@ use crate::api::well_known_constants::{READY, REPLICA_FAILURE};
 use crate::api::{Condition, Pod, ReplicaSet, Str, Time};
 use crate::kernel::Span;
 
-use super::super::pod_counts::{Class, tells_apart};
+use super::super::pod_counts_by_owner::{Class, tells_apart};
 
 /// Whether a ready pod has been so for `min_ready_seconds`.
 #[must_use]

@@ -29,10 +29,10 @@ mod tests;
 use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Pod, Resource, StatefulSet};
 use crate::wire::api::{ApiCall, Spelling};
 
+use super::adoption_and_pod_results::{concerned, matters};
 use super::config::Config;
 use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::informers::Change;
-use super::pod_control::{concerned, matters};
 
 pub use sync::{SyncState, superfluous};
 

@@ -8,7 +8,6 @@
 
 use crate::kernel::Digest;
 
-mod disk_encoding;
 mod error;
 mod key_range;
 mod kv;
@@ -17,10 +16,10 @@ mod peer_messages_and_timers;
 mod raft_log_command;
 mod request;
 mod response;
+mod stored_value_bytes;
 mod txn;
 mod watch;
 
-pub use disk_encoding::stored_bytes;
 pub use error::{Code, EtcdError};
 pub use key_range::{KeyRange, RangeEnd};
 pub use kv::{Key, KeyValue, LeaseId, NO_LEASE, Revision, Sealed, Value};
@@ -40,6 +39,7 @@ pub use response::{
     LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseTimeToLiveResponse,
     PutResponse, RangeResponse, ResponseHeader, ResponseOp, StatusResponse, TxnResponse,
 };
+pub use stored_value_bytes::stored_bytes;
 pub use txn::{Compare, CompareOp, CompareTarget, RequestOp, TxnRequest};
 pub use watch::{
     Event, EventType, PROGRESS_WATCH_ID, WatchCreate, WatchFilters, WatchId, WatchRequest,

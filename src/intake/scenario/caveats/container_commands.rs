@@ -1,11 +1,11 @@
 //! Caveats for container commands whose outcome cannot be known without running them.
 
-use super::generated_secrets::is_made;
 use super::host_volumes::Bound;
 use super::impossible_mounts::Scene;
 use super::missing_files::missing;
-use super::network_policies::asked;
+use super::network_policy_unspecified_caller::asked;
 use super::object_index::Objects;
+use super::predict_generated_secrets::is_made;
 use super::{Caveat, Turn};
 use crate::api::job::CompletionMode;
 use crate::api::pod::RestartPolicy;

@@ -2,7 +2,7 @@
 //! one.
 
 use super::object_index::Objects;
-use super::{Caveat, Turn, generated_secrets, may};
+use super::{Caveat, Turn, may, predict_generated_secrets};
 use crate::api::rbac::Policy;
 use crate::api::{Kind, Service};
 use crate::scenario::manifest::Manifest;
@@ -23,7 +23,7 @@ pub(super) fn services(manifests: &[&Manifest], objects: &Objects<'_>) -> Vec<Ca
         }
         let policy = Policy::of(items().map(|item| &item.object));
         kinds.any(|kind| {
-            items().any(|item| generated_secrets::may_create(&item.object, &policy, kind))
+            items().any(|item| predict_generated_secrets::may_create(&item.object, &policy, kind))
         })
     };
     if !allowed("patch", Kind::Pod) && !allowed("update", Kind::Pod) && !is_made() {

@@ -5,7 +5,7 @@ use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::settings::{self, Conflict, Entry, Written};
 use crate::scenario::source::Span;
-use crate::texts::diagnostics::{Label, settings as texts};
+use crate::texts::diagnostics::{Label, component_flags as texts};
 
 /// A bare `systemReserved.cpu` up to this number is more likely meant as cores than as thousandths.
 const CORES_MAX: u32 = 32;

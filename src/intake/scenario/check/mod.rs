@@ -35,7 +35,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::{FileId, Place, Span};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::CodeText;
-use crate::texts::diagnostics::{settings, times_and_contradictions as physics};
+use crate::texts::diagnostics::{component_flags, times_and_contradictions as physics};
 
 /// Names that steps bring, for other steps to use.
 #[derive(Clone, Debug, Default)]
@@ -112,7 +112,7 @@ impl Check<'_> {
     pub fn roles_alone(&mut self) {
         if let Some(mode) = self.world.other_authorizers.clone() {
             let place = self.place(self.here);
-            self.push(Diagnostic::error(&settings::ROLES_ALONE, place).arg("mode", mode));
+            self.push(Diagnostic::error(&component_flags::ROLES_ALONE, place).arg("mode", mode));
         }
     }
 
@@ -120,7 +120,7 @@ impl Check<'_> {
     pub fn trail(&mut self) {
         if !self.world.is_audited {
             let place = self.place(self.here);
-            self.push(Diagnostic::error(&settings::NO_TRAIL, place));
+            self.push(Diagnostic::error(&component_flags::NO_TRAIL, place));
         }
     }
 

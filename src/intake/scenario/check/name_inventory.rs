@@ -6,8 +6,8 @@ use super::Names;
 use crate::api::{Kind, Object, Pod};
 use crate::cluster::{SYSTEM_PODS, Version, kube_system};
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::scenario::caveats::operators;
-use crate::scenario::caveats::service_accounts::OF_ADD_ONS;
+use crate::scenario::caveats::missing_service_account_tokens::OF_ADD_ONS;
+use crate::scenario::caveats::simulated_operator_outputs;
 use crate::scenario::dump::Standing;
 use crate::scenario::manifest::Manifest;
 use crate::scenario::scalar_types::Duration;
@@ -137,7 +137,8 @@ impl World {
         world.faults = names.faults;
         world.snapshots = names.snapshots;
         let items = || manifests.iter().flat_map(|manifest| &manifest.objects);
-        let made = operators::made(&items().map(|item| &item.object).collect::<Vec<_>>());
+        let made =
+            simulated_operator_outputs::made(&items().map(|item| &item.object).collect::<Vec<_>>());
         made.iter().for_each(|object| world.add(object));
         for item in items() {
             world.add(&item.object);

@@ -12,7 +12,7 @@ use super::Raw;
 use crate::api::Time;
 use crate::cluster::WallClock;
 use crate::kernel::{OrderedMap, SimTime};
-use crate::wire::named_setting::SettingValue as _;
+use crate::wire::setting_definition::SettingValue as _;
 
 /// Two moments of a short past lie so far apart \[ns\].
 const STEP: u64 = 1_000;

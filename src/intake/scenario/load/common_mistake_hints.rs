@@ -10,7 +10,7 @@ use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
 use crate::scenario::dump;
 use crate::scenario::manifest::{Manifest, ManifestObject, further_applies};
 use crate::scenario::source::Place;
-use crate::texts::diagnostics::{preparation_hints, schema_mismatch, unknown_names};
+use crate::texts::diagnostics::{prerequisite_command_hints, schema_mismatch, unknown_names};
 
 /// Fields that do not exist, and the one that says what their writer means.
 const MEANT: [(&str, &str); 3] =
@@ -28,7 +28,7 @@ impl Loading<'_> {
             let folder = Path::new(name).parent();
             let shown = folder.and_then(Path::to_str).filter(|own| !own.is_empty());
             let place = Place { file: self.files.add(*name, text), ..Place::default() };
-            let error = Diagnostic::error(&preparation_hints::HELM_CHART, place);
+            let error = Diagnostic::error(&prerequisite_command_hints::HELM_CHART, place);
             self.found.push(error.arg("folder", shown.unwrap_or(".")));
             charts.push(folder);
         }
@@ -67,7 +67,8 @@ pub(super) fn definitions_first(
     let kinds: OrderedSet<String> =
         unsent.iter().map(|item| item.object.kind().to_string()).collect();
     let kinds = dump::shown(&kinds.into_iter().collect::<Vec<_>>());
-    let warning = Diagnostic::warning(&preparation_hints::DEFINED_IN_SAME_APPLY, first.place);
+    let warning =
+        Diagnostic::warning(&prerequisite_command_hints::DEFINED_IN_SAME_APPLY, first.place);
     found.push(warning.arg("count", unsent.len().to_string()).arg("kinds", kinds));
 }
 

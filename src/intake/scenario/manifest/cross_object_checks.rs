@@ -5,7 +5,7 @@ use super::document_to_object::{Manifest, ManifestObject};
 use crate::api::horizontal_pod_autoscaler::CrossVersionObjectReference;
 use crate::api::{Kind, Object, Pod, Service};
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::scenario::caveats::operators;
+use crate::scenario::caveats::simulated_operator_outputs;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::source::Place;
@@ -89,7 +89,8 @@ fn namespaces(manifests: &[&Manifest], found: &mut Diagnostics) {
 #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds refer to nothing")]
 fn references(manifests: &[&Manifest], found: &mut Diagnostics) {
     let objects = || manifests.iter().flat_map(|manifest| &manifest.objects);
-    let made = operators::made(&objects().map(|item| &item.object).collect::<Vec<_>>());
+    let made =
+        simulated_operator_outputs::made(&objects().map(|item| &item.object).collect::<Vec<_>>());
     let all = || objects().map(|item| &item.object).chain(&made);
     for item in objects() {
         let namespace = &item.object.meta().namespace;

@@ -2,7 +2,9 @@
 
 use super::accepted_kinds::{self, KindRow};
 use super::explicit_nulls::Nulls;
-use super::{common_error_causes, json_to_api_types, normalize, rules, validation_errors};
+use super::{
+    common_error_causes, json_to_api_types, normalize_to_stored_form, rules, validation_errors,
+};
 use crate::api::{Kind, Object};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::did_you_mean::nearest;
@@ -187,7 +189,7 @@ impl Reading<'_> {
     fn custom(&mut self, (version, kind): (&str, &str), root: &Node, manifest: &mut Manifest) {
         let nulls = Nulls::of(root);
         let mut root = root.clone();
-        normalize::metadata(&mut root, true);
+        normalize_to_stored_form::metadata(&mut root, true);
         let mut cx = Cx::new(self.file, self.id);
         cx.yaml = true;
         let json: Option<serde_json::Value> = deserializer::read(&root, kind, &mut cx);
@@ -221,9 +223,9 @@ impl Reading<'_> {
         rules::check_empty(row.kind, &root, &mut early);
         let empty = std::mem::take(&mut early.found);
         let nulls = Nulls::of(&root);
-        normalize::metadata(&mut root, is_namespaced);
-        normalize::typed(&mut root, row.shape);
-        normalize::values(&mut root, row.kind);
+        normalize_to_stored_form::metadata(&mut root, is_namespaced);
+        normalize_to_stored_form::typed(&mut root, row.shape);
+        normalize_to_stored_form::values(&mut root, row.kind);
         let mut cx = Cx::new(self.file, self.id);
         cx.rules = Some(rules::check);
         cx.yaml = true;

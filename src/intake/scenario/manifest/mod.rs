@@ -12,7 +12,7 @@ mod cross_object_checks;
 mod document_to_object;
 mod explicit_nulls;
 mod json_to_api_types;
-mod normalize;
+mod normalize_to_stored_form;
 pub mod rules;
 mod schema_check;
 mod static_pod_checks;

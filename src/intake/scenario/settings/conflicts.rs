@@ -3,7 +3,7 @@
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::Place;
-use crate::texts::diagnostics::settings::{self as texts, Rule};
+use crate::texts::diagnostics::component_flags::{self as texts, Rule};
 use crate::texts::diagnostics::unknown_names::ETCD_IMPATIENT;
 
 use super::resolve_assignments::error;

@@ -3,12 +3,12 @@
 use crate::api::Quantity;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::nearest;
-use crate::texts::diagnostics::settings::{self as texts, Form, Origin};
+use crate::texts::diagnostics::component_flags::{self as texts, Form, Origin};
 
 use super::resolve_assignments::{
     Assignment, Rank, error, not_simulated, single, value_not_simulated,
 };
-use super::upstream_flags::{self, KUBERNETES};
+use super::upstream_flag_list::{self, KUBERNETES};
 use super::value_conversion::{Unit, unit};
 use super::{ALL, Setting, named, same, split_component};
 
@@ -170,7 +170,7 @@ fn gate(
         return Ok(all);
     }
     let known =
-        || upstream_flags::names(Origin::FeatureGate).chain(simulated().map(|one| one.flag));
+        || upstream_flag_list::names(Origin::FeatureGate).chain(simulated().map(|one| one.flag));
     if known().any(|gate| same(gate, name)) {
         let refused = not_simulated(name, Origin::FeatureGate, component.unwrap_or(KUBERNETES));
         return Err(refused.suggest(everywhere().map(Setting::full_name)));
@@ -189,7 +189,7 @@ pub(super) fn is_simulated_plugin(name: &str) -> bool {
 /// What is wrong with the first admission plugin of a list that is not simulated.
 pub(super) fn plugin_refusal(list: &str) -> Option<Diagnostic> {
     let name = items(list).find(|name| !is_simulated_plugin(name))?;
-    let real = || upstream_flags::names(Origin::AdmissionPlugin);
+    let real = || upstream_flag_list::names(Origin::AdmissionPlugin);
     Some(if real().any(|plugin| plugin == name) {
         not_simulated(name, Origin::AdmissionPlugin, "kube-apiserver")
     } else {

@@ -1,11 +1,11 @@
 //! The catalog that `prova settings` prints: defaults, other names, and which names are real.
 
 use crate::api::{Quantity, quantity};
-use crate::texts::diagnostics::settings::Origin;
+use crate::texts::diagnostics::component_flags::Origin;
 
 use super::list_valued_flags::{GATES, MAPS};
-use super::upstream_flags::REAL;
-pub use super::upstream_flags::RealName;
+use super::upstream_flag_list::REAL;
+pub use super::upstream_flag_list::RealName;
 use super::value_conversion::{Unit, unit};
 use super::{ALL, Setting, aliases, plain, same};
 

@@ -9,10 +9,10 @@ use crate::scenario::schema::Scalar;
 use crate::scenario::source::Place;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::CodeText;
-use crate::texts::diagnostics::settings::{self as texts, Origin};
-use crate::wire::named_setting::AT_LEAST;
+use crate::texts::diagnostics::component_flags::{self as texts, Origin};
+use crate::wire::setting_definition::AT_LEAST;
 
-use super::upstream_flags::{self, REAL};
+use super::upstream_flag_list::{self, REAL};
 use super::value_conversion::{self, AT_MOST};
 use super::{
     Setting, SettingError, conflicts, expected_pair, find, list_valued_flags, named, same,
@@ -97,7 +97,7 @@ pub(super) fn single(name: &str, value: &str) -> Result<Assignment, Diagnostic> 
 /// The diagnostic for a name that no setting has: a real one that is not simulated, or a mistake.
 fn unknown(name: &str, near: Vec<String>) -> Diagnostic {
     let flag = split_component(name).1;
-    let real = upstream_flags::not_simulated(name);
+    let real = upstream_flag_list::not_simulated(name);
     if let Some(first) = real.first() {
         let alike = real.iter().filter(|it| it.origin == first.origin);
         let mut components: Vec<&str> = alike.map(|it| it.component).collect();
@@ -106,7 +106,7 @@ fn unknown(name: &str, near: Vec<String>) -> Diagnostic {
         return not_simulated(flag, first.origin, &components.join(", ")).suggest(elsewhere);
     }
     let of_others =
-        upstream_flags::not_simulated(flag).into_iter().filter(|it| same(it.name, flag));
+        upstream_flag_list::not_simulated(flag).into_iter().filter(|it| same(it.name, flag));
     let of_others = of_others.filter(|it| it.origin != Origin::FeatureGate);
     let mut near = near;
     if !flag.is_empty() && list_valued_flags::is_simulated_plugin(flag) {

@@ -2,9 +2,9 @@
 
 use crate::api::Quantity;
 use crate::kernel::Span;
-use crate::texts::diagnostics::settings::Form;
+use crate::texts::diagnostics::component_flags::Form;
 use crate::texts::{Key as _, Lang};
-use crate::wire::named_setting::AT_LEAST;
+use crate::wire::setting_definition::AT_LEAST;
 
 use super::Setting;
 

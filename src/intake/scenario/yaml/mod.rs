@@ -2,10 +2,10 @@
 
 mod alias_expanded_size;
 mod json_reader;
-mod kubectl_compat;
 mod merge_keys;
 mod plain_scalars;
 mod reader;
+mod rewrite_lenient_syntax;
 mod syntax_error_codes;
 pub(crate) mod text_prescan;
 

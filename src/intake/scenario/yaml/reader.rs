@@ -10,7 +10,7 @@ use saphyr_parser::{Event, Parser, Tag};
 
 use super::alias_expanded_size::Size;
 use super::json_reader::{self, Halt};
-use super::kubectl_compat::{Mends, Offsets};
+use super::rewrite_lenient_syntax::{Mends, Offsets};
 use super::{merge_keys, plain_scalars, text_prescan};
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};

@@ -10,15 +10,15 @@ pub mod cluster_dump;
 pub mod course;
 pub mod encoding_and_limits;
 pub mod key_bindings;
-pub mod preparation_hints;
+pub mod prerequisite_command_hints;
 pub mod program_catalog;
 pub mod times_and_contradictions;
 pub mod unknown_names;
 pub mod unreadable_files;
 
+pub mod component_flags;
 pub mod ron_syntax;
 pub mod schema_mismatch;
-pub mod settings;
 pub mod webhooks;
 pub mod yaml_syntax;
 
@@ -75,13 +75,13 @@ pub fn all() -> impl Iterator<Item = &'static CodeText> {
         schema_mismatch::ALL,
         api_validation::ALL,
         unknown_names::ALL,
-        settings::ALL,
+        component_flags::ALL,
         times_and_contradictions::ALL,
         cluster_dump::ALL,
         course::ALL,
         key_bindings::ALL,
         webhooks::ALL,
-        preparation_hints::ALL,
+        prerequisite_command_hints::ALL,
         program_catalog::ALL,
     ];
     areas.into_iter().flatten().copied()
@@ -149,10 +149,10 @@ mod tests {
         }
         assert_complete::<schema_mismatch::TypeWord>();
         assert_complete::<ron_syntax::Token>();
-        assert_complete::<settings::Kind>();
-        assert_complete::<settings::Origin>();
-        assert_complete::<settings::Form>();
-        assert_complete::<settings::Rule>();
+        assert_complete::<component_flags::Kind>();
+        assert_complete::<component_flags::Origin>();
+        assert_complete::<component_flags::Form>();
+        assert_complete::<component_flags::Rule>();
         assert_complete::<times_and_contradictions::Whom>();
         assert_complete::<times_and_contradictions::Resource>();
         assert_complete::<encoding_and_limits::Character>();

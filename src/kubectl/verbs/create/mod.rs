@@ -1,30 +1,32 @@
 //! `kubectl create`: from files, and what the generators share.
 
-mod config;
-mod network;
-mod policy;
+mod config_map_and_secret;
+mod namespace_quota_pdb_priority;
 mod rbac;
+mod service_and_ingress;
 mod workload;
 
 use serde_json::{Value, json};
 
-use crate::arguments::Arguments;
-use crate::context::Context;
-use crate::discovery;
+use crate::argument_parser::Arguments;
 use crate::error::{Catch, Error, Result, fail};
-use crate::json::Json;
-use crate::print::{self, Printer};
-use crate::selection::Select;
-use crate::verbs::change::{require_files, with_saved_config};
+use crate::json_field_access::Json;
+use crate::object_selection::Select;
+use crate::output_formats::{self, Printer};
+use crate::resource_discovery;
+use crate::suspend_and_resume::Context;
+use crate::verbs::mutation_helpers::{require_files, with_saved_config};
 use crate::verbs::{FILES, VALIDATE, Verb, WRITE};
 
-pub(super) use config::{CONFIG_MAP, SECRET_GENERIC, SECRET_REGISTRY, SECRET_TLS};
-pub(super) use network::{
-    CLUSTER_IP, EXTERNAL_NAME, INGRESS, LOAD_BALANCER, NODE_PORT, service_named,
+pub(super) use config_map_and_secret::{CONFIG_MAP, SECRET_GENERIC, SECRET_REGISTRY, SECRET_TLS};
+pub(super) use namespace_quota_pdb_priority::{
+    DISRUPTION_BUDGET, NAMESPACE, PRIORITY_CLASS, QUOTA, resource_list,
 };
-pub(super) use policy::{DISRUPTION_BUDGET, NAMESPACE, PRIORITY_CLASS, QUOTA, resource_list};
 pub(super) use rbac::{
     CLUSTER_ROLE, CLUSTER_ROLE_BINDING, ROLE, ROLE_BINDING, SERVICE_ACCOUNT, TOKEN,
+};
+pub(super) use service_and_ingress::{
+    CLUSTER_IP, EXTERNAL_NAME, INGRESS, LOAD_BALANCER, NODE_PORT, service_named,
 };
 pub(super) use workload::{CRON_JOB, DEPLOYMENT, JOB};
 
@@ -37,7 +39,7 @@ pub(super) const VERB: Verb = Verb {
         FILES,
         WRITE,
         VALIDATE,
-        print::FLAGS,
+        output_formats::FLAGS,
         "l/selector= save-config !edit !raw= !windows-line-endings !record",
     ],
     run,
@@ -103,7 +105,7 @@ pub(super) fn submit(
     }
     cx.write(
         "POST",
-        &discovery::path(object.text("apiVersion"), plural, namespace, ""),
+        &resource_discovery::path(object.text("apiVersion"), plural, namespace, ""),
         manager,
         &object,
     )

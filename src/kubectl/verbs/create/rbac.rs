@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use crate::context::Context;
-use crate::discovery;
 use crate::error::{Catch, Result, fail};
-use crate::json::Json;
-use crate::labels;
-use crate::print::{self, Format, Printer};
-use crate::text::SECOND_NANOS;
+use crate::go_formatting::SECOND_NANOS;
+use crate::json_field_access::Json;
+use crate::label_selector_text;
+use crate::output_formats::{self, Format, Printer};
+use crate::resource_discovery;
+use crate::suspend_and_resume::Context;
 use crate::verbs::Verb;
 use crate::verbs::create::{GENERATOR, finish, name, named};
 
@@ -38,7 +38,7 @@ pub(in crate::verbs) const TOKEN: Verb = Verb {
     usage: "SERVICE_ACCOUNT",
     summary: "Request a service account token",
     flags: &[
-        print::FLAGS,
+        output_formats::FLAGS,
         "audience= duration=duration bound-object-kind= bound-object-name= bound-object-uid=",
     ],
     run: token,
@@ -82,7 +82,8 @@ pub(in crate::verbs) const CLUSTER_ROLE_BINDING: Verb = Verb {
 
 fn token(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    let path = discovery::path("v1", "serviceaccounts", args.namespace(), name(args)?) + "/token";
+    let path =
+        resource_discovery::path("v1", "serviceaccounts", args.namespace(), name(args)?) + "/token";
     let printer = Printer::typed(cx)?;
     let nanos = args.duration_nanos("duration").unwrap_or(0);
     if nanos < 0 {
@@ -145,7 +146,7 @@ fn role(cx: &mut Context<'_>, kind: &str, subject: &str) -> Result {
         }
         object.set(
             "aggregationRule.clusterRoleSelectors",
-            json!([{"matchLabels": labels::parse_set(selector)?}]),
+            json!([{"matchLabels": label_selector_text::parse_set(selector)?}]),
         );
         object.set("rules", Value::Null);
         return finish(cx, &plural, subject, object);

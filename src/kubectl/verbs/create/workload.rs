@@ -2,14 +2,14 @@
 
 use serde_json::{Value, json};
 
-use crate::arguments::Arguments;
-use crate::context::Context;
+use crate::argument_parser::Arguments;
 use crate::error::{Result, fail};
-use crate::json::Json;
-use crate::selection::Select;
-use crate::text::or;
+use crate::go_formatting::or;
+use crate::json_field_access::Json;
+use crate::object_selection::Select;
+use crate::suspend_and_resume::Context;
 use crate::verbs::create::{GENERATOR, finish, named};
-use crate::verbs::{Verb, pods};
+use crate::verbs::{Verb, find_pod_and_container};
 
 pub(in crate::verbs) const DEPLOYMENT: Verb = Verb {
     name: "create deployment",
@@ -99,7 +99,10 @@ fn job(cx: &mut Context<'_>) -> Result {
     let selection = cx.select_all(Select::named(&[args.text("from").to_owned()]))?;
     let [item] = &selection.items[..] else { return fail("from must be an existing cronjob") };
     if item.resource.kind != "CronJob" {
-        return fail(format!("unknown object type {}", pods::go_type(&item.object)));
+        return fail(format!(
+            "unknown object type {}",
+            find_pod_and_container::go_type(&item.object)
+        ));
     }
     let template = item.object.at("spec.jobTemplate");
     object.insert("metadata.annotations", "cronjob.kubernetes.io/instantiate", "manual");

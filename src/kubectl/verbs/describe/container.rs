@@ -2,10 +2,10 @@
 
 use serde_json::Value;
 
-use crate::json::Json;
+use crate::go_formatting::{join, or};
+use crate::json_field_access::Json;
 use crate::quantity::Quantity;
-use crate::text::{join, or};
-use crate::verbs::describe::page::{fill, map_section, section};
+use crate::verbs::describe::output_templates::{fill, map_section, section};
 
 /// One list of containers. `pod` is null in a template.
 pub(super) fn list(title: &str, containers: &[Value], statuses: &[Value], pod: &Value) -> String {

@@ -2,30 +2,30 @@
 //!
 //! Source: kubernetes/kubectl:pkg/describe/describe.go, for the layout of every description.
 
-mod access;
-mod config;
+mod config_namespaces_quotas;
 mod container;
 mod network;
 mod node;
-mod page;
+mod output_templates;
 mod pod;
+mod rbac;
 mod storage;
 mod workload;
 
 use serde_json::Value;
 
-use crate::context::Context;
-use crate::discovery::{self, qualified};
 use crate::error::{Catch, Result, fail};
-use crate::json::{Json, go_format};
-use crate::selection::{Item, Select};
-use crate::tabs;
-use crate::text::{escape_terminal, or};
+use crate::go_formatting::{escape_terminal, or};
+use crate::json_field_access::{Json, go_format};
+use crate::object_selection::{Item, Select};
+use crate::resource_discovery::{self, qualified};
+use crate::suspend_and_resume::Context;
+use crate::tab_writer;
 use crate::verbs::{FILES, Verb, events, get};
 
-pub(super) use access::rule_rows;
-use page::{HEAD, fill};
+use output_templates::{HEAD, fill};
 pub(super) use pod::template as template_text;
+pub(super) use rbac::rule_rows;
 
 pub(super) const VERB: Verb = Verb {
     name: "describe",
@@ -44,9 +44,9 @@ const EVENTS: bool = true;
 const NO_EVENTS: bool = false;
 
 const DESCRIBERS: &[(&str, Describer, bool)] = &[
-    ("ClusterRole.rbac.authorization.k8s.io", access::role, NO_EVENTS),
-    ("ClusterRoleBinding.rbac.authorization.k8s.io", access::binding, NO_EVENTS),
-    ("ConfigMap", config::config_map, EVENTS),
+    ("ClusterRole.rbac.authorization.k8s.io", rbac::role, NO_EVENTS),
+    ("ClusterRoleBinding.rbac.authorization.k8s.io", rbac::binding, NO_EVENTS),
+    ("ConfigMap", config_namespaces_quotas::config_map, EVENTS),
     ("CronJob.batch", workload::cron_job, EVENTS),
     ("DaemonSet.apps", workload::daemon_set, EVENTS),
     ("Deployment.apps", workload::deployment, EVENTS),
@@ -56,23 +56,23 @@ const DESCRIBERS: &[(&str, Describer, bool)] = &[
     ("Ingress.networking.k8s.io", network::ingress, EVENTS),
     ("IngressClass.networking.k8s.io", network::ingress_class, EVENTS),
     ("Job.batch", workload::job, EVENTS),
-    ("LimitRange", config::limit_range, NO_EVENTS),
-    ("Namespace", config::namespace, NO_EVENTS),
+    ("LimitRange", config_namespaces_quotas::limit_range, NO_EVENTS),
+    ("Namespace", config_namespaces_quotas::namespace, NO_EVENTS),
     ("NetworkPolicy.networking.k8s.io", network::policy, NO_EVENTS),
     ("Node", node::node, EVENTS),
     ("PersistentVolume", storage::volume, EVENTS),
     ("PersistentVolumeClaim", storage::claim, EVENTS),
     ("Pod", pod::pod, EVENTS),
     ("PodDisruptionBudget.policy", workload::disruption_budget, EVENTS),
-    ("PriorityClass.scheduling.k8s.io", config::priority_class, EVENTS),
+    ("PriorityClass.scheduling.k8s.io", config_namespaces_quotas::priority_class, EVENTS),
     ("ReplicaSet.apps", workload::replica_set, EVENTS),
     ("ReplicationController", workload::replica_set, EVENTS),
-    ("ResourceQuota", config::quota, NO_EVENTS),
-    ("Role.rbac.authorization.k8s.io", access::role, NO_EVENTS),
-    ("RoleBinding.rbac.authorization.k8s.io", access::binding, NO_EVENTS),
-    ("Secret", config::secret, NO_EVENTS),
+    ("ResourceQuota", config_namespaces_quotas::quota, NO_EVENTS),
+    ("Role.rbac.authorization.k8s.io", rbac::role, NO_EVENTS),
+    ("RoleBinding.rbac.authorization.k8s.io", rbac::binding, NO_EVENTS),
+    ("Secret", config_namespaces_quotas::secret, NO_EVENTS),
     ("Service", network::service, EVENTS),
-    ("ServiceAccount", access::service_account, EVENTS),
+    ("ServiceAccount", rbac::service_account, EVENTS),
     ("StatefulSet.apps", workload::stateful_set, EVENTS),
     ("StorageClass.storage.k8s.io", storage::class, EVENTS),
 ];
@@ -118,7 +118,7 @@ fn describe(cx: &mut Context<'_>, item: &Item) -> Result<String> {
     if has_events && !cx.args.is_off("show-events") {
         text += &events(cx, &item.object)?;
     }
-    Ok(tabs::description(&escape_terminal(&text)))
+    Ok(tab_writer::description(&escape_terminal(&text)))
 }
 
 fn events(cx: &mut Context<'_>, object: &Value) -> Result<String> {
@@ -128,11 +128,11 @@ fn events(cx: &mut Context<'_>, object: &Value) -> Result<String> {
     ];
     // The kubelet refers to its node with the name in place of the UID.
     uids.extend((kind == "Node" && uids[0] != name).then_some(name));
-    let (path, mut events) = (discovery::path("v1", "events", namespace, ""), Vec::new());
+    let (path, mut events) = (resource_discovery::path("v1", "events", namespace, ""), Vec::new());
     for uid in uids {
         let terms = [("name", name), ("namespace", namespace), ("kind", kind), ("uid", uid)];
         let terms = terms.iter().filter(|(key, value)| *key != "uid" || !value.is_empty());
-        let fields = crate::text::join(
+        let fields = crate::go_formatting::join(
             terms.map(|(key, value)| format!("involvedObject.{key}={value}")),
             ",",
         );
@@ -203,5 +203,5 @@ fn title(key: &str) -> String {
         upper if ["API", "URL", "UID", "OSB", "GUID"].contains(&upper.as_str()) => upper,
         upper => upper.chars().take(1).chain(word.chars().skip(1)).collect(),
     };
-    crate::text::join(spaced.split(' ').map(word), " ")
+    crate::go_formatting::join(spaced.split(' ').map(word), " ")
 }

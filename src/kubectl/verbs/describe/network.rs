@@ -4,16 +4,16 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use crate::context::Context;
-use crate::discovery;
 use crate::error::{Catch, Result};
-use crate::json::Json;
-use crate::labels;
-use crate::text::{join, or};
-use crate::verbs::describe::page::{HEAD, MARKS, NAME, NAMES, each, fill, section};
+use crate::go_formatting::{join, or};
+use crate::json_field_access::Json;
+use crate::label_selector_text;
+use crate::resource_discovery;
+use crate::suspend_and_resume::Context;
+use crate::verbs::describe::output_templates::{HEAD, MARKS, NAME, NAMES, each, fill, section};
 
 fn slices(cx: &mut Context<'_>, namespace: &str, service: &str) -> Result<Vec<Value>> {
-    let path = discovery::path("discovery.k8s.io/v1", "endpointslices", namespace, "");
+    let path = resource_discovery::path("discovery.k8s.io/v1", "endpointslices", namespace, "");
     cx.list(&path, &format!("kubernetes.io/service-name={service}"), "")
 }
 
@@ -111,7 +111,7 @@ fn backend(cx: &mut Context<'_>, namespace: &str, backend: &Value) -> Result<Str
     }
     let (name, wanted) = (backend.text("service.name"), backend.at("service.port"));
     let slices = slices(cx, namespace, name).caught()?;
-    let service = cx.get(&discovery::path("v1", "services", namespace, name)).caught()?;
+    let service = cx.get(&resource_discovery::path("v1", "services", namespace, name)).caught()?;
     let found = match (slices, service) {
         (Ok(slices), Ok(service)) => {
             let is_wanted = |port: &&Value| {
@@ -194,7 +194,7 @@ pub(super) fn ingress_class(_: &mut Context<'_>, class: &Value) -> Result<String
 pub(super) fn policy(_: &mut Context<'_>, policy: &Value) -> Result<String> {
     let created =
         policy.text("metadata.creationTimestamp").replace('T', " ").replace('Z', " +0000 UTC");
-    let selector = labels::selector_text(policy.at("spec.podSelector"));
+    let selector = label_selector_text::selector_text(policy.at("spec.podSelector"));
     let selector =
         or(&selector, "<none> (Allowing the specific traffic to all pods in this namespace)");
     let mut text = format!(

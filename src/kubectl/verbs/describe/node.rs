@@ -4,13 +4,15 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use crate::context::Context;
-use crate::discovery;
 use crate::error::{Catch, Result};
-use crate::json::Json;
+use crate::go_formatting::{age, join, or};
+use crate::json_field_access::Json;
 use crate::quantity::Quantity;
-use crate::text::{age, join, or};
-use crate::verbs::describe::page::{MARKS, NAME, column, each, fill, map_section, section};
+use crate::resource_discovery;
+use crate::suspend_and_resume::Context;
+use crate::verbs::describe::output_templates::{
+    MARKS, NAME, column, each, fill, map_section, section,
+};
 
 const SYSTEM_INFO: &str = "System Info:\n  Machine ID:\t{machineID}\n  System \
                            UUID:\t{systemUUID}\n  Boot ID:\t{bootID}\n  Kernel \
@@ -28,7 +30,12 @@ pub(super) fn node(cx: &mut Context<'_>, node: &Value) -> Result<String> {
         format!("spec.nodeName={},status.phase!=Succeeded,status.phase!=Failed", node.name());
     let pods = cx.list("/api/v1/pods", "", &fields).caught()?;
     let lease = cx
-        .get(&discovery::path("coordination.k8s.io/v1", "leases", "kube-node-lease", node.name()))
+        .get(&resource_discovery::path(
+            "coordination.k8s.io/v1",
+            "leases",
+            "kube-node-lease",
+            node.name(),
+        ))
         .caught()?;
     let role = |(key, value)| {
         if key == "kubernetes.io/role" {

@@ -2,12 +2,14 @@
 
 use serde_json::Value;
 
-use crate::context::Context;
-use crate::discovery;
 use crate::error::Result;
-use crate::json::Json;
-use crate::text::join;
-use crate::verbs::describe::page::{MARKS, NAME, NAMES, column, each, fill, phase, section};
+use crate::go_formatting::join;
+use crate::json_field_access::Json;
+use crate::resource_discovery;
+use crate::suspend_and_resume::Context;
+use crate::verbs::describe::output_templates::{
+    MARKS, NAME, NAMES, column, each, fill, phase, section,
+};
 
 /// The field of a volume source, what it is, and the template of its details.
 ///
@@ -107,7 +109,7 @@ fn terms(terms: &[Value], indent: &str, list: &str) -> String {
     };
     let term = |(index, term): (usize, &Value)| {
         let text = join(term.list(list).iter().map(requirement), &format!("\n{indent}\t"));
-        format!("{indent}Term {index}:\t{}\n", crate::text::or(&text, "<none>"))
+        format!("{indent}Term {index}:\t{}\n", crate::go_formatting::or(&text, "<none>"))
     };
     terms.iter().enumerate().map(term).collect()
 }
@@ -158,7 +160,7 @@ fn claim_body(claim: &Value, status: &str) -> String {
 }
 
 pub(super) fn claim(cx: &mut Context<'_>, claim: &Value) -> Result<String> {
-    let pods = cx.list(&discovery::path("v1", "pods", claim.namespace(), ""), "", "")?;
+    let pods = cx.list(&resource_discovery::path("v1", "pods", claim.namespace(), ""), "", "")?;
     let uses = |pod: &&Value| {
         pod.list("spec.volumes")
             .iter()

@@ -3,15 +3,17 @@
 use prova_protocol::time;
 use serde_json::Value;
 
-use crate::context::Context;
-use crate::discovery;
 use crate::error::{Catch, Result};
-use crate::json::Json;
-use crate::labels;
-use crate::text::{join, or};
-use crate::verbs::describe::page::{HEAD, MARKS, NAMES, controlled_by, each, fill, section};
+use crate::go_formatting::{join, or};
+use crate::json_field_access::Json;
+use crate::label_selector_text;
+use crate::resource_discovery;
+use crate::suspend_and_resume::Context;
+use crate::verbs::describe::output_templates::{
+    HEAD, MARKS, NAMES, controlled_by, each, fill, section,
+};
 use crate::verbs::describe::pod::template;
-use crate::verbs::{pods, rollout};
+use crate::verbs::{find_pod_and_container, rollout};
 
 const CREATED: &str = "CreationTimestamp:\t{metadata.creationTimestamp:time}\n";
 
@@ -28,11 +30,11 @@ fn owned(
     plural: &str,
 ) -> Result<Vec<Value>> {
     let mut found = cx.list(
-        &discovery::path(api_version, plural, owner.namespace(), ""),
-        &labels::pod_selector(owner),
+        &resource_discovery::path(api_version, plural, owner.namespace(), ""),
+        &label_selector_text::pod_selector(owner),
         "",
     )?;
-    found.retain(|object| pods::is_controlled_by(object, owner));
+    found.retain(|object| find_pod_and_container::is_controlled_by(object, owner));
     Ok(found)
 }
 
@@ -83,7 +85,8 @@ pub(super) fn deployment(cx: &mut Context<'_>, object: &Value) -> Result<String>
 }
 
 pub(super) fn replica_set(cx: &mut Context<'_>, object: &Value) -> Result<String> {
-    let selector = format!("Selector:\t{}\n", or(&labels::pod_selector(object), "<none>"));
+    let selector =
+        format!("Selector:\t{}\n", or(&label_selector_text::pod_selector(object), "<none>"));
     let replicas =
         fill(object, "Replicas:\t{status.replicas|0} current / {spec.replicas|0} desired\n");
     let rest = pods_and_template(cx, object)?;
@@ -201,7 +204,7 @@ pub(super) fn disruption_budget(_: &mut Context<'_>, object: &Value) -> Result<S
 }
 
 pub(super) fn autoscaler(cx: &mut Context<'_>, object: &Value) -> Result<String> {
-    let object = &cx.get(&discovery::path(
+    let object = &cx.get(&resource_discovery::path(
         "autoscaling/v2",
         "horizontalpodautoscalers",
         object.namespace(),

@@ -1,6 +1,6 @@
 //! `kubectl rollout`: restart, pause and resume, and what all its verbs share.
 
-mod history;
+mod history_and_undo;
 mod status;
 
 use std::sync::Arc;
@@ -8,16 +8,16 @@ use std::sync::Arc;
 use prova_protocol::time;
 use serde_json::Value;
 
-use crate::context::Context;
-use crate::discovery::qualified;
 use crate::error::{Catch, Result, fail};
-use crate::json::Json;
-use crate::print::{self, Printer};
-use crate::selection::{Item, Select, Selection};
-use crate::text::{SECOND_NANOS, quote};
-use crate::verbs::{FILES, Verb, change, get};
+use crate::go_formatting::{SECOND_NANOS, quote};
+use crate::json_field_access::Json;
+use crate::object_selection::{Item, Select, Selection};
+use crate::output_formats::{self, Printer};
+use crate::resource_discovery::qualified;
+use crate::suspend_and_resume::Context;
+use crate::verbs::{FILES, Verb, get, mutation_helpers};
 
-pub(super) use history::{CHANGE_CAUSE, HISTORY, UNDO, same_template};
+pub(super) use history_and_undo::{CHANGE_CAUSE, HISTORY, UNDO, same_template};
 pub(super) use status::STATUS;
 
 const USAGE: &str = "(TYPE [NAME...] | TYPE/NAME... | -f FILE)";
@@ -28,7 +28,7 @@ pub(super) const RESTART: Verb = Verb {
     aliases: &[],
     usage: USAGE,
     summary: "Restart the pods of a workload",
-    flags: &[FILES, print::FLAGS, "l/selector= field-manager="],
+    flags: &[FILES, output_formats::FLAGS, "l/selector= field-manager="],
     run: |cx| update(cx, "restarted", restart),
 };
 
@@ -87,7 +87,7 @@ fn update(cx: &mut Context<'_>, operation: &str, change: Change) -> Result {
                 item.name
             ));
         }
-        let result = change::send(cx, &printer, item, "kubectl-rollout", changed);
+        let result = mutation_helpers::send(cx, &printer, item, "kubectl-rollout", changed);
         printer.print(cx, &result.or_say(|error| format!("failed to patch: {error}"))?, operation)
     })
 }

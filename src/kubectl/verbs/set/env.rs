@@ -2,13 +2,13 @@
 
 use serde_json::{Value, json};
 
-use crate::context::Context;
 use crate::error::{Result, fail};
-use crate::json::Json;
-use crate::print;
-use crate::selection::Select;
-use crate::text::quote;
-use crate::verbs::change::objects_and_changes;
+use crate::go_formatting::quote;
+use crate::json_field_access::Json;
+use crate::object_selection::Select;
+use crate::output_formats;
+use crate::suspend_and_resume::Context;
+use crate::verbs::mutation_helpers::objects_and_changes;
 use crate::verbs::set::{FLAGS, for_containers, update};
 use crate::verbs::{FILES, Verb, WRITE};
 
@@ -20,7 +20,7 @@ pub(in crate::verbs) const ENV: Verb = Verb {
     flags: &[
         FILES,
         WRITE,
-        print::FLAGS,
+        output_formats::FLAGS,
         FLAGS,
         "c/containers= e/env= from= keys= prefix= list overwrite !resolve",
     ],

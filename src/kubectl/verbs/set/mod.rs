@@ -4,14 +4,14 @@ mod env;
 
 use serde_json::Value;
 
-use crate::context::Context;
 use crate::error::{Catch, Error, Result, all_of, fail};
-use crate::json::Json;
-use crate::print::{self, Printer};
-use crate::selection::{Item, Select};
-use crate::text::quote;
-use crate::verbs::change::{self, objects_and_changes, refuse_all_with_selector};
-use crate::verbs::{FILES, Verb, WRITE, create, pods};
+use crate::go_formatting::quote;
+use crate::json_field_access::Json;
+use crate::object_selection::{Item, Select};
+use crate::output_formats::{self, Printer};
+use crate::suspend_and_resume::Context;
+use crate::verbs::mutation_helpers::{self, objects_and_changes, refuse_all_with_selector};
+use crate::verbs::{FILES, Verb, WRITE, create, find_pod_and_container};
 
 pub(super) use env::ENV;
 
@@ -22,7 +22,7 @@ pub(super) const IMAGE: Verb = Verb {
     aliases: &[],
     usage: "(TYPE NAME | TYPE/NAME | -f FILE) CONTAINER=IMAGE...",
     summary: "Update the image of a pod template",
-    flags: &[FILES, WRITE, print::FLAGS, FLAGS],
+    flags: &[FILES, WRITE, output_formats::FLAGS, FLAGS],
     run: image,
 };
 
@@ -31,7 +31,7 @@ pub(super) const RESOURCES: Verb = Verb {
     aliases: &[],
     usage: "(TYPE NAME | TYPE/NAME | -f FILE) [--requests=LIST] [--limits=LIST]",
     summary: "Update the resource requests and limits of a pod template",
-    flags: &[FILES, WRITE, print::FLAGS, FLAGS, "c/containers= requests= limits="],
+    flags: &[FILES, WRITE, output_formats::FLAGS, FLAGS, "c/containers= requests= limits="],
     run: resources,
 };
 
@@ -40,7 +40,7 @@ pub(super) const SERVICE_ACCOUNT: Verb = Verb {
     aliases: &["sa"],
     usage: "(TYPE NAME | TYPE/NAME | -f FILE) SERVICE_ACCOUNT",
     summary: "Update the service account of a pod template",
-    flags: &[FILES, WRITE, print::FLAGS, "all !local !record"],
+    flags: &[FILES, WRITE, output_formats::FLAGS, "all !local !record"],
     run: service_account,
 };
 
@@ -57,8 +57,9 @@ fn update(
     let printer = Printer::typed(cx)?;
     let selection = cx.select_all(Select::named(operands))?;
     cx.visit(&selection, |cx, item| {
-        let Some(path) = pods::spec_path(&item.resource.kind) else {
-            let (name, go_type) = (item.short_name(), pods::go_type(&item.object));
+        let Some(path) = find_pod_and_container::spec_path(&item.resource.kind) else {
+            let (name, go_type) =
+                (item.short_name(), find_pod_and_container::go_type(&item.object));
             return fail(format!(
                 "error: {name} the object is not a pod or does not have a pod template: {go_type}"
             ));
@@ -66,7 +67,7 @@ fn update(
         let mut changed = item.object.clone();
         let problems = change(cx, item, changed.slot(path))?;
         if changed != item.object && !cx.args.is_on("list") {
-            let result = change::send(cx, &printer, item, "kubectl-set", changed);
+            let result = mutation_helpers::send(cx, &printer, item, "kubectl-set", changed);
             let result = result.or_say(|error| format!("failed to patch {} {error}", words[1]))?;
             printer.print(cx, &result, words[0])?;
         }

@@ -7,7 +7,7 @@ use crate::lab::predicate_evaluation::incremental_counts::Tally;
 use crate::lab::predicate_evaluation::{
     Evaluation, audit_match, combine, event_fits, event_seen, holds,
 };
-use crate::observe::change_journal::Entry;
+use crate::observe::invalidation_journal::Entry;
 use crate::observe::{Change, Model, Observation};
 use crate::scenario::expect::predicate::Predicate;
 

@@ -5,7 +5,7 @@ use saphyr_parser::ScanError;
 use super::{Builder, Frame, Stop};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::Span;
-use crate::scenario::yaml::kubectl_compat::Mends;
+use crate::scenario::yaml::rewrite_lenient_syntax::Mends;
 use crate::scenario::yaml::{syntax_error_codes, text_prescan};
 use crate::texts::diagnostics::{Label, yaml_syntax};
 

@@ -6,10 +6,10 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::{Value, json};
 
-use crate::context::Context;
 use crate::error::{Catch, Result, fail};
-use crate::json::{Json, go_json};
-use crate::text::quote;
+use crate::go_formatting::quote;
+use crate::json_field_access::{Json, go_json};
+use crate::suspend_and_resume::Context;
 use crate::verbs::Verb;
 use crate::verbs::create::{GENERATOR, finish, named};
 
@@ -176,7 +176,7 @@ fn registry(cx: &mut Context<'_>) -> Result {
         ("auth", &auth),
     ];
     let fields = fields.iter().filter(|(_, value)| !value.is_empty());
-    let fields = crate::text::join(
+    let fields = crate::go_formatting::join(
         fields.map(|(key, value)| format!("\"{key}\":{}", go_json(&json!(value)))),
         ",",
     );

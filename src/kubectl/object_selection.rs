@@ -8,14 +8,14 @@ use prova_protocol::message::Request;
 use prova_protocol::schema::Schema;
 use serde_json::Value;
 
-use crate::client::{items_of, with_query};
-use crate::context::Context;
-use crate::discovery::{self, Resource};
+use crate::api_client::{items_of, with_query};
 use crate::error::{Catch, Error, Result, all_of, fail, not_built_in};
-use crate::invocation::Need;
-use crate::json::Json;
-use crate::labels;
-use crate::text::{or, quote};
+use crate::go_formatting::{or, quote};
+use crate::invocation_state_machine::Need;
+use crate::json_field_access::Json;
+use crate::label_selector_text;
+use crate::resource_discovery::{self, Resource};
+use crate::suspend_and_resume::Context;
 
 /// One object. In a table or an unflattened list, one collection.
 #[derive(Clone, Debug)]
@@ -237,7 +237,8 @@ impl Context<'_> {
                 && !["", "default"].contains(&&*item.namespace)
             {
                 // A missing namespace explains more than a missing object.
-                let namespace = self.get(&discovery::path("v1", "namespaces", "", &item.namespace));
+                let namespace =
+                    self.get(&resource_discovery::path("v1", "namespaces", "", &item.namespace));
                 if let Some(error) = namespace.caught()?.err().filter(|error| error.code() == 404) {
                     return Err(error);
                 }
@@ -290,9 +291,9 @@ impl Context<'_> {
             }
         }
         self.discovery()?;
-        let selector = labels::parse_selector(selector)?;
+        let selector = label_selector_text::parse_selector(selector)?;
         for (source, object) in documents {
-            if labels::matches(&selector, object.at("metadata.labels")) {
+            if label_selector_text::matches(&selector, object.at("metadata.labels")) {
                 match self.manifest_item(source, object).caught()? {
                     Ok(item) => selection.items.push(item),
                     Err(error) => selection.errors.push(error),

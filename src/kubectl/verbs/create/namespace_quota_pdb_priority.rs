@@ -2,14 +2,14 @@
 
 use serde_json::{Value, json};
 
-use crate::context::Context;
 use crate::error::{Result, fail};
-use crate::json::Json;
-use crate::labels;
+use crate::json_field_access::Json;
+use crate::label_selector_text;
 use crate::quantity::{self, Quantity};
+use crate::suspend_and_resume::Context;
 use crate::verbs::Verb;
-use crate::verbs::change::int_or_string;
 use crate::verbs::create::{GENERATOR, finish, named};
+use crate::verbs::mutation_helpers::int_or_string;
 
 pub(in crate::verbs) const NAMESPACE: Verb = Verb {
     name: "create namespace",
@@ -95,7 +95,7 @@ fn disruption_budget(cx: &mut Context<'_>) -> Result {
         return fail(format!("invalid format specified for {flag}"));
     }
     object.set(field, int_or_string(amount));
-    object.set("spec.selector", labels::parse_selector(args.text("selector"))?);
+    object.set("spec.selector", label_selector_text::parse_selector(args.text("selector"))?);
     object.set("status", json!({"currentHealthy": 0, "desiredHealthy": 0, "disruptionsAllowed": 0, "expectedPods": 0}));
     finish(cx, "poddisruptionbudgets", "poddisruptionbudgets:", object)
 }

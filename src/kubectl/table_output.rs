@@ -5,14 +5,14 @@ use std::cmp::Ordering;
 use prova_protocol::jsonpath;
 use serde_json::{Value, json};
 
-use crate::arguments::Arguments;
-use crate::client::items_of;
-use crate::context::Context;
+use crate::api_client::items_of;
+use crate::argument_parser::Arguments;
 use crate::error::{Result, fail};
-use crate::json::{Json, go_format};
-use crate::labels;
+use crate::go_formatting::{age, escape_terminal, join, quote};
+use crate::json_field_access::{Json, go_format};
+use crate::label_selector_text;
 use crate::quantity::Quantity;
-use crate::text::{age, escape_terminal, join, quote};
+use crate::suspend_and_resume::Context;
 
 /// Turns the server's tables into tab-separated lines.
 #[derive(Clone, Debug, Default)]
@@ -56,7 +56,8 @@ impl TablePrinter {
             for key in &keys {
                 cells.push((key.rsplit('/').next().unwrap_or(key), labels[key].shown("")));
             }
-            cells.extend(shows_labels.then(|| ("LABELS", labels::set_or_none(labels))));
+            cells
+                .extend(shows_labels.then(|| ("LABELS", label_selector_text::set_or_none(labels))));
             if !args.is_on("no-headers") && !std::mem::replace(&mut self.has_printed_header, true) {
                 text += &(join(cells.iter().map(|(title, _)| title.to_uppercase()), "\t") + "\n");
             }

@@ -62,18 +62,18 @@ plain_values! {
 #[macro_export]
 macro_rules! setting {
     ($config:ty, $($field:ident).+, $name:literal, $source:expr $(,)?) => {
-        $crate::setting!(@ $config, $($field).+, $name, $source, $crate::wire::named_setting::read)
+        $crate::setting!(@ $config, $($field).+, $name, $source, $crate::wire::setting_definition::read)
     };
     (
         $config:ty, $($field:ident).+, $name:literal, $source:expr,
         $least:literal $(| $off:literal)? $(,)?
     ) => {
         $crate::setting!(@ $config, $($field).+, $name, $source, |text: &str| {
-            $crate::wire::named_setting::read_from(text, concat!("at least ", $least), &[$($off)?])
+            $crate::wire::setting_definition::read_from(text, concat!("at least ", $least), &[$($off)?])
         })
     };
     (@ $config:ty, $($field:ident).+, $name:literal, $source:expr, $read:expr) => {
-        $crate::wire::named_setting::Setting::<$config> {
+        $crate::wire::setting_definition::Setting::<$config> {
             name: $name,
             source: $source,
             set: |config, text| {
@@ -81,7 +81,7 @@ macro_rules! setting {
                 config.$($field).+ = read(text)?;
                 Ok(())
             },
-            get: |config| $crate::wire::named_setting::SettingValue::write(&config.$($field).+),
+            get: |config| $crate::wire::setting_definition::SettingValue::write(&config.$($field).+),
         }
     };
 }

@@ -3,12 +3,12 @@
 use prova_protocol::message::{Caller, Credential, JSON, Request, Response};
 use serde_json::{Value, json};
 
-use crate::arguments::DryRun;
-use crate::context::{Context, unexpected_answer};
+use crate::argument_parser::DryRun;
 use crate::error::{Error, Result, fail};
-use crate::invocation::{Answer, Need};
-use crate::json::Json;
-use crate::text::{quote, url_encode};
+use crate::go_formatting::{quote, url_encode};
+use crate::invocation_state_machine::{Answer, Need};
+use crate::json_field_access::Json;
+use crate::suspend_and_resume::{Context, unexpected_answer};
 
 pub(crate) const MERGE_PATCH: &str = "application/merge-patch+json";
 pub(crate) const STRATEGIC_PATCH: &str = "application/strategic-merge-patch+json";
@@ -78,7 +78,9 @@ impl Context<'_> {
         let credential = match (self.args.text("token"), self.args.text("context")) {
             ("", "") => Credential::CurrentContext,
             ("", context) => Credential::Context(context.to_owned()),
-            (token, _) => Credential::Token(crate::text::join(token.split('.').take(2), ".")),
+            (token, _) => {
+                Credential::Token(crate::go_formatting::join(token.split('.').take(2), "."))
+            }
         };
         let groups = self.args.every("as-group").into_iter().map(str::to_owned);
         let impersonate_user = self.args.text("as").to_owned();
@@ -135,7 +137,7 @@ impl Context<'_> {
 
     /// The query of a write, from `--dry-run`, `--field-manager` and `--validate`.
     fn write_target(&self, target: &str, manager: &str) -> Result<String> {
-        let flags = crate::arguments::Flag::of(self.args.verb);
+        let flags = crate::argument_parser::Flag::of(self.args.verb);
         let validation = match self.args.get("validate") {
             None if !flags.iter().any(|flag| flag.name == "validate") => "",
             None | Some("strict" | "true") => "Strict",

@@ -11,7 +11,7 @@ use crate::wire::manual_deployment_messages::{
 };
 
 use super::administrator_activity::{Doing, Known, Watch};
-use super::config::ByHand;
+use super::manual_deployment_config::ByHand;
 use super::{Seat, note, note_many};
 
 /// How long images are fetched before the person writes the addresses down.

@@ -6,12 +6,12 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::Value;
 
-use crate::context::Context;
-use crate::discovery;
 use crate::error::Result;
-use crate::json::Json;
-use crate::text::or;
-use crate::verbs::describe::page::{HEAD, MARKS, NAME, NAMES, fill, section};
+use crate::go_formatting::or;
+use crate::json_field_access::Json;
+use crate::resource_discovery;
+use crate::suspend_and_resume::Context;
+use crate::verbs::describe::output_templates::{HEAD, MARKS, NAME, NAMES, fill, section};
 
 fn decoded(text: &str) -> Vec<u8> {
     BASE64_STANDARD.decode(text).unwrap_or_default()
@@ -53,8 +53,10 @@ pub(super) fn priority_class(_: &mut Context<'_>, class: &Value) -> Result<Strin
 }
 
 pub(super) fn namespace(cx: &mut Context<'_>, namespace: &Value) -> Result<String> {
-    let quotas = cx.list(&discovery::path("v1", "resourcequotas", namespace.name(), ""), "", "")?;
-    let ranges = cx.list(&discovery::path("v1", "limitranges", namespace.name(), ""), "", "")?;
+    let quotas =
+        cx.list(&resource_discovery::path("v1", "resourcequotas", namespace.name(), ""), "", "")?;
+    let ranges =
+        cx.list(&resource_discovery::path("v1", "limitranges", namespace.name(), ""), "", "")?;
     let mut text = fill(namespace, &[NAME, MARKS, "Status:\t{status.phase}\n"].concat());
     text += &section(
         namespace,

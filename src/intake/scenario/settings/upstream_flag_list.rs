@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use crate::texts::diagnostics::settings::Origin;
+use crate::texts::diagnostics::component_flags::Origin;
 
 use super::{list_valued_flags, named, same, split_component};
 

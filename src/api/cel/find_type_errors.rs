@@ -5,11 +5,11 @@
 
 use ::cel::common::ast::{CallExpr, EntryExpr, Expr, IdedExpr, LiteralValue, operators};
 
-use super::functions_and_operators::spelled_out;
-use super::regexp::{is_beyond, pattern};
-use super::type_inference::{
+use super::expression_result_type::{
     ARITHMETIC, COMPARISONS, Own, Scope, Type, are_alike, field, is_plain, item, named, within,
 };
+use super::functions_and_operators::spelled_out;
+use super::regexp::{is_beyond, pattern};
 use super::{comprehensions, timestamps};
 
 /// Functions that take one text, or a text and something else.

@@ -4,20 +4,20 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use crate::client::{JSON_PATCH, STRATEGIC_PATCH};
-use crate::context::Context;
-use crate::discovery;
+use crate::api_client::{JSON_PATCH, STRATEGIC_PATCH};
 use crate::error::{Catch, Result, fail};
-use crate::json::Json;
-use crate::labels;
-use crate::print::{self, Format, Printer};
-use crate::selection::Item;
-use crate::tabs;
-use crate::text::quote;
-use crate::verbs::change::LAST_APPLIED;
+use crate::go_formatting::quote;
+use crate::json_field_access::Json;
+use crate::label_selector_text;
+use crate::object_selection::Item;
+use crate::output_formats::{self, Format, Printer};
+use crate::resource_discovery;
+use crate::suspend_and_resume::Context;
+use crate::tab_writer;
 use crate::verbs::describe::template_text;
+use crate::verbs::mutation_helpers::LAST_APPLIED;
 use crate::verbs::rollout::{REVISION, USAGE, group_kind, select};
-use crate::verbs::{FILES, Verb, pods};
+use crate::verbs::{FILES, Verb, find_pod_and_container};
 
 pub(in crate::verbs) const CHANGE_CAUSE: &str = "kubernetes.io/change-cause";
 
@@ -36,7 +36,7 @@ pub(in crate::verbs) const HISTORY: Verb = Verb {
     aliases: &[],
     usage: USAGE,
     summary: "View the revisions of a workload",
-    flags: &[FILES, print::FLAGS, "l/selector= revision=int"],
+    flags: &[FILES, output_formats::FLAGS, "l/selector= revision=int"],
     run: history,
 };
 
@@ -45,7 +45,7 @@ pub(in crate::verbs) const UNDO: Verb = Verb {
     aliases: &[],
     usage: USAGE,
     summary: "Roll back to a previous revision",
-    flags: &[FILES, print::FLAGS, "l/selector= to-revision=int dry-run=?unchanged"],
+    flags: &[FILES, output_formats::FLAGS, "l/selector= to-revision=int dry-run=?unchanged"],
     run: undo,
 };
 
@@ -56,9 +56,9 @@ fn revisions(cx: &mut Context<'_>, item: &Item, tool: &str) -> Result<BTreeMap<i
         "DaemonSet.apps" | "StatefulSet.apps" => "controllerrevisions",
         other => return fail(format!("no {tool} has been implemented for {}", quote(other))),
     };
-    let path = discovery::path("apps/v1", plural, &item.namespace, "");
-    let mut found = cx.list(&path, &labels::pod_selector(&item.object), "")?;
-    found.retain(|revision| pods::is_controlled_by(revision, &item.object));
+    let path = resource_discovery::path("apps/v1", plural, &item.namespace, "");
+    let mut found = cx.list(&path, &label_selector_text::pod_selector(&item.object), "")?;
+    found.retain(|revision| find_pod_and_container::is_controlled_by(revision, &item.object));
     let number = |revision: &Value| {
         revision
             .annotation(REVISION)
@@ -121,7 +121,7 @@ fn history(cx: &mut Context<'_>) -> Result {
                 let row = |(number, revision): (&i64, &Value)| {
                     format!("{number}\t{}\n", revision.annotation(CHANGE_CAUSE).unwrap_or("<none>"))
                 };
-                tabs::description(&format!(
+                tab_writer::description(&format!(
                     "\nREVISION\tCHANGE-CAUSE\n{}",
                     revisions.iter().map(row).collect::<String>()
                 ))

@@ -4,7 +4,7 @@
 //! fields of `systemReserved` and keep no value of their own.
 
 use crate::api::Quantity;
-use crate::wire::named_setting::Setting;
+use crate::wire::setting_definition::Setting;
 
 use super::config::Config;
 

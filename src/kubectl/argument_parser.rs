@@ -1,7 +1,7 @@
 //! Parses words into a verb, its flags and its operands, with the errors of kubectl's parser.
 
 use crate::error::{Error, Result, fail, not_built_in};
-use crate::text::{parse_duration, quote};
+use crate::go_formatting::{parse_duration, quote};
 use crate::verbs::{self, Verb};
 
 /// The flags of every verb, in the notation of [`Flag`].
@@ -229,7 +229,7 @@ impl Arguments {
     }
 
     pub(crate) fn namespace(&self) -> &str {
-        crate::text::or(self.text("namespace"), "default")
+        crate::go_formatting::or(self.text("namespace"), "default")
     }
 
     /// The namespace to list in; empty with `--all-namespaces`.
@@ -251,7 +251,7 @@ impl Arguments {
     /// Fails as kubectl does without one of the flags that the verb requires.
     pub(crate) fn require(&self, names: &[&str]) -> Result {
         let missing = names.iter().filter(|name| self.get(name).is_none());
-        match crate::text::join(missing.map(|name| quote(name)), ", ") {
+        match crate::go_formatting::join(missing.map(|name| quote(name)), ", ") {
             list if list.is_empty() => Ok(()),
             list => fail(format!("required flag(s) {list} not set")),
         }

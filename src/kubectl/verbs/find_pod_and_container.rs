@@ -4,12 +4,12 @@ use std::cmp::Reverse;
 
 use serde_json::Value;
 
-use crate::context::Context;
-use crate::discovery;
 use crate::error::{Result, fail};
-use crate::json::Json;
-use crate::labels;
-use crate::text::{SECOND_NANOS, join, quote};
+use crate::go_formatting::{SECOND_NANOS, join, quote};
+use crate::json_field_access::Json;
+use crate::label_selector_text;
+use crate::resource_discovery;
+use crate::suspend_and_resume::Context;
 
 const DEFAULT_CONTAINER: &str = "kubectl.kubernetes.io/default-container";
 
@@ -65,7 +65,7 @@ pub(super) fn of(
     timeout_seconds: i64,
 ) -> Result<Vec<Value>> {
     let (kind, go_type) = (object.text("kind"), go_type(object));
-    let selector = labels::pod_selector(object);
+    let selector = label_selector_text::pod_selector(object);
     if kind == "Service" && selector.is_empty() {
         let name = object.name();
         return fail(format!(
@@ -78,7 +78,7 @@ pub(super) fn of(
     let timeout =
         cx.args.duration_nanos("pod-running-timeout").unwrap_or(timeout_seconds * SECOND_NANOS);
     let deadline = cx.now_nanos.saturating_add(timeout);
-    let path = discovery::path("v1", "pods", object.namespace(), "");
+    let path = resource_discovery::path("v1", "pods", object.namespace(), "");
     let mut pods = cx.repeat((), |cx, ()| match cx.list(&path, &selector, "")? {
         pods if !pods.is_empty() => Ok(Some(pods)),
         _ if cx.now_nanos >= deadline => fail(super::wait::TIMED_OUT),

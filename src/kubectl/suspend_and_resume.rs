@@ -13,10 +13,10 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use crate::arguments::Arguments;
-use crate::discovery::Discovery;
+use crate::argument_parser::Arguments;
 use crate::error::{Catch, Error, Result, fail};
-use crate::invocation::{Answer, Need};
+use crate::invocation_state_machine::{Answer, Need};
+use crate::resource_discovery::Discovery;
 
 /// What an invocation keeps between steps.
 #[derive(Clone, Debug, Default)]

@@ -3,11 +3,11 @@
 use prova_protocol::time;
 use serde_json::Value;
 
-use crate::json::{Json, go_format};
-use crate::labels;
-use crate::text::{age, join, or};
-use crate::verbs::change::LAST_APPLIED;
-use crate::verbs::pods;
+use crate::go_formatting::{age, join, or};
+use crate::json_field_access::{Json, go_format};
+use crate::label_selector_text;
+use crate::verbs::find_pod_and_container;
+use crate::verbs::mutation_helpers::LAST_APPLIED;
 
 pub(super) const NAME: &str = "Name:\t{metadata.name}\n";
 pub(super) const NAMES: &str = "Name:\t{metadata.name}\nNamespace:\t{metadata.namespace}\n";
@@ -83,13 +83,15 @@ pub(super) fn column(values: impl IntoIterator<Item = impl AsRef<str>>) -> Strin
 /// `Terminating (lasts 5s)` or the phase.
 pub(super) fn phase(object: &Value, now_nanos: i64) -> String {
     match object.text("metadata.deletionTimestamp") {
-        since if since.is_empty() || pods::is_finished(object) => object.shown("status.phase"),
+        since if since.is_empty() || find_pod_and_container::is_finished(object) => {
+            object.shown("status.phase")
+        }
         since => format!("Terminating (lasts {})", age(since, now_nanos)),
     }
 }
 
 pub(super) fn controlled_by(object: &Value) -> String {
-    pods::controller(object)
+    find_pod_and_container::controller(object)
         .map(|owner| fill(owner, "Controlled By:\t{kind}/{name}\n"))
         .unwrap_or_default()
 }
@@ -106,8 +108,8 @@ fn format(value: &Value, name: &str) -> String {
         "annotations" => column(
             value.pairs("").into_iter().filter(|(key, _)| *key != LAST_APPLIED).map(annotation),
         ),
-        "set" => labels::set_or_none(value),
-        "selector" => or(&labels::selector_text(value), "<none>").to_owned(),
+        "set" => label_selector_text::set_or_none(value),
+        "selector" => or(&label_selector_text::selector_text(value), "<none>").to_owned(),
         "modes" => {
             let modes = [
                 ("ReadWriteOnce", "RWO"),

@@ -2,13 +2,13 @@
 
 use serde_json::{Value, json};
 
-use crate::context::Context;
 use crate::error::{Result, fail};
-use crate::json::Json;
-use crate::text::quote;
+use crate::go_formatting::quote;
+use crate::json_field_access::Json;
+use crate::suspend_and_resume::Context;
 use crate::verbs::Verb;
-use crate::verbs::change::int_or_string;
 use crate::verbs::create::{GENERATOR, finish, name, named};
+use crate::verbs::mutation_helpers::int_or_string;
 
 pub(in crate::verbs) const CLUSTER_IP: Verb = Verb {
     name: "create service clusterip",

@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use crate::json::Json;
-use crate::text::{join, or};
+use crate::go_formatting::{join, or};
+use crate::json_field_access::Json;
 
 /// `a=b,c=d`; empty for no labels.
 pub(crate) fn set_text(labels: &Value) -> String {

@@ -3,13 +3,13 @@
 use prova_protocol::{merge_patch, strategic_merge};
 use serde_json::Value;
 
-use crate::arguments::Arguments;
-use crate::client::{MERGE_PATCH, STRATEGIC_PATCH};
-use crate::context::Context;
+use crate::api_client::{MERGE_PATCH, STRATEGIC_PATCH};
+use crate::argument_parser::Arguments;
 use crate::error::{Result, fail};
-use crate::json::{Json, go_json, is_empty};
-use crate::print::Printer;
-use crate::selection::Item;
+use crate::json_field_access::{Json, go_json, is_empty};
+use crate::object_selection::Item;
+use crate::output_formats::Printer;
+use crate::suspend_and_resume::Context;
 
 pub(super) const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
@@ -103,7 +103,10 @@ pub(super) fn int_or_string(text: &str) -> Value {
 pub(super) fn parse_json(flag: &str, text: &str) -> Result<Value> {
     serde_json::from_str(text).or_else(|problem| {
         let yaml = crate::error::not_built_in(&format!("YAML in --{flag}"));
-        fail(format!("unable to parse {} as JSON: {problem}\n{yaml}", crate::text::quote(text)))
+        fail(format!(
+            "unable to parse {} as JSON: {problem}\n{yaml}",
+            crate::go_formatting::quote(text)
+        ))
     })
 }
 

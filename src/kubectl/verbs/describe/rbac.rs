@@ -2,15 +2,17 @@
 
 use serde_json::Value;
 
-use crate::context::Context;
-use crate::discovery::{self, qualified};
 use crate::error::{Catch, Result};
-use crate::json::Json;
-use crate::verbs::describe::page::{HEAD, MARKS, NAME, column, each, fill};
+use crate::json_field_access::Json;
+use crate::resource_discovery::{self, qualified};
+use crate::suspend_and_resume::Context;
+use crate::verbs::describe::output_templates::{HEAD, MARKS, NAME, column, each, fill};
 
 pub(super) fn service_account(cx: &mut Context<'_>, account: &Value) -> Result<String> {
-    let secrets =
-        cx.list(&discovery::path("v1", "secrets", account.namespace(), ""), "", "").caught()?.ok();
+    let secrets = cx
+        .list(&resource_discovery::path("v1", "secrets", account.namespace(), ""), "", "")
+        .caught()?
+        .ok();
     let reference = |reference: &Value| {
         let name = reference.text("name");
         let is_missing = secrets

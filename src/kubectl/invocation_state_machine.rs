@@ -5,10 +5,10 @@ use std::sync::Arc;
 use prova_protocol::message::{Request, Response};
 use serde_json::Value;
 
-use crate::arguments::Arguments;
-use crate::context::{Context, Memory};
+use crate::argument_parser::Arguments;
 use crate::error::Error;
 use crate::help;
+use crate::suspend_and_resume::{Context, Memory};
 
 /// One command line in progress. A clone continues independently from the same point.
 #[derive(Clone, Debug)]
