@@ -2,6 +2,8 @@
 //!
 //! `PROVA_REQUESTS` sets how many are sent, and `PROVA_SEED` the first seed.
 
+#![expect(clippy::disallowed_methods, reason = "the environment sets the size of the test")]
+
 use prova::kernel::{Purpose, Slot, Stream};
 use prova::lab::Output;
 use prova_protocol::message::{Credential, JSON, Request};
@@ -39,17 +41,20 @@ const SUBRESOURCES: [&str; 9] =
 const PATCHES: [&str; 4] =
     [MERGE, APPLY, "application/strategic-merge-patch+json", "application/json-patch+json"];
 
-/// Valid objects of several kinds, each with its collection. All are called `a`.
-fn corpus() -> Vec<(&'static str, Value)> {
-    let object = |version: &str, kind: &str, spec: Value| json!({"apiVersion": version, "kind": kind, "metadata": {"name": "a", "labels": {"app": "a"}}, "spec": spec});
+fn object(version: &str, kind: &str, spec: Value) -> Value {
+    let metadata = json!({"name": "a", "labels": {"app": "a"}});
+    json!({"apiVersion": version, "kind": kind, "metadata": metadata, "spec": spec})
+}
+
+fn pod_spec() -> Value {
     let probe = json!({"tcpSocket": {"port": 80}, "periodSeconds": 5, "timeoutSeconds": 1, "failureThreshold": 3, "initialDelaySeconds": 1});
-    let pod = json!({"restartPolicy": "Never", "terminationGracePeriodSeconds": 1, "activeDeadlineSeconds": 100,
+    json!({"restartPolicy": "Never", "terminationGracePeriodSeconds": 1, "activeDeadlineSeconds": 100,
         "tolerations": [{"key": "k", "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 5}],
         "containers": [{"name": "c", "image": "busybox", "command": ["sh", "-c", "sleep 5"], "livenessProbe": probe,
-            "ports": [{"containerPort": 80}], "resources": {"requests": {"cpu": "100m", "memory": "1Mi"}}}]});
-    let job = json!({"backoffLimit": 1, "completions": 2, "ttlSecondsAfterFinished": 5, "activeDeadlineSeconds": 50, "template": {"spec": pod}});
-    let mut workload = deployment("a", 1)["spec"].clone();
-    workload["minReadySeconds"] = 1.into();
+            "ports": [{"containerPort": 80}], "resources": {"requests": {"cpu": "100m", "memory": "1Mi"}}}]})
+}
+
+fn definition() -> Value {
     let mut definition = object(
         "apiextensions.k8s.io/v1",
         "CustomResourceDefinition",
@@ -61,40 +66,16 @@ fn corpus() -> Vec<(&'static str, Value)> {
             "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}),
     );
     definition["metadata"]["name"] = "gears.example.com".into();
+    definition
+}
+
+/// Valid objects of the other API groups.
+fn grouped_objects() -> Vec<(&'static str, Value)> {
+    let job = json!({"backoffLimit": 1, "completions": 2, "ttlSecondsAfterFinished": 5, "activeDeadlineSeconds": 50, "template": {"spec": pod_spec()}});
+    let mut workload = deployment("a", 1)["spec"].clone();
+    workload["minReadySeconds"] = 1.into();
     let target = json!({"apiVersion": "apps/v1", "kind": "Deployment", "name": "a"});
     vec![
-        ("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition),
-        ("/api/v1/namespaces/default/configmaps", config_map("a", &json!({"k": "v"}))),
-        ("/api/v1/namespaces/default/pods", object("v1", "Pod", pod)),
-        (
-            "/api/v1/namespaces/default/services",
-            object(
-                "v1",
-                "Service",
-                json!({"type": "NodePort", "selector": {"app": "a"}, "ports": [{"port": 80, "targetPort": 80}]}),
-            ),
-        ),
-        (
-            "/api/v1/namespaces/default/serviceaccounts",
-            object("v1", "ServiceAccount", json!({"expirationSeconds": 600})),
-        ),
-        (
-            "/api/v1/namespaces/default/persistentvolumeclaims",
-            object(
-                "v1",
-                "PersistentVolumeClaim",
-                json!({"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}),
-            ),
-        ),
-        (
-            "/api/v1/namespaces/default/resourcequotas",
-            object("v1", "ResourceQuota", json!({"hard": {"pods": "40"}})),
-        ),
-        (
-            "/api/v1/nodes",
-            object("v1", "Node", json!({"taints": [{"key": "k", "effect": "NoExecute"}]})),
-        ),
-        ("/api/v1/namespaces", object("v1", "Namespace", json!({}))),
         (
             "/apis/apps/v1/namespaces/default/deployments",
             object("apps/v1", "Deployment", workload.clone()),
@@ -137,6 +118,44 @@ fn corpus() -> Vec<(&'static str, Value)> {
             "/apis/example.com/v1/namespaces/default/gears",
             object("example.com/v1", "Gear", json!({"n": 1})),
         ),
+    ]
+}
+
+/// Valid objects of the core group and a CRD, each with its collection. All are called `a`.
+fn core_objects() -> Vec<(&'static str, Value)> {
+    vec![
+        ("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition()),
+        ("/api/v1/namespaces/default/configmaps", config_map("a", &json!({"k": "v"}))),
+        ("/api/v1/namespaces/default/pods", object("v1", "Pod", pod_spec())),
+        (
+            "/api/v1/namespaces/default/services",
+            object(
+                "v1",
+                "Service",
+                json!({"type": "NodePort", "selector": {"app": "a"}, "ports": [{"port": 80, "targetPort": 80}]}),
+            ),
+        ),
+        (
+            "/api/v1/namespaces/default/serviceaccounts",
+            object("v1", "ServiceAccount", json!({"expirationSeconds": 600})),
+        ),
+        (
+            "/api/v1/namespaces/default/persistentvolumeclaims",
+            object(
+                "v1",
+                "PersistentVolumeClaim",
+                json!({"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}),
+            ),
+        ),
+        (
+            "/api/v1/namespaces/default/resourcequotas",
+            object("v1", "ResourceQuota", json!({"hard": {"pods": "40"}})),
+        ),
+        (
+            "/api/v1/nodes",
+            object("v1", "Node", json!({"taints": [{"key": "k", "effect": "NoExecute"}]})),
+        ),
+        ("/api/v1/namespaces", object("v1", "Namespace", json!({}))),
     ]
 }
 
@@ -244,8 +263,11 @@ fn mutated_requests_never_panic() {
     let number = |name: &str, default: u64| {
         std::env::var(name).map_or(default, |it| it.parse().expect(name))
     };
-    let (count, first_seed, corpus) =
-        (number("PROVA_REQUESTS", 3_000), number("PROVA_SEED", 1), corpus());
+    let (count, first_seed, corpus) = (
+        number("PROVA_REQUESTS", 3_000),
+        number("PROVA_SEED", 1),
+        [core_objects(), grouped_objects()].concat(),
+    );
     let (mut accepted, mut refused) = (0, 0);
     for seed in first_seed..first_seed + count.div_ceil(BATCH) {
         eprintln!("PROVA_SEED={seed}");

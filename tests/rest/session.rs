@@ -111,7 +111,10 @@ impl Session {
                     return (code, stdout + &stderr);
                 }
                 KubectlProgress::Waits if !self.timeline.run().is_over() => self.play(1),
-                other => panic!("{line}: {other:?}"),
+                other @ (KubectlProgress::Waits
+                | KubectlProgress::NeedsManifests(_)
+                | KubectlProgress::NeedsFile(_)
+                | KubectlProgress::NeedsEdit(_)) => panic!("{line}: {other:?}"),
             }
         }
     }
