@@ -46,8 +46,8 @@ pub(super) fn secret(_: &mut Context<'_>, secret: &Value) -> Result<String> {
 }
 
 pub(super) fn priority_class(_: &mut Context<'_>, class: &Value) -> Result<String> {
-    let details = "Value:\t{value|0}\nGlobalDefault:\t{globalDefault|false}\nPreemptionPolicy:\\
-                   t{preemptionPolicy}\nDescription:\t{description}\nAnnotations:\t{metadata.\
+    let details = "Value:\t{value|0}\nGlobalDefault:\t{globalDefault|false}\nPreemptionPolicy:\
+                   \t{preemptionPolicy}\nDescription:\t{description}\nAnnotations:\t{metadata.\
                    annotations:set}\n";
     Ok(fill(class, &[NAME, details].concat()))
 }
@@ -126,8 +126,8 @@ pub(super) fn limit_range(_: &mut Context<'_>, range: &Value) -> Result<String> 
 fn limits(ranges: &[Value], indent: &str) -> String {
     let mut text = format!(
         "{indent}Type\tResource\tMin\tMax\tDefault Request\tDefault Limit\tMax Limit/Request \
-         Ratio\n{indent}----\t--------\t---\t---\t---------------\t-------------\\
-         t-----------------------\n"
+         Ratio\n{indent}----\t--------\t---\t---\t---------------\t-------------\
+         \t-----------------------\n"
     );
     let columns = ["min", "max", "defaultRequest", "default", "maxLimitRequestRatio"];
     for limit in ranges.iter().flat_map(|range| range.list("spec.limits")) {

@@ -14,8 +14,8 @@ pub(super) const NAMES: &str = "Name:\t{metadata.name}\nNamespace:\t{metadata.na
 pub(super) const MARKS: &str =
     "Labels:\t{metadata.labels:labels}\nAnnotations:\t{metadata.annotations:annotations}\n";
 /// [`NAMES`] and [`MARKS`].
-pub(super) const HEAD: &str = "Name:\t{metadata.name}\nNamespace:\t{metadata.namespace}\nLabels:\\
-                               t{metadata.labels:labels}\nAnnotations:\t{metadata.annotations:\
+pub(super) const HEAD: &str = "Name:\t{metadata.name}\nNamespace:\t{metadata.namespace}\nLabels:\
+                               \t{metadata.labels:labels}\nAnnotations:\t{metadata.annotations:\
                                annotations}\n";
 
 const ANNOTATION_WIDTH: usize = 140;

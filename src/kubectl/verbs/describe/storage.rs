@@ -57,8 +57,8 @@ const SOURCES: &[(&str, &str, &str)] = &[
     (
         "csi",
         "CSI (a Container Storage Interface (CSI) volume source)",
-        "Driver:\t{driver}\nFSType:\t{fsType}\n?VolumeHandle:\t{volumeHandle}\nReadOnly:\\
-         t{readOnly|false}\n",
+        "Driver:\t{driver}\nFSType:\t{fsType}\n?VolumeHandle:\t{volumeHandle}\nReadOnly:\
+         \t{readOnly|false}\n",
     ),
     (
         "image",
@@ -68,9 +68,9 @@ const SOURCES: &[(&str, &str, &str)] = &[
 ];
 
 const PROJECTION: &str = "?SecretName:\t{secret.name}\n?{secret:if}Optional:\t{secret.\
-                          optional|false}\n?{downwardAPI:if}DownwardAPI:\ttrue\n?ConfigMapName:\\
-                          t{configMap.name}\n?{configMap:if}Optional:\t{configMap.optional|false}\\
-                          n?TokenExpirationSeconds:\t{serviceAccountToken.expirationSeconds}\n";
+                          optional|false}\n?{downwardAPI:if}DownwardAPI:\ttrue\n?ConfigMapName:\
+                          \t{configMap.name}\n?{configMap:if}Optional:\t{configMap.optional|false}\
+                          \n?TokenExpirationSeconds:\t{serviceAccountToken.expirationSeconds}\n";
 
 /// The source of a pod's volume or of a PersistentVolume's spec.
 pub(super) fn source(volume: &Value) -> String {
@@ -125,8 +125,8 @@ pub(super) fn volume(cx: &mut Context<'_>, volume: &Value) -> Result<String> {
     text += &fill(
         &volume["spec"],
         "Reclaim Policy:\t{persistentVolumeReclaimPolicy}\nAccess \
-         Modes:\t{accessModes:modes}\n?VolumeMode:\t{volumeMode}\nCapacity:\t{capacity.storage|0}\\
-         nNode Affinity:\t",
+         Modes:\t{accessModes:modes}\n?VolumeMode:\t{volumeMode}\nCapacity:\t{capacity.storage|0}\
+         \nNode Affinity:\t",
     );
     text += &match volume.list("spec.nodeAffinity.required.nodeSelectorTerms") {
         [] => "<none>\n".to_owned(),
@@ -193,8 +193,8 @@ pub(super) fn class(_: &mut Context<'_>, class: &Value) -> Result<String> {
         + if is_default { "IsDefaultClass:\tYes\n" } else { "IsDefaultClass:\tNo\n" };
     text += &fill(
         class,
-        "Annotations:\t{metadata.annotations:set}\nProvisioner:\t{provisioner}\nParameters:\\
-         t{parameters:set}\nAllowVolumeExpansion:\t{allowVolumeExpansion:bool|<unset>}\n",
+        "Annotations:\t{metadata.annotations:set}\nProvisioner:\t{provisioner}\nParameters:\
+         \t{parameters:set}\nAllowVolumeExpansion:\t{allowVolumeExpansion:bool|<unset>}\n",
     );
     text += if class.list("mountOptions").is_empty() {
         "MountOptions:\t<none>\n"

@@ -210,8 +210,8 @@ pub(super) fn autoscaler(cx: &mut Context<'_>, object: &Value) -> Result<String>
         object.namespace(),
         object.name(),
     ))?;
-    let reference = "Reference:\t{spec.scaleTargetRef.kind}/{spec.scaleTargetRef.name}\nMetrics:\\
-                     t( current / target )\n";
+    let reference = "Reference:\t{spec.scaleTargetRef.kind}/{spec.scaleTargetRef.name}\nMetrics:\
+                     \t( current / target )\n";
     let mut text = fill(object, &[HEAD, CREATED, reference].concat());
     for (index, spec) in object.list("spec.metrics").iter().enumerate() {
         text += &metric(spec, &object.at("status.currentMetrics")[index]);
