@@ -93,7 +93,8 @@ impl SendRequest {
     #[doc(hidden)]
     #[must_use]
     pub fn written(&self) -> String {
-        let mut text = format!("request({:?}, {:?}", self.method.value, self.path.value);
+        let mut text =
+            format!("request(method: {:?}, path: {:?}", self.method.value, self.path.value);
         let named = [
             ("content_type", &self.content_type),
             ("user", &self.user),
