@@ -74,7 +74,7 @@ mod tests {
             body();
         }
         let child = std::process::Command::new(std::env::current_exe().unwrap())
-            .args([&format!("cli::panics::tests::{test}"), CHILD, "--exact", "--nocapture"])
+            .args([&format!("cli::panic_hook::tests::{test}"), CHILD, "--exact", "--nocapture"])
             .output()
             .unwrap();
         let stderr = String::from_utf8_lossy(&child.stderr).into_owned();
