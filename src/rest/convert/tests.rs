@@ -49,7 +49,10 @@ fn a_served_object_converts_back_to_the_stored_one() {
         let (resource, object) = (Resource::known(kind, api_version), stored(kind, json));
         let mut served = to_served(&resource, &object, 0);
         align_defaults(&mut served, &object, &[]);
-        assert_eq!(from_served(&resource, served.clone()), Ok(object), "{served}");
+        let mut written = from_served(&resource, served.clone()).expect("a served object");
+        // As the API server does before it compares the two.
+        written.complete();
+        assert_eq!(written, object, "{served}");
     }
 }
 
