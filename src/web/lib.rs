@@ -1,0 +1,1 @@
+//! The host of the dashboard and of the figures in a browser.
