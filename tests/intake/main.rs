@@ -1,4 +1,5 @@
 //! Invalid and mutated input files.
 
+mod dump_reader;
 mod fuzz;
 mod invalid;

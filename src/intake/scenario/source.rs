@@ -32,6 +32,10 @@ pub trait Sources {
     fn guessed_encoding(&self, _name: &str) -> Option<&'static str> {
         None
     }
+
+    /// Hears, while a cluster dump is loaded, that `done` of `total` parts of the work are done.
+    #[doc(hidden)]
+    fn progress(&self, _done: u64, _total: u64) {}
 }
 
 impl<F: Fn(&str) -> Result<String, ReadError>> Sources for F {

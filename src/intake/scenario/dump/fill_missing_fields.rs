@@ -4,24 +4,56 @@
 
 use serde_json::{Value as Json, json};
 
-use super::Raw;
-use super::syntax_tree_to_json::key;
+use super::syntax_tree_to_json::Unread;
 use crate::api::{Kind, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, fnv};
 
-/// Completes the objects of a dump.
-pub(super) fn fill(all: &mut [Raw]) {
-    uids(all);
-    let mut busy = OrderedSet::new();
-    for (_, pod) in all.iter_mut().filter(|(kind, _)| *kind == Kind::Pod) {
-        if pod_status(pod).is_some() {
-            busy.extend(pod["spec"]["nodeName"].as_str().map(str::to_owned));
+/// What the objects of a dump say about each other.
+pub(super) struct Filler {
+    /// The UID of each object, by kind, namespace and name.
+    uids: OrderedMap<String, Json>,
+    /// The nodes on which one of the pods so far runs.
+    busy: OrderedSet<String>,
+}
+
+impl Filler {
+    pub(super) fn of(all: &[Unread]) -> Filler {
+        let uids = all.iter().map(|own| (format!("{}/{}", own.kind, own.key), uid(own))).collect();
+        Filler { uids, busy: OrderedSet::new() }
+    }
+
+    /// Completes the JSON of one object. Nodes must come after all pods.
+    pub(super) fn fill(&mut self, unread: &Unread, json: &mut Json) {
+        default(&mut json["metadata"], "uid", uid(unread));
+        self.find_owners(&mut json["metadata"]);
+        if unread.kind == Kind::Pod && pod_status(json).is_some() {
+            self.busy.extend(json["spec"]["nodeName"].as_str().map(str::to_owned));
+        } else if unread.kind == Kind::Node {
+            node_status(json, self.busy.contains(&unread.key));
         }
     }
-    for (_, node) in all.iter_mut().filter(|(kind, _)| *kind == Kind::Node) {
-        let runs_pods = busy.contains(&key(node));
-        node_status(node, runs_pods);
+
+    /// References without a UID find their owner by name.
+    fn find_owners(&self, meta: &mut Json) {
+        let namespace = meta["namespace"].as_str().unwrap_or_default().to_owned();
+        let owners = meta.get_mut("ownerReferences").and_then(Json::as_array_mut);
+        for owner in owners.into_iter().flatten().filter(|owner| owner["uid"].is_null()) {
+            let [kind, name] =
+                ["kind", "name"].map(|field| owner[field].as_str().unwrap_or_default());
+            let (near, global) = (format!("{kind}/{namespace}/{name}"), format!("{kind}/{name}"));
+            let uid = self.uids.get(&near).or_else(|| self.uids.get(&global)).cloned();
+            let made_up = || Uid::new(fnv::hash_64(&near)).to_string().into();
+            default(owner, "uid", uid.unwrap_or_else(made_up));
+        }
     }
+}
+
+/// An object without a UID gets one.
+fn uid(object: &Unread) -> Json {
+    if !object.uid.is_null() {
+        return object.uid.clone();
+    }
+    Uid::new(fnv::hash_64(&format!("{}/{}", object.kind, object.key))).to_string().into()
 }
 
 /// Sets a field of an object where it is absent or null.
@@ -43,37 +75,6 @@ fn add_condition(status: &mut Json, kind: &str, holds: bool) {
     default(status, "conditions", json!([]));
     if let Some(all) = status.get_mut("conditions").and_then(Json::as_array_mut) {
         all.push(json!({"type": kind, "status": if holds { "True" } else { "False" }}));
-    }
-}
-
-/// Objects without a UID get one, and references without a UID find their owner by name.
-fn uids(all: &mut [Raw]) {
-    let mut unresolved = false;
-    for (kind, object) in all.iter_mut() {
-        if object["metadata"]["uid"].is_null() {
-            let uid = Uid::new(fnv::hash_64(&format!("{kind}/{}", key(object))));
-            default(&mut object["metadata"], "uid", uid.to_string().into());
-        }
-        let mut owners = object["metadata"]["ownerReferences"].as_array().into_iter().flatten();
-        unresolved |= owners.any(|owner| owner["uid"].is_null());
-    }
-    if !unresolved {
-        return;
-    }
-    let named =
-        |(kind, own): &Raw| (format!("{kind}/{}", key(own)), own["metadata"]["uid"].clone());
-    let known: OrderedMap<String, Json> = all.iter().map(named).collect();
-    for (_, object) in all {
-        let namespace = object["metadata"]["namespace"].as_str().unwrap_or_default().to_owned();
-        let owners = object.pointer_mut("/metadata/ownerReferences").and_then(Json::as_array_mut);
-        for owner in owners.into_iter().flatten() {
-            let [kind, name] =
-                ["kind", "name"].map(|field| owner[field].as_str().unwrap_or_default());
-            let (near, global) = (format!("{kind}/{namespace}/{name}"), format!("{kind}/{name}"));
-            let uid = known.get(&near).or_else(|| known.get(&global)).cloned();
-            let made_up = || Uid::new(fnv::hash_64(&near)).to_string().into();
-            default(owner, "uid", uid.unwrap_or_else(made_up));
-        }
     }
 }
 

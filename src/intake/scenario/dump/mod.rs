@@ -5,6 +5,7 @@
 //!
 //! | file | what lives there |
 //! |---|---|
+//! | `read_objects` `packed_tree` | a text is read object by object; each waits in a compact form |
 //! | `redact_secrets` | values of environments and Secrets are taken out before anybody can see them |
 //! | `shift_timestamps` | what has happened before lies before the run, in its order |
 //! | `nodes_to_machines` | nodes become machines |
@@ -14,6 +15,7 @@
 //! | `placeholder_objects` | what the dump leaves out and its pods use |
 //! | `link_replica_sets` | the ReplicaSets of Deployments, where the dump leaves them out |
 //! | `syntax_tree_to_json` | trees become JSON |
+//! | `share_pod_parts` | pods share what is equal in them |
 //! | `missing_volumes` | volumes and storage classes that the dump omits |
 
 mod fill_missing_fields;
@@ -21,15 +23,16 @@ mod inferred_container_behavior;
 mod link_replica_sets;
 mod missing_volumes;
 mod nodes_to_machines;
+mod packed_tree;
 mod placeholder_objects;
+mod read_objects;
 mod redact_secrets;
+mod share_pod_parts;
 mod shift_timestamps;
 mod syntax_tree_to_json;
 mod usage_from_hpa;
 
 use std::sync::Arc;
-
-use serde_json::Value as Json;
 
 use crate::api::{Kind, Object};
 use crate::cluster::{NodeSpec, Snapshot};
@@ -42,6 +45,11 @@ use crate::scenario::source::{FileId, Files, Place, Span};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::syntax_tree::{Node, Value};
 use crate::texts::diagnostics::cluster_dump as texts;
+
+use fill_missing_fields::Filler;
+use inferred_container_behavior::Observed;
+use shift_timestamps::Shift;
+use syntax_tree_to_json::Unread;
 
 pub(crate) use redact_secrets::{is_dump, is_of_a_dump, read as veiled};
 
@@ -125,28 +133,34 @@ impl Standing {
 pub(crate) struct Reading {
     /// The cluster.
     pub(crate) standing: Standing,
-    /// The texts that had secrets, without them.
-    pub(crate) clean: Vec<(FileId, String)>,
+    /// The texts from which secrets were taken out.
+    pub(crate) clean: Vec<FileId>,
     /// Texts that only speak of objects of other texts: somebody has changed these, and wants them
     /// applied.
     pub(crate) changes: Vec<FileId>,
 }
 
 /// Reads the texts of one dump; secrets are taken out of them before anything else.
-pub(crate) fn read(files: &mut Files, ids: &[FileId], found: &mut Diagnostics) -> Reading {
+///
+/// `progress` hears how many parts of the work are done, and how many there are.
+pub(crate) fn read(
+    (files, ids): (&mut Files, &[FileId]),
+    found: &mut Diagnostics,
+    progress: &dyn Fn(u64, u64),
+) -> Reading {
     let (mut all, mut clean, mut hidden) = (Vec::new(), Vec::new(), 0);
     let (mut known, mut changes) = (OrderedSet::new(), Vec::new());
+    let size = |files: &Files, id: FileId| files.get(id).map_or(0, |file| file.text.len() as u64);
+    // Reading and converting take about equally long.
+    let (mut done, half) = (0, ids.iter().map(|id| size(files, *id)).sum::<u64>());
     for id in ids {
-        let veiled = redact_secrets::read(files, *id, found);
+        let read = |bytes: usize| progress(done + bytes as u64, 2 * half);
+        let (mut own, veiled) = read_objects::read((files, *id), found, &read);
+        done += size(files, *id);
         hidden += veiled.hidden;
-        clean.extend(veiled.clean.map(|text| (*id, text)));
-        let mut own = Vec::new();
-        veiled
-            .documents
-            .iter()
-            .for_each(|document| syntax_tree_to_json::objects(&document.root, &mut own));
+        clean.extend((veiled.hidden > 0).then_some(*id));
         let told = own.len();
-        own.retain(|(kind, json)| known.insert((*kind, syntax_tree_to_json::key(json))));
+        own.retain(|object| known.insert((object.kind, object.key.clone())));
         if told > 0 && own.is_empty() {
             changes.push(*id);
         }
@@ -154,25 +168,11 @@ pub(crate) fn read(files: &mut Files, ids: &[FileId], found: &mut Diagnostics) -
     }
     let place = Place { file: ids.first().copied().unwrap_or_default(), span: Span::default() };
     tell_hidden(hidden, place, found);
-    fill_missing_fields::fill(&mut all);
-    let taken = shift_timestamps::taken(&mut all).unwrap_or_default();
-    let (mut habits, lost_images) = inferred_container_behavior::of(&all, taken);
-    let clock = shift_timestamps::shift(&mut all, taken);
-    let mut objects = Vec::with_capacity(all.len());
-    for (kind, json) in all {
-        let name = syntax_tree_to_json::key(&json);
-        match Object::from_json(kind, json) {
-            Ok(mut object) => {
-                object.complete();
-                objects.push(object);
-            }
-            Err(why) => {
-                let unread = Diagnostic::warning(&texts::OBJECT_LEFT_OUT, place);
-                let unread = unread.arg("kind", kind.name()).arg("name", name);
-                found.push(unread.arg("detail", why.to_string()));
-            }
-        }
-    }
+    let mut shift = Shift::of(all.iter().map(|object| &object.moments));
+    let count = all.len() as u64;
+    let converted = |done: u64| progress(half + half * done / count, 2 * half);
+    let (mut objects, observed) = convert(all, &mut shift, (place, found), &converted);
+    let (mut habits, lost_images) = observed.finish();
     usage_from_hpa::settle(&mut objects, &mut habits);
     let assumed = placeholder_objects::add(&mut objects);
     if !assumed.is_empty() {
@@ -183,9 +183,44 @@ pub(crate) fn read(files: &mut Files, ids: &[FileId], found: &mut Diagnostics) -
     let machines = standing.nodes.iter().chain(&standing.control_plane);
     let idle = machines.filter(|own| own.known.is_some() && !own.registers);
     tell_without_kubelet(&idle.map(|own| own.name.to_string()).collect::<Vec<_>>(), place, found);
-    standing.settings.insert("kube-controller-manager.wall-clock".to_owned(), clock);
+    standing.settings.insert("kube-controller-manager.wall-clock".to_owned(), shift.clock());
     standing.snapshot = Arc::new(Snapshot { objects, habits, lost_images });
     Reading { standing, clean, changes }
+}
+
+/// Converts the objects one at a time, and keeps their order; `progress` hears how many are done.
+fn convert(
+    all: Vec<Unread>,
+    shift: &mut Shift,
+    (place, found): (Place, &mut Diagnostics),
+    progress: &dyn Fn(u64),
+) -> (Vec<Object>, Observed) {
+    let (mut filler, mut observed) = (Filler::of(&all), Observed::default());
+    let mut results: Vec<Option<Result<Object, Box<Diagnostic>>>> = vec![None; all.len()];
+    let (nodes, others): (Vec<_>, Vec<_>) =
+        all.into_iter().zip(&mut results).partition(|(unread, _)| unread.kind == Kind::Node);
+    let mut before: Option<Object> = None;
+    for (done, (unread, result)) in (0..).zip(others.into_iter().chain(nodes)) {
+        progress(done);
+        let mut json = unread.json();
+        filler.fill(&unread, &mut json);
+        observed.add(unread.kind, &json, shift.taken);
+        shift.apply(&mut json);
+        *result = Some(match Object::from_json(unread.kind, json) {
+            Ok(mut object) => {
+                object.complete();
+                before.iter().for_each(|before| share_pod_parts::share(&mut object, before));
+                Ok(before.insert(object).clone())
+            }
+            Err(why) => {
+                let warning = Diagnostic::warning(&texts::OBJECT_LEFT_OUT, place);
+                let warning = warning.arg("kind", unread.kind.name()).arg("name", unread.key);
+                Err(Box::new(warning.arg("detail", why.to_string())))
+            }
+        });
+    }
+    let results = results.into_iter().flatten();
+    (results.filter_map(|result| result.map_err(|why| found.push(*why)).ok()).collect(), observed)
 }
 
 /// Says that secrets were taken out.
@@ -212,6 +247,3 @@ pub(crate) fn shown(names: &[String]) -> String {
         _ => first,
     }
 }
-
-/// An object that is not read yet.
-type Raw = (Kind, Json);

@@ -12,45 +12,54 @@ use crate::scenario::yaml::{self, Document};
 /// Annotations that hold a whole object in another form begin so: gzip in base64.
 const PACKED: &str = "H4sI";
 
-/// Where a secret stood, and whether a program reads it: then it is not empty, but not told.
-type Hidden = (Span, bool);
+/// The kind of a list whose items are Secrets without saying so.
+pub(super) const SECRET_LIST: &str = "SecretList";
 
-/// A text without its secrets.
+/// Where a secret stood, and whether a program reads it: then it is not empty, but not told.
+pub(super) type Hidden = (Span, bool);
+
+/// What was done to a text.
+#[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Veiled {
-    /// What it holds; nothing if its syntax is broken.
-    pub(super) documents: Vec<Document>,
     /// How many secrets were taken out.
     pub(crate) hidden: usize,
-    /// The text without them, if there were any.
-    pub(crate) clean: Option<String>,
     /// Whether its syntax is broken.
     pub(crate) is_broken: bool,
 }
 
 /// Reads a text that a cluster has exported, and puts one without secrets in its place.
+pub(crate) fn read(files: &mut Files, id: FileId, found: &mut Diagnostics) -> Veiled {
+    read_documents(files, id, found).1
+}
+
+/// The same, with the documents that the text holds.
 ///
 /// Nobody can tell where secrets stand in a text whose syntax is broken: no word of it is shown.
-pub(crate) fn read(files: &mut Files, id: FileId, found: &mut Diagnostics) -> Veiled {
-    let mut veiled = Veiled { documents: Vec::new(), hidden: 0, clean: None, is_broken: false };
-    let Some(file) = files.get(id).cloned() else { return veiled };
+pub(super) fn read_documents(
+    files: &mut Files,
+    id: FileId,
+    found: &mut Diagnostics,
+) -> (Vec<Document>, Veiled) {
+    let Some(file) = files.get(id).cloned() else { return Default::default() };
     let mut own = Diagnostics::new();
     let mut documents = yaml::read(&file, (id, file.whole()), &mut own);
     if own.has_errors() {
         files.replace(id, covered(&file.text));
         found.extend(own.iter().cloned().map(wordless));
-        veiled.is_broken = true;
-        return veiled;
+        return (Vec::new(), Veiled { hidden: 0, is_broken: true });
     }
     found.extend(own.iter().cloned());
     let mut secrets = Vec::new();
     documents.iter_mut().for_each(|document| take(&mut document.root, &mut secrets));
-    if !secrets.is_empty() {
-        let text = blank(&file.text, &secrets);
-        files.replace(id, text.clone());
-        veiled.clean = Some(text);
+    (documents, blank_in(files, id, &secrets))
+}
+
+/// Puts a text without these secrets in the place of one.
+pub(super) fn blank_in(files: &mut Files, id: FileId, secrets: &[Hidden]) -> Veiled {
+    if let Some(file) = files.get(id).filter(|_| !secrets.is_empty()) {
+        files.replace(id, blank(&file.text, secrets));
     }
-    (veiled.documents, veiled.hidden) = (documents, secrets.len());
-    veiled
+    Veiled { hidden: secrets.len(), is_broken: false }
 }
 
 /// Nothing but the places of its lines.
@@ -99,13 +108,14 @@ pub(crate) fn is_of_a_dump(text: &str) -> bool {
 }
 
 /// Takes the secrets out of a tree, and tells where they stood.
-fn take(node: &mut Node, found: &mut Vec<Hidden>) {
-    let kind = node.get("kind").and_then(Node::text).unwrap_or_default();
-    let (secret, secrets) = (kind == "Secret", kind == "SecretList");
+pub(super) fn take(node: &mut Node, found: &mut Vec<Hidden>) {
     if let Value::Seq(items) = &mut node.value {
         items.iter_mut().for_each(|item| take(item, found));
     }
     let Value::Map(entries) = &mut node.value else { return };
+    let kind = entries.iter().find(|entry| matches!(entry.key.as_bytes(), b"kind"));
+    let kind = kind.and_then(|entry| entry.value.text());
+    let (secret, secrets) = (kind == Some("Secret"), kind == Some(SECRET_LIST));
     for Entry { key, value, .. } in entries {
         match key.as_str() {
             // A probe's headers may carry the token that lets it in.
@@ -120,15 +130,17 @@ fn take(node: &mut Node, found: &mut Vec<Hidden>) {
     }
 }
 
-/// The items of a list of Secrets need not say what they are.
 fn each_secret(node: &mut Node, found: &mut Vec<Hidden>) {
     let Value::Seq(items) = &mut node.value else { return };
-    for item in items {
-        take(item, found);
-        let Value::Map(entries) = &mut item.value else { continue };
-        for entry in entries.iter_mut().filter(|entry| entry.key == "data") {
-            each_value(&mut entry.value, (false, &mut *found));
-        }
+    items.iter_mut().for_each(|item| take_from_item(SECRET_LIST, item, found));
+}
+
+/// Takes the secrets out of an item of a list of this kind; Secrets need not say what they are there.
+pub(super) fn take_from_item(list: &str, item: &mut Node, found: &mut Vec<Hidden>) {
+    take(item, found);
+    let (SECRET_LIST, Value::Map(entries)) = (list, &mut item.value) else { return };
+    for entry in entries.iter_mut().filter(|entry| entry.key == "data") {
+        each_value(&mut entry.value, (false, &mut *found));
     }
 }
 
@@ -208,7 +220,7 @@ mod tests {
         let id = files.add("dump.yaml", text);
         let veiled = read(&mut files, id, &mut found);
         assert!(!found.has_errors(), "{text}");
-        (veiled.clean.unwrap_or_else(|| text.to_owned()), veiled.hidden)
+        (files.get(id).map(|file| file.text.clone()).unwrap_or_default(), veiled.hidden)
     }
 
     #[test]

@@ -43,10 +43,12 @@ impl Loading<'_> {
         let all = names.iter().copied().zip(texts);
         let (own, others): (Vec<_>, Vec<_>) =
             all.partition(|(_, text)| dump::is_of_a_dump(text) || dump::is_dump(text));
-        let texts = own.iter().map(|(name, text)| ((*name).to_owned(), text.clone())).collect();
-        let changes = self.begin_with(texts);
-        let changed = own.iter().filter(|(name, _)| changes.iter().any(|it| it == name));
-        others.iter().chain(changed).map(|(name, _)| *name).collect()
+        let own_names: Vec<&str> = own.iter().map(|(name, _)| *name).collect();
+        let others: Vec<&str> = others.into_iter().map(|(name, _)| name).collect();
+        let changes =
+            self.begin_with(own.into_iter().map(|(name, text)| (name.to_owned(), text)).collect());
+        let changed = own_names.into_iter().filter(|name| changes.iter().any(|it| it == name));
+        others.into_iter().chain(changed).collect()
     }
 
     /// Reads a dump, and sees to it that nobody keeps the secrets in it. Gives the names of texts that
@@ -55,11 +57,9 @@ impl Loading<'_> {
         let mut names: Vec<String> = texts.iter().map(|(name, _)| name.clone()).collect();
         let add = |(name, text): (String, String)| self.files.add(name, text);
         let ids: Vec<FileId> = texts.into_iter().map(add).collect();
-        let read = dump::read(&mut self.files, &ids, &mut self.found);
-        for (id, text) in read.clean {
-            let file = self.files.get(id).cloned();
-            file.iter().for_each(|file| self.sources.keep_instead(&file.name, &text));
-        }
+        let progress = |done, total| self.sources.progress(done, total);
+        let read = dump::read((&mut self.files, &ids), &mut self.found, &progress);
+        read.clean.into_iter().for_each(|id| self.keep_clean(id));
         let name = |id: FileId| self.files.get(id).map(|file| file.name.clone());
         let changes: Vec<String> = read.changes.into_iter().filter_map(name).collect();
         names.retain(|name| !changes.contains(name));
@@ -67,17 +67,25 @@ impl Loading<'_> {
         changes
     }
 
+    /// Gives a text from which secrets were taken out to whoever keeps texts.
+    fn keep_clean(&self, id: FileId) {
+        if let Some(file) = self.files.get(id) {
+            self.sources.keep_instead(&file.name, &file.text);
+        }
+    }
+
     /// Reads one manifest; the secrets of what a cluster has exported are taken out before.
     pub(super) fn manifest_of(&mut self, id: FileId) -> Manifest {
-        let file = self.files.get(id).cloned().filter(|file| dump::is_of_a_dump(&file.text));
-        if let Some(file) = file {
+        if self.files.get(id).is_some_and(|file| dump::is_of_a_dump(&file.text)) {
             let veiled = dump::veiled(&mut self.files, id, &mut self.found);
             if veiled.is_broken {
                 return Manifest::default();
             }
             let place = Place { file: id, ..Place::default() };
             dump::tell_hidden(veiled.hidden, place, &mut self.found);
-            veiled.clean.iter().for_each(|text| self.sources.keep_instead(&file.name, text));
+            if veiled.hidden > 0 {
+                self.keep_clean(id);
+            }
         }
         manifest::read(&self.files, (id, None), &mut self.found)
     }

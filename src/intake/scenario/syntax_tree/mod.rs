@@ -124,7 +124,7 @@ impl Node {
 
     /// The value under `key`, unless it is empty.
     pub fn get(&self, key: &str) -> Option<&Node> {
-        self.entry(key).map(|entry| &entry.value).filter(|node| node.value != Value::Null)
+        self.entry(key).map(|entry| &entry.value).filter(|node| !matches!(node.value, Value::Null))
     }
 
     /// The value at the end of a path of keys.

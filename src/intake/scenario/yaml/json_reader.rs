@@ -47,14 +47,16 @@ impl<'t> Reader<'t, '_> {
     /// The next byte that is not white space.
     fn peek(&mut self) -> Option<u8> {
         let bytes = self.text.as_bytes();
-        while matches!(bytes.get(self.at), Some(b' ' | b'\t' | b'\n' | b'\r')) {
-            self.at += 1;
+        let mut at = self.at;
+        while at < bytes.len() && matches!(bytes[at], b' ' | b'\t' | b'\n' | b'\r') {
+            at += 1;
         }
-        bytes.get(self.at).copied()
+        self.at = at;
+        if at < bytes.len() { Some(bytes[at]) } else { None }
     }
 
     fn eat(&mut self, sign: u8) -> bool {
-        let is_there = self.peek() == Some(sign);
+        let is_there = matches!(self.peek(), Some(next) if next == sign);
         self.at += usize::from(is_there);
         is_there
     }
@@ -114,18 +116,17 @@ impl<'t> Reader<'t, '_> {
         }
         let (start, bytes) = (self.at, self.text.as_bytes());
         let mut has_escapes = false;
+        let mut end = start;
         loop {
-            match bytes.get(self.at) {
-                Some(b'"') => break,
-                None | Some(0..=0x1f) => {
-                    return Err(Halt::Syntax(self.at.min(bytes.len()), "`\"`"));
-                }
-                Some(b'\\') => (has_escapes, self.at) = (true, self.at + 2),
-                Some(_) => self.at += 1,
+            match if end < bytes.len() { bytes[end] } else { 0 } {
+                b'"' => break,
+                0..=0x1f => return Err(Halt::Syntax(end.min(bytes.len()), "`\"`")),
+                b'\\' => (has_escapes, end) = (true, end + 2),
+                _ => end += 1,
             }
         }
-        let raw: &'t str = &self.text[start..self.at];
-        self.at += 1;
+        let raw: &'t str = &self.text[start..end];
+        self.at = end + 1;
         let text = if has_escapes {
             let escapes = r#"`\"` `\\` `\/` `\b` `\f` `\n` `\r` `\t` `\u0041`"#;
             Cow::Owned(unescaped(raw).map_err(|at| Halt::Syntax(start + at, escapes))?)

@@ -56,6 +56,10 @@ fn number(text: &str) -> Option<Value> {
     if !first.is_ascii_digit() && !matches!(first, b'+' | b'-' | b'.') || text.starts_with("._") {
         return None;
     }
+    // UIDs begin as numbers do; no number has more signs than `-1.5e-3`.
+    if text.bytes().filter(|byte| matches!(byte, b'.' | b'-')).nth(3).is_some() {
+        return None;
+    }
     let plain = text.replace('_', "");
     let (sign, digits) = match plain.strip_prefix('-') {
         Some(rest) => (-1, rest),

@@ -3,6 +3,8 @@
 //! When a document breaks the rules of YAML, the reading goes on behind the next `---` line, so a
 //! file with one bad document still gets the others checked.
 
+mod attach_values;
+pub(super) mod object_by_object;
 mod parser_error_location;
 mod scalar_tags;
 
@@ -11,13 +13,13 @@ use saphyr_parser::{Event, Parser, Tag};
 use super::alias_expanded_size::Size;
 use super::json_reader::{self, Halt};
 use super::rewrite_lenient_syntax::{Mends, Offsets};
-use super::{merge_keys, plain_scalars, text_prescan};
+use super::{block_sections, merge_keys, text_prescan};
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::source::{FileId, Place, SourceFile, Span};
 use crate::scenario::syntax_tree::{Entry, Node, Value};
 use crate::scenario::{limits, lookalike_characters};
-use crate::texts::diagnostics::{Label, encoding_and_limits, yaml_syntax};
+use crate::texts::diagnostics::{encoding_and_limits, yaml_syntax};
 
 /// One document of a file.
 #[derive(Clone, Debug, PartialEq)]
@@ -163,7 +165,12 @@ struct Frame {
 
 enum Open {
     Seq(Vec<Node>),
-    Map { entries: Vec<Entry>, keys: OrderedMap<String, Span>, key: Option<(String, Span)> },
+    /// `keys` stays empty while the keys are few and all different.
+    Map {
+        entries: Vec<Entry>,
+        keys: OrderedMap<String, Span>,
+        key: Option<(String, Span)>,
+    },
 }
 
 struct Builder<'t> {
@@ -280,8 +287,10 @@ impl<'t> Builder<'t> {
                 }
                 self.room(Size::one(text.len()), span)?;
                 let value = self.scalar(&text, style, tag.as_deref(), span);
-                let broken = Node { id: Node::BROKEN, span, value: Value::Null };
-                let node = value.map_or(broken, |value| self.node(span, value));
+                let node = match value {
+                    Some(value) => self.node(span, value),
+                    None => Node { id: Node::BROKEN, span, value: Value::Null },
+                };
                 self.anchor(anchor, &node)?;
                 self.put(node);
             }
@@ -338,7 +347,7 @@ impl<'t> Builder<'t> {
     /// Whether the next value is an item of a `List`.
     fn is_between_items(&self) -> bool {
         let [root, list] = self.stack.as_slice() else { return false };
-        matches!(&root.open, Open::Map { key: Some((key, _)), .. } if key == "items")
+        matches!(&root.open, Open::Map { key: Some((key, _)), .. } if key == block_sections::ITEMS)
             && matches!(list.open, Open::Seq(_))
     }
 
@@ -372,7 +381,7 @@ impl<'t> Builder<'t> {
         let value = match frame.open {
             Open::Seq(items) => Value::Seq(items),
             Open::Map { mut entries, keys, .. } => {
-                if keys.len() < entries.len() {
+                if !keys.is_empty() && keys.len() < entries.len() {
                     // Of a key that is written twice, the last one counts.
                     entries.retain(|entry| keys.get(&entry.key) == Some(&entry.key_span));
                 }
@@ -386,66 +395,6 @@ impl<'t> Builder<'t> {
         self.anchor(frame.anchor, &node)?;
         self.put(node);
         Ok(())
-    }
-
-    /// Puts a finished value where it belongs.
-    fn put(&mut self, node: Node) {
-        let (file, id) = (self.file, self.id);
-        let Some(frame) = self.stack.last_mut() else {
-            self.finished = true;
-            self.documents.push(Document { root: node });
-            return;
-        };
-        frame.end = frame.end.max(node.span.end);
-        let before = &file.text[..node.span.start];
-        let blank = &before[before.trim_end_matches([' ', '\t']).len()..];
-        if let (Open::Seq(_), Some(tab)) = (&frame.open, blank.find('\t'))
-            && before[..before.len() - blank.len()].ends_with('-')
-        {
-            // `kubectl` stops there, and nobody sees it on the screen.
-            let at = node.span.start - blank.len() + tab;
-            let place = Place { file: id, span: Span::new(at, at + 1) };
-            self.found.push(Diagnostic::error(&yaml_syntax::YAML_TAB_VALUE, place));
-        }
-        match &mut frame.open {
-            Open::Seq(items) => items.push(node),
-            Open::Map { entries, keys, key } => {
-                let Some((text, key_span)) = key.take() else {
-                    let text = plain_scalars::key(&node.value);
-                    let place = Place { file: id, span: node.span };
-                    let written = file.slice(node.span);
-                    frame.merges |= written == merge_keys::MERGE_KEY;
-                    let is_changed = |key: &&String| {
-                        node.text().is_none() && *key != written && !written.starts_with('*')
-                    };
-                    if let Some(key) = text.as_ref().filter(is_changed) {
-                        let changed = Diagnostic::warning(&encoding_and_limits::KEY_CHANGED, place);
-                        self.found.push(changed.arg("written", written).arg("key", key.as_str()));
-                    }
-                    if text.is_none() {
-                        let template = file.text[..node.span.start].ends_with('{');
-                        let code = if template {
-                            &yaml_syntax::YAML_TEMPLATE
-                        } else {
-                            &yaml_syntax::YAML_KEY_KIND
-                        };
-                        frame.broken = true;
-                        self.found.push(Diagnostic::error(code, place));
-                    }
-                    *key = Some((text.unwrap_or_default(), node.span));
-                    return;
-                };
-                if let Some(first) = keys.get(&text) {
-                    let place = Place { file: id, span: key_span };
-                    let found = Diagnostic::warning(&yaml_syntax::YAML_DUPLICATE_KEY, place)
-                        .arg("key", text.as_str())
-                        .also(Place { file: id, span: *first }, Label::FirstHere);
-                    self.found.push(found);
-                }
-                keys.insert(text.clone(), key_span);
-                entries.push(Entry { key: text, key_span, value: node });
-            }
-        }
     }
 }
 

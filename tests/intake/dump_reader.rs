@@ -1,0 +1,171 @@
+//! Reading a dump object by object gives what reading it as a whole gives, or declines.
+
+#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+use proptest::prelude::*;
+use proptest::sample::{Index, select};
+
+use prova::scenario::diagnostic::Diagnostics;
+use prova::scenario::source::{FileId, SourceFile, Texts};
+use prova::scenario::syntax_tree::{Node, Value};
+use prova::scenario::yaml::{self, Piece};
+use prova::scenario::{self, Overrides};
+
+/// Values in every style, separated by `¦`; `¶` begins a line that is indented further than its key.
+const VALUES: &str = "a¦ğ ş¦--flag=x¦a:b¦a#b¦a, [b]¦7¦-1.5¦0644¦yes¦null¦10.0.0.1¦{}¦[]¦\"\"¦''¦\"7\"¦\
+    'it''s \"so\"'¦\"a\\\"b\\\\c\\n\\t'\"¦\"\\u011f\"¦a¶b¶- c¦'a¶b'¦\"a \\¶\\ b¶c\"¦'a\n¶b'¦a\n¶b¦\
+    |¶a¶  b\n¶# c¦|-¶a: b¶ \n¦|¶a¶\tb¦|+¶a\n¦>-¶a¶b¦|2¶ a¦[a, {b: c}]¦a # b¦!!str 7¦";
+const KEYS: &str = "a¦b¦.¦f:c¦k:{\"d\":1}¦\"e f\"¦'g'¦ğ¦80¦items¦-h";
+/// What a mutation puts into a text.
+const SIGNS: &str = "¦ ¦  ¦\n¦\n\n¦\n ¦\n  ¦\t¦\r¦\r\n¦#¦ #¦:¦: ¦-¦- ¦? ¦'¦\"¦\\¦|¦>¦[¦]¦{¦}¦,¦&a ¦*a¦!¦%¦\
+    \n---\n¦\n...\n¦\n# a\n¦\u{feff}¦\u{85}¦\u{1}¦\u{7f}¦<<: ¦a";
+
+fn words(all: &'static str) -> Vec<&'static str> {
+    all.split('¦').collect()
+}
+
+/// A value as it stands behind `key:` in the first column.
+fn value() -> impl Strategy<Value = String> {
+    let leaf = select(words(VALUES)).prop_map(|text| format!(" {}", text.replace('¶', "\n  ")));
+    leaf.prop_recursive(4, 24, 3, |inner| {
+        let indented = |text: String| format!("\n{text}").replace('\n', "\n  ");
+        let items = prop::collection::vec(inner.clone(), 1..4).prop_map(|all| sequence(&all));
+        prop_oneof![
+            2 => mapping(inner).prop_map(indented),
+            2 => items.clone().prop_map(|text| format!("\n{text}")),
+            1 => items.prop_map(indented),
+        ]
+    })
+}
+
+fn mapping(value: impl Strategy<Value = String>) -> impl Strategy<Value = String> {
+    prop::collection::btree_map(select(words(KEYS)), value, 1..4).prop_map(|entries| {
+        entries.iter().map(|(key, value)| format!("{key}:{value}")).collect::<Vec<_>>().join("\n")
+    })
+}
+
+fn sequence(values: &[String]) -> String {
+    let item = |value: &String| match value.strip_prefix("\n  ") {
+        Some(block) => format!("- {block}"),
+        None if value.starts_with('\n') => format!("- {}", value[1..].replace('\n', "\n  ")),
+        None => format!("-{value}"),
+    };
+    values.iter().map(item).collect::<Vec<_>>().join("\n")
+}
+
+/// Lists and single objects, one after the other.
+fn stream() -> impl Strategy<Value = String> {
+    let object = value().prop_map(|value| format!("kind: A\nspec:{value}")).boxed();
+    let list = (prop::collection::vec(object.clone(), 1..4), select(vec!["\n", "\n  "]));
+    let list = list.prop_map(|(objects, line)| {
+        let items: Vec<_> =
+            objects.iter().map(|it| format!("\n{it}").replace('\n', "\n  ")).collect();
+        let items = format!("\n{}", sequence(&items)).replace('\n', line);
+        format!("apiVersion: v1\nitems:{items}\nkind: List")
+    });
+    let documents = prop::collection::vec(prop_oneof![object, list], 1..3);
+    (documents, select(vec!["\n", "\r\n"]))
+        .prop_map(|(all, line)| (all.join("\n---\n") + "\n").replace('\n', line))
+}
+
+fn without_ids(node: &mut Node) {
+    node.id = 0;
+    if let Value::Seq(items) = &mut node.value {
+        items.iter_mut().for_each(without_ids);
+    } else if let Value::Map(entries) = &mut node.value {
+        entries.iter_mut().for_each(|entry| without_ids(&mut entry.value));
+    }
+}
+
+/// The documents of a text, put together from its pieces.
+fn from_pieces(file: &SourceFile) -> Option<Vec<Node>> {
+    let (mut documents, mut items) = (Vec::new(), Vec::new());
+    yaml::read_pieces(file, &mut |piece| {
+        match piece {
+            Piece::Item(_, item) => items.push(item),
+            Piece::Document(mut root) => {
+                if let Value::Map(entries) = &mut root.value
+                    && let Some(list) = entries.iter_mut().find(|entry| entry.key == "items")
+                    && let Value::Seq(own) = &mut list.value.value
+                {
+                    own.append(&mut items);
+                }
+                documents.push(root);
+            }
+        }
+        Some(())
+    })?;
+    Some(documents)
+}
+
+/// Fails unless both readings agree in values and positions; returns whether pieces were read.
+fn compare(text: &str) -> bool {
+    let (file, mut found) = (SourceFile::new("a.yaml", text), Diagnostics::new());
+    let Some(mut pieces) = from_pieces(&file) else { return false };
+    let whole = yaml::read(&file, (FileId::default(), file.whole()), &mut found);
+    let mut whole: Vec<Node> = whole.into_iter().map(|document| document.root).collect();
+    whole.retain(|root| root.value != Value::Null);
+    pieces.iter_mut().chain(&mut whole).for_each(without_ids);
+    assert_eq!(found.iter().count(), 0, "{text:?}");
+    assert_eq!(pieces, whole, "{text:?}");
+    true
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn block_style_is_read_in_pieces_with_the_same_values_and_positions(text in stream()) {
+        prop_assert!(compare(&text), "declined: {text:?}");
+    }
+
+    #[test]
+    fn a_damaged_text_is_read_the_same_or_declined(
+        text in stream(),
+        changes in prop::collection::vec((any::<Index>(), 0..3_usize, select(words(SIGNS))), 12),
+    ) {
+        let letters: Vec<char> = text.chars().collect();
+        for (at, removed, sign) in changes {
+            let at = at.index(letters.len());
+            let before = String::from_iter(&letters[..at]) + sign;
+            compare(&before);
+            compare(&(before + &String::from_iter(letters.iter().skip(at + removed))));
+        }
+    }
+}
+
+#[test]
+fn json_lists_and_streams_are_read_in_pieces() {
+    let list = r#"{"items": [{"a": [1, "ğ\n"]}, {"items": [null]}], "kind": "List"}"#;
+    assert!(compare(list) && compare(&format!("{list}{list}\n---\na: b\n")));
+    assert!(!compare(&list[..list.len() - 1]) && !compare(r#"{"items": [{"a": 1, "a": 2}]}"#));
+}
+
+/// The objects and the remaining text of a dump, as a debug print.
+fn loaded(text: &str) -> (String, String) {
+    let loaded =
+        scenario::load(&["d.yaml"], &Overrides::default(), &Texts::new().with("d.yaml", text));
+    let cluster = loaded.value.unwrap().cluster;
+    (format!("{cluster:?}"), loaded.files.get(FileId(0)).unwrap().text.clone())
+}
+
+#[test]
+fn a_dump_gives_the_same_cluster_whichever_way_it_is_read() {
+    let dump = include_str!("../../scenarios/dumps/shop.yaml");
+    let anchored = "unused: &a b\n";
+    let whole = format!("{dump}{anchored}");
+    assert!(compare(dump) && !compare(&whole));
+    let (cluster, text) = loaded(dump);
+    assert!(loaded(&whole) == (cluster, text + anchored));
+}
+
+#[test]
+fn secrets_are_removed_from_a_list_that_names_its_kind_last() {
+    let dump = include_str!("../../scenarios/dumps/shop.yaml");
+    for kind in ["", "  kind: Other\n"] {
+        let item = format!("- data:\n    a: Z2l6bGk=\n{kind}  metadata:\n    name: a\n");
+        let (cluster, text) =
+            loaded(&format!("{dump}---\napiVersion: v1\nitems:\n{item}kind: SecretList\n"));
+        assert!(!cluster.contains("Z2l6bGk") && !text.contains("Z2l6bGk"), "{kind}");
+    }
+}
