@@ -11,6 +11,7 @@
 use std::cell::RefCell;
 use std::path::Path;
 use std::process::Command;
+use std::sync::Arc;
 
 use crate::course::embedded_assets;
 use crate::kernel::{OrderedMap, OrderedSet};
@@ -24,6 +25,7 @@ use crate::texts::Lang;
 use crate::texts::cli_help_and_errors::Talk;
 
 use super::output::io_error_messages::reason;
+use super::output::progress::Line;
 use super::read_text_file;
 
 /// What `prova` alone plays.
@@ -38,19 +40,24 @@ fn built_in(name: &str) -> Option<&'static str> {
     embedded_assets::text(name).filter(|_| name.starts_with("scenarios/"))
 }
 
+/// A text that is kept once, under however many headings: a dump can have a gigabyte.
+type Text = Arc<String>;
+
 /// Texts, and what was read of them so far.
 #[derive(Debug, Default)]
 pub(super) struct Shelf {
     /// Texts that stand for files: of a recording, or of stdin.
-    texts: OrderedMap<String, String>,
+    texts: OrderedMap<String, Text>,
     /// Whether only those count.
     sealed: bool,
     /// The names of the entries that `--catalog` adds.
     pub(super) catalog: Vec<String>,
+    /// Where a load shows how far it has come.
+    pub(super) progress: Line,
     lang: Lang,
-    read: RefCell<OrderedMap<String, String>>,
+    read: RefCell<OrderedMap<String, Text>>,
     /// Texts without the secrets that stood in them.
-    clean: RefCell<OrderedMap<String, String>>,
+    clean: RefCell<OrderedMap<String, Text>>,
     /// The encodings that had to be guessed, by the name of the text.
     guessed: RefCell<OrderedMap<String, &'static str>>,
 }
@@ -67,12 +74,13 @@ impl Shelf {
 
     /// Only these texts, as a recording brings them.
     pub(super) fn sealed(texts: OrderedMap<String, String>) -> Self {
+        let texts = texts.into_iter().map(|(name, text)| (name, Text::new(text))).collect();
         Shelf { texts, sealed: true, ..Shelf::default() }
     }
 
     /// Every text that was read, by name.
     pub(super) fn read_so_far(&self) -> OrderedMap<String, String> {
-        self.read.borrow().clone()
+        self.read.borrow().iter().map(|(name, text)| (name.clone(), String::clone(text))).collect()
     }
 
     /// The names that a load understands, for the names that a person gave: folders become the
@@ -90,7 +98,7 @@ impl Shelf {
             if name == "-" {
                 names.push(self.piped(name, read_text_file::stdin(), lang)?);
             } else if let Some(folder) = name.strip_prefix(KUSTOMIZED) {
-                self.texts.insert(name.clone(), kustomized(folder, lang)?);
+                self.texts.insert(name.clone(), kustomized(folder, lang)?.into());
                 names.push(name.clone());
             } else if name.starts_with("http://") || name.starts_with("https://") {
                 return Err(Unusable(Talk::Address.fill(lang, &[("file", name.as_str())])));
@@ -134,7 +142,7 @@ impl Shelf {
             before => format!("stdin.{}.{ending}", before + 1),
         };
         let text = self.text_of(&name, read);
-        self.texts.insert(name.clone(), text);
+        self.texts.insert(name.clone(), text.into());
         Ok(name)
     }
 
@@ -146,7 +154,7 @@ impl Shelf {
     fn file(&self, name: &str) -> Result<String, ReadError> {
         // A pipe gives its text once.
         if let Some(text) = self.read.borrow().get(name).filter(|_| is_pipe(name)) {
-            return Ok(text.clone());
+            return Ok(String::clone(text));
         }
         match read_text_file::decoded(name) {
             Ok(read) => Ok(self.text_of(name, read)),
@@ -164,13 +172,13 @@ impl Sources for Shelf {
         let text = match clean.as_ref().or_else(|| self.texts.get(name)) {
             Some(text) => text.clone(),
             None if self.sealed => return Err(ReadError::NotFound),
-            None => match self.file(name) {
+            None => Text::new(match self.file(name) {
                 Err(ReadError::NotFound) => self.behind_desk(name).ok_or(ReadError::NotFound)?,
                 found => found?,
-            },
+            }),
         };
         self.read.borrow_mut().insert(name.to_owned(), text.clone());
-        Ok(text)
+        Ok(String::clone(&text))
     }
 
     fn catalog_files(&self) -> Vec<String> {
@@ -182,9 +190,14 @@ impl Sources for Shelf {
     }
 
     fn keep_instead(&self, name: &str, text: &str) {
+        let text = Text::new(text.to_owned());
         for texts in [&self.read, &self.clean] {
-            texts.borrow_mut().insert(name.to_owned(), text.to_owned());
+            texts.borrow_mut().insert(name.to_owned(), text.clone());
         }
+    }
+
+    fn progress(&self, done: u64, total: u64) {
+        self.progress.show(done, total);
     }
 }
 

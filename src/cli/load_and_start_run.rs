@@ -26,6 +26,7 @@ use super::exit_codes::Exit;
 use super::input_sources::{Shelf, whole_folders};
 use super::output::console::Screen;
 use super::output::output_files::is_recording;
+use super::output::progress::Progress;
 
 /// A plan, and all that is known about where it came from.
 #[derive(Debug)]
@@ -85,13 +86,17 @@ pub(super) fn load_given(
 pub(super) fn load_named(
     names: Vec<String>,
     overrides: &Overrides,
-    shelf: Shelf,
+    mut shelf: Shelf,
     json: bool,
     screen: &mut Screen,
 ) -> Result<Prepared, Exit> {
     let lang = screen.lang;
     let words: Vec<&str> = names.iter().map(String::as_str).collect();
+    screen.is_json = json;
+    let progress = Progress::begin(Talk::Loading, screen);
+    shelf.progress = progress.line.clone();
     let loaded = load(&words, overrides, &shelf);
+    drop(progress);
     let (found, files) = (&loaded.diagnostics, &loaded.files);
     let Some(mut plan) = loaded.value else {
         show_errors(found, files, json, screen);
@@ -154,7 +159,10 @@ pub(super) fn show_errors(found: &[Diagnostic], files: &Files, json: bool, scree
 ///
 /// Errors: the exit code, after the reason was shown.
 pub(super) fn begin(staged: &Prepared, screen: &mut Screen) -> Result<Run, Exit> {
-    Run::new(staged.plan.clone(), Options::default()).map_err(|why| {
+    let progress = Progress::begin(Talk::Starting, screen);
+    let run = Run::new(staged.plan.clone(), Options::default());
+    drop(progress);
+    run.map_err(|why| {
         let reason = Talk::CannotBuild.fill(screen.lang, &[("reason", why.to_string())]);
         screen.complain(&format!("{}: {reason}", Talk::Error.text(screen.lang)));
         Exit::Invalid

@@ -5,6 +5,8 @@ use crate::lab::{CHECKPOINT_EVERY, Checkpoint, Run, checkpoint};
 use crate::observe::FactId;
 use crate::observe::Observation;
 
+use super::output::progress::Progress;
+
 /// Somebody who reads while a run plays.
 pub(super) trait Reader {
     /// A fact is new.
@@ -20,12 +22,18 @@ pub(super) trait Reader {
 }
 
 /// Plays to the end of the plan, or to `until` before it.
-pub(super) fn play(run: &mut Run, until: Option<SimTime>, readers: &mut [&mut dyn Reader]) {
+pub(super) fn play(
+    run: &mut Run,
+    until: Option<SimTime>,
+    readers: &mut [&mut dyn Reader],
+    progress: &Progress,
+) {
     let end = until.unwrap_or(run.plan().until).min(run.plan().until);
     let mut told = 0;
     let mut mark = SimTime::ZERO + CHECKPOINT_EVERY;
     loop {
         let at = mark.min(end);
+        progress.show_time(run.now(), end);
         run.play_until(at);
         if let Some(seen) = run.seen() {
             told = tell(seen, told, readers);

@@ -335,6 +335,10 @@ crate::texts! {
         StaysAsItIs { tr: "{file} zaten vardı, olduğu gibi kaldı", en: "{file} already exists and is unchanged" },
         Wrote { tr: "yazıldı: {file}", en: "written: {file}" },
         Took { tr: "{virtual} sanal süre, {real} gerçek sürede oynatıldı", en: "{virtual} of virtual time in {real}" },
+        Loading { tr: "dosyalar yükleniyor", en: "loading files" },
+        Starting { tr: "küme hazırlanıyor", en: "preparing the cluster" },
+        Playing { tr: "oynatılıyor", en: "running" },
+        PlayedUntil { tr: "sanal saat: {now} / {end}", en: "virtual time: {now} of {end}" },
         Progress {
             tr: "{pos}/{len} tohum [{bar:30}] kalan {eta} · bozulan {msg}",
             en: "{pos}/{len} seeds [{bar:30}] {eta} left · failed {msg}",

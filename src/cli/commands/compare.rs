@@ -13,7 +13,7 @@ use crate::scenario::plan::PlannedStep;
 use crate::tell::verdict as words;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::Help;
+use crate::texts::cli_help_and_errors::{Help, Talk};
 use crate::texts::verdict::{Compares, Results};
 
 use super::Verb;
@@ -21,6 +21,8 @@ use crate::cli::clap_command_tree::{flag, positional, sub};
 use crate::cli::exit_codes::Exit;
 use crate::cli::load_and_start_run::{Prepared, begin, load_given};
 use crate::cli::output::console::{Paint, Screen};
+use crate::cli::output::progress::Progress;
+use crate::cli::run_playback_loop::play;
 use crate::cli::shared_options;
 use crate::cli::{number_format, output::run_summary};
 
@@ -87,7 +89,8 @@ fn side(file: &String, wishes: &CompareArgs, screen: &mut Screen) -> Result<Side
     let given = std::slice::from_ref(file);
     let staged = load_given(given, &wishes.overrides, wishes.json, screen)?;
     let mut run: Run = begin(&staged, screen)?;
-    let end = run.finish();
+    play(&mut run, None, &mut [], &Progress::begin(Talk::Playing, screen));
+    let end = run.report();
     let seen = run.seen().expect("a run that is begun here is observed");
     let kept = OperatingCost::of(seen, run.now());
     let reason = words::main_reason(&run, &end, screen.lang);

@@ -30,6 +30,7 @@ use crate::cli::commands::explain_who_can::WhoCan;
 use crate::cli::exit_codes::Exit;
 use crate::cli::load_and_start_run::{begin, load_given};
 use crate::cli::output::console::{Paint, Screen};
+use crate::cli::output::progress::Progress;
 use crate::cli::run_playback_loop::play;
 use crate::cli::shared_options;
 use crate::cli::{number_format, object_state, output::run_summary};
@@ -102,7 +103,7 @@ fn explain(wishes: &ExplainArgs, screen: &mut Screen) -> Exit {
         Ok(run) => run,
         Err(exit) => return exit,
     };
-    play(&mut run, Some(at), &mut []);
+    play(&mut run, Some(at), &mut [], &Progress::begin(Talk::Playing, screen));
     if let Some(who_can) = who_can {
         return who_can.answer(&run, wishes.json, screen);
     }

@@ -19,6 +19,7 @@ use crate::cli::clap_command_tree::{choices, option, positional, sub};
 use crate::cli::exercises::learner_workspace::keys;
 use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::{Colour, Screen};
+use crate::cli::output::progress::Progress;
 use crate::cli::shared_options;
 use crate::cli::tui::colour_depth::{Depth, depth};
 use crate::cli::tui::event_loop::begin;
@@ -125,12 +126,14 @@ fn frame(wishes: &FrameArgs, screen: &mut Screen) -> Exit {
     };
     // The same keys as on a terminal.
     app.set_keys(keys(screen).0);
+    let progress = Progress::begin(Talk::Playing, screen);
     settle(&mut app);
     app.hush();
     for press in line_of_keys(&wishes.keys) {
         app.press(press);
         settle(&mut app);
     }
+    drop(progress);
     let seen = app.screen();
     let theme = app.look().theme;
     match wishes.form {

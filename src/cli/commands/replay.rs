@@ -25,6 +25,7 @@ use crate::cli::load_and_start_run::{begin, load_named};
 use crate::cli::number_format;
 use crate::cli::output::console::{Paint, Screen};
 use crate::cli::output::io_error_messages::reason;
+use crate::cli::output::progress::Progress;
 use crate::cli::output::recording_format::Recording;
 use crate::cli::run_playback_loop::{Reader, play};
 use crate::cli::shared_options;
@@ -109,7 +110,7 @@ fn replay(wishes: &ReplayArgs, screen: &mut Screen) -> Exit {
         differs: None,
         found: Vec::new(),
     };
-    play(&mut run, None, &mut [&mut comparer]);
+    play(&mut run, None, &mut [&mut comparer], &Progress::begin(Talk::Playing, screen));
     if comparer.events && comparer.differs.is_none() && !comparer.waiting.is_empty() {
         comparer.differs = Some((comparer.waiting.pop_front(), None));
     }

@@ -26,6 +26,7 @@ use crate::cli::load_and_start_run::{Prepared, begin, load_given};
 use crate::cli::output::console::Screen;
 use crate::cli::output::io_error_messages::reason;
 use crate::cli::output::narrate::Narrator;
+use crate::cli::output::progress::Progress;
 use crate::cli::output::recording_format::Writer;
 use crate::cli::run_playback_loop::{Reader, play};
 use crate::cli::shared_options;
@@ -161,13 +162,14 @@ fn tell(
     for (_, writer) in writers.iter_mut() {
         readers.push(writer);
     }
+    let progress = Progress::begin(Talk::Playing, screen);
     if story {
         let mut narrator = Narrator::new(screen, &staged.plan);
         readers.push(&mut narrator);
-        play(run, None, &mut readers);
+        play(run, None, &mut readers, &progress);
         narrator.finish();
     } else {
-        play(run, None, &mut readers);
+        play(run, None, &mut readers, &progress);
     }
     // The readers may have gone, but the exit code is the verdict on the whole run.
     if run.now() < staged.plan.until {

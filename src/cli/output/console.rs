@@ -25,6 +25,7 @@ use crate::texts::verdict::Verdict;
 
 use crate::cli::exit_codes::Exit;
 use crate::cli::output::io_error_messages::reason;
+use crate::cli::output::progress::Line;
 
 /// What stands for `ESC [` in painted text until it is written. Painted pieces are joined with
 /// users' text into plain strings, and only this marker tells our sequences from theirs.
@@ -100,6 +101,10 @@ pub(in crate::cli) struct Screen {
     pub(in crate::cli) catalog: Vec<String>,
     /// The folder of `--course`.
     pub(in crate::cli) course: Option<String>,
+    /// Whether the result is asked for as JSON.
+    pub(in crate::cli) is_json: bool,
+    /// The line that shows progress, which gives way to what is written.
+    pub(super) progress: Line,
     out: BufWriter<Stdout>,
     colour: bool,
     width: Option<usize>,
@@ -122,6 +127,8 @@ impl Screen {
             errors: Vec::new(),
             catalog: Vec::new(),
             course: None,
+            is_json: false,
+            progress: Line::default(),
             out,
             colour,
             width,
@@ -164,11 +171,13 @@ impl Screen {
         if self.closed {
             return;
         }
-        let written = if self.left_stdout {
-            std::io::stderr().write_all(text.as_bytes())
-        } else {
-            self.out.write_all(text.as_bytes())
-        };
+        let written = self.progress.aside(|must_flush| {
+            if self.left_stdout {
+                return std::io::stderr().write_all(text.as_bytes());
+            }
+            self.out.write_all(text.as_bytes())?;
+            if must_flush { self.out.flush() } else { Ok(()) }
+        });
         self.note(written);
     }
 

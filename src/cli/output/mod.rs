@@ -8,6 +8,7 @@ pub(super) mod junit;
 pub(super) mod narrate;
 pub(super) mod output_files;
 pub(super) mod print_verdict;
+pub(super) mod progress;
 pub(super) mod recording_format;
 pub(super) mod run_summary;
 pub(super) mod usage_errors;

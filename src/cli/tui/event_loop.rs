@@ -35,6 +35,7 @@ use crate::cli::kubectl_files::edited;
 use crate::cli::load_and_start_run::{Prepared, load_given};
 use crate::cli::output::console::Screen;
 use crate::cli::output::io_error_messages::reason;
+use crate::cli::output::progress::Progress;
 use crate::cli::tui::colour_depth::{Depth, depth};
 use crate::cli::tui::exit_signals::Ending;
 use crate::cli::tui::file_effects::{Host, Next};
@@ -160,7 +161,10 @@ pub(in crate::cli) fn begin(wishes: &DashboardArgs, screen: &mut Screen) -> Resu
         app.resume_course(lesson.as_deref());
     } else if !wishes.files.is_empty() {
         let staged = load_given(&wishes.files, &wishes.overrides, false, screen)?;
-        app.open(opened(&staged, lesson)).map_err(|why| {
+        let progress = Progress::begin(Talk::Starting, screen);
+        let begun = app.open(opened(&staged, lesson));
+        drop(progress);
+        begun.map_err(|why| {
             let reason = Talk::CannotBuild.fill(screen.lang, &[("reason", why)]);
             screen.complain(&format!("{}: {reason}", Talk::Error.text(screen.lang)));
             Exit::Invalid
