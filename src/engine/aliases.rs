@@ -76,6 +76,11 @@ pub(crate) mod controllers_statefulset {
     pub use crate::controllers::statefulset::plan_pod_changes as control;
     pub use crate::controllers::statefulset::pod_identity as identity;
     pub use crate::controllers::statefulset::pvc_retention as retention;
+
+    /// The value of what was a unit struct.
+    #[expect(non_upper_case_globals, reason = "it has the name of the struct")]
+    pub const StatefulSetController: crate::controllers::statefulset::StatefulSetController =
+        crate::controllers::statefulset::StatefulSetController::NEW;
 }
 
 pub(crate) mod etcd {

@@ -7,6 +7,7 @@
 //! | `in_flight_table` | in-flight operations by sequence number |
 //! | `reflector` | the list-and-watch loop |
 //! | `informer` `lister` `type_erased_store` | [`Informer`]: an indexed local cache and its deltas |
+//! | `label_index` `volume_index` | indexes by label and by selector · of the volumes that a claim may get |
 //! | `workqueue` | [`WorkQueue`]: de-duplicating, delayed, rate-limited |
 //! | `backoff` `ratelimit` `deadline_timer` | exponential backoff, token bucket, deadline timer |
 //! | `leader_election` | [`LeaderElector`]: leader election |
@@ -84,6 +85,7 @@ mod event_correlator;
 mod event_recorder;
 mod in_flight_table;
 mod informer;
+mod label_index;
 mod leader_election;
 mod lister;
 mod lru;
@@ -94,6 +96,7 @@ pub mod testing;
 #[cfg(test)]
 mod tests;
 mod type_erased_store;
+mod volume_index;
 mod workqueue;
 
 pub use apiclient::{ApiClient, Incoming};
@@ -103,8 +106,10 @@ pub use deadline_timer::Alarm;
 pub use event_correlator::CorrelateConfig;
 pub use event_recorder::{EventRecorder, EventsConfig, EventsInput, Told};
 pub use informer::{Delta, Deltas, Feed, Informer, InformerId};
+pub(crate) use label_index::{LabelIndex, OWN_LABELS, SelectorIndex, requirements, shared_labels};
 pub use leader_election::{LeaderConfig, LeaderElector, LeaderInput, Leadership};
 pub use lister::{IndexFn, IndexId, IndexKey, Lister};
 pub use ratelimit::TokenBucket;
+pub(crate) use volume_index::VolumeIndex;
 
 pub use workqueue::{RetryLimit, WorkQueue, requeue_delay};

@@ -148,12 +148,8 @@ pub fn concerned<O: Cached>(
             && old.metadata.owner_references == pod.metadata.owner_references
     };
     if !pod.metadata.is_terminating() && !old.is_some_and(same) {
-        let all = view.caches.in_namespace::<O>(&pod.metadata.namespace);
-        let selects = |owner: &&Arc<O>| {
-            let selector = selector(owner);
-            !selector.is_empty() && selector.matches(&pod.metadata.labels)
-        };
-        keys.extend(all.filter(selects).map(|owner| owner.key()));
+        let all = view.caches.selecting::<O>(&pod.metadata);
+        keys.extend(all.filter(|owner| !selector(owner).is_empty()).map(|owner| owner.key()));
     }
     keys
 }

@@ -113,7 +113,7 @@ impl Search {
     #[must_use]
     pub fn begin(view: &View<'_>, of: &Subject<'_>) -> Searched {
         let owned = view.caches.controlled_by::<ControllerRevision>(of.meta.uid);
-        let orphans = view.caches.orphans::<ControllerRevision>(&of.meta.namespace);
+        let orphans = view.caches.adoptable::<ControllerRevision>(&of.meta.namespace, of.selector);
         let mut claims = claim(of.meta, of.selector, owned, orphans);
         if !of.releases {
             claims.owned.append(&mut claims.release);

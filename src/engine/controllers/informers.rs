@@ -3,24 +3,24 @@
 //!
 //! Source: kubernetes/client-go:informers/factory.go (`SharedInformerFactory`).
 
+mod label_indexes;
 mod queries;
-
-use std::sync::Arc;
 
 use crate::api::{
     ConfigMap, ControllerRevision, CronJob, DaemonSet, Deployment, EndpointSlice,
-    HorizontalPodAutoscaler, Job, Kind, Labels, Lease, Namespace, Node, Object, ObjectKey,
-    OwnerReference, PersistentVolume, PersistentVolumeClaim, Pod, PodDisruptionBudget, ReplicaSet,
+    HorizontalPodAutoscaler, Job, Kind, Lease, Namespace, Node, Object, ObjectKey, OwnerReference,
+    PersistentVolume, PersistentVolumeClaim, Pod, PodDisruptionBudget, ReplicaSet,
     ReplicationController, Resource, ResourceQuota, Secret, Service, ServiceAccount, StatefulSet,
     StorageClass, Str, Uid, VolumeAttachment,
 };
-use crate::client::{ApiClient, Feed, IndexId, IndexKey, Informer, InformerId};
-use crate::kernel::{OrderedMap, OrderedSet};
+use crate::client::{ApiClient, Feed, IndexId, IndexKey, Informer, InformerId, VolumeIndex};
+use crate::kernel::{OrderedMap, OrderedSet, SharedMap};
 use crate::wire::Cx;
 
 use super::metadata_cache::{Others, informer_of};
-use super::pod_counts_by_owner::{PodCounts, shared_labels};
+use super::pod_counts_by_owner::PodCounts;
 use super::pods_by_pvc::ClaimUsers;
+use label_indexes::LabelIndexes;
 
 pub use super::cache_event::{Change, Sides};
 pub use super::pod_counts_by_owner::Selects;
@@ -35,6 +35,10 @@ const BY_NODE: IndexId = IndexId(2);
 const BY_END: IndexId = IndexId(3);
 /// Index of attachments: the volume.
 const BY_VOLUME: IndexId = IndexId(2);
+/// Index of Secrets: the ServiceAccount whose token they hold.
+const BY_ACCOUNT: IndexId = IndexId(2);
+/// Index of Services: the empty name, for those with node ports.
+const EXPOSED: IndexId = IndexId(2);
 
 /// Pods whose phase is Succeeded or Failed.
 const ENDED: Str = arcstr::literal!("ended");
@@ -53,8 +57,12 @@ macro_rules! caches {
         pub struct Caches {
             $($field: Informer<$kind>,)*
             others: Others,
-            /// Pods by namespace and shared labels; changes only when a pod comes, goes or is relabelled.
-            label_groups: OrderedMap<Str, OrderedMap<Labels, OrderedSet<Str>>>,
+            /// Objects by their labels and by their selectors.
+            labels: LabelIndexes,
+            /// The volumes that claims may get.
+            volume_index: VolumeIndex,
+            /// Where each object is.
+            places: SharedMap<(Kind, Uid), ObjectKey>,
             /// How many pods each controller object has.
             pod_counts: PodCounts,
             /// Pods by the claims that they name.
@@ -72,13 +80,17 @@ macro_rules! caches {
                 let mut caches = Caches {
                     $($field: informer(),)*
                     others: Others::new(others),
-                    label_groups: OrderedMap::new(),
+                    labels: LabelIndexes::default(),
+                    volume_index: VolumeIndex::default(),
+                    places: SharedMap::default(),
                     pod_counts: PodCounts::default(),
                     claim_users: ClaimUsers::default(),
                     further_owners: OrderedMap::new(),
                 };
                 caches.pods = informer().index(node_key).index(end_key);
                 caches.attachments = informer().index(volume_key);
+                caches.secrets = informer().index(account_key);
+                caches.services = informer().index(exposed_key);
                 caches
             }
 
@@ -149,19 +161,13 @@ macro_rules! caches {
                     let all = self.in_namespace::<$kind>(namespace);
                     return all.cloned().map(Resource::into_object).collect();
                 })*
-                let inside = |it: &&Object| it.kind() == kind && it.meta().namespace == namespace;
-                self.others.iter().filter(inside).cloned().collect()
+                self.others.in_namespace(kind, namespace).cloned().collect()
             }
 
-            /// Where the object with this identity is; goes through all objects of its kind.
+            /// Where the object with this identity is.
             #[must_use]
             pub fn find(&self, kind: Kind, uid: Uid) -> Option<ObjectKey> {
-                $(if kind == Kind::$kind {
-                    let mut all = self.$field.lister().iter();
-                    return all.find(|it| it.metadata.uid == uid).map(|it| it.key());
-                })*
-                let mut all = self.others.iter();
-                all.find(|it| it.kind() == kind && it.meta().uid == uid).map(Object::key)
+                self.places.get(&(kind, uid)).cloned()
             }
 
             /// Everything that `uid` owns, as its controller or not; found as it is asked for.
@@ -271,6 +277,14 @@ fn volume_key(attachment: &VolumeAttachment) -> Option<IndexKey> {
     Some(IndexKey::Name(attachment.spec.source.persistent_volume_name.clone()))
 }
 
+fn account_key(secret: &Secret) -> Option<IndexKey> {
+    super::service_account_token::account(secret).map(IndexKey::Object)
+}
+
+fn exposed_key(service: &Service) -> Option<IndexKey> {
+    service.is_on_nodes().then(|| IndexKey::Name(Str::new()))
+}
+
 impl Default for Caches {
     fn default() -> Self {
         Caches::new()
@@ -329,8 +343,12 @@ impl Caches {
 
     /// Keeps what the informers' own indexes do not hold.
     fn index(&mut self, change: &Change) {
+        self.labels.change(change);
+        self.index_uid(change);
+        if let Some((old, new)) = change.of::<PersistentVolume>() {
+            self.volume_index.change(old, new);
+        }
         if let Some((old, new)) = change.of::<Pod>() {
-            self.index_labels(old, new);
             self.pod_counts.change(old, new);
             self.claim_users.change(old.map(AsRef::as_ref), new.map(AsRef::as_ref));
         }
@@ -362,25 +380,17 @@ impl Caches {
         }
     }
 
-    fn index_labels(&mut self, old: Option<&Arc<Pod>>, new: Option<&Arc<Pod>>) {
-        let (before, after) = (old.map(|pod| &pod.metadata), new.map(|pod| &pod.metadata));
-        let (before, after) = (before.map(|meta| &meta.labels), after.map(|meta| &meta.labels));
+    fn index_uid(&mut self, change: &Change) {
+        let place = |object: &Object| (object.kind(), object.meta().uid);
+        let (before, after) = (change.old.as_ref().map(place), change.new.as_ref().map(place));
         if before == after {
             return;
         }
-        let (before, after) = (before.map(shared_labels), after.map(shared_labels));
-        let Some(ObjectKey { namespace, name }) = new.or(old).map(|pod| pod.key()) else { return };
-        let groups = self.label_groups.entry(namespace).or_default();
-        if let Some(before) = before
-            && let Some(names) = groups.get_mut(&before)
-        {
-            names.remove(&name);
-            if names.is_empty() {
-                groups.remove(&before);
-            }
+        if let Some(before) = before {
+            self.places.remove(&before);
         }
         if let Some(after) = after {
-            groups.entry(after).or_default().insert(name);
+            self.places.insert(after, change.key());
         }
     }
 }

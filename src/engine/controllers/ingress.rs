@@ -118,7 +118,7 @@ fn addresses(ingress: &IngressRules, caches: &Caches) -> Option<(Value, Str)> {
             table.set_class(&own.metadata.name, Some(own));
         }
     }
-    let mut services = caches.all::<Service>().iter().filter(|own| own.is_on_nodes());
+    let mut services = caches.exposed_services();
     let (service, user) = services.find_map(|own| {
         let (program, user) = program_behind(own, caches)?;
         table.belongs(ingress, program).then_some((own, user))

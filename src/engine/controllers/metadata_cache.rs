@@ -107,6 +107,17 @@ impl Others {
         self.of(kind).into_iter().flat_map(|store| store.objects.values())
     }
 
+    /// The objects of a kind in a namespace.
+    pub(super) fn in_namespace<'a>(
+        &'a self,
+        kind: Kind,
+        namespace: &'a str,
+    ) -> impl Iterator<Item = &'a Object> {
+        let from = move |store: &'a Store| store.objects.range(ObjectKey::new(namespace, "")..);
+        let all = self.of(kind).into_iter().flat_map(from);
+        all.take_while(move |(key, _)| key.namespace == namespace).map(|(_, object)| object)
+    }
+
     fn of(&self, kind: Kind) -> Option<&Store> {
         if matches!(kind, Kind::Custom(_)) {
             let mut custom = self.stores.range(number(Kind::ALL.len())..);

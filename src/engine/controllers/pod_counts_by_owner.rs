@@ -3,28 +3,20 @@
 
 use std::sync::Arc;
 
-use crate::api::{LabelSelector, Labels, Pod, Uid};
+use crate::api::{LabelSelector, Labels, Pod, Requirement, Uid};
+use crate::client::OWN_LABELS;
 use crate::kernel::SharedMap;
-
-/// Labels that every pod of a set has for itself. Pods are told apart by them, so they would make
-/// a class of its own of each.
-///
-/// Source: kubernetes/api:apps/v1/types.go `StatefulSetPodNameLabel`, `PodIndexLabel`;
-/// batch/v1/types.go `JobCompletionIndexAnnotation`.
-const OWN_LABELS: [&str; 3] = [
-    "statefulset.kubernetes.io/pod-name",
-    "apps.kubernetes.io/pod-index",
-    "batch.kubernetes.io/job-completion-index",
-];
 
 /// The labels that a pod shares with others of its kind.
 #[must_use]
 pub fn shared_labels(labels: &Labels) -> Labels {
-    let mut shared = labels.clone();
-    for key in OWN_LABELS.into_iter().filter(|key| labels.get(key).is_some()) {
-        shared = shared.without(key);
-    }
-    shared
+    crate::client::shared_labels(labels)
+}
+
+/// The labels that a pod of a set has for itself.
+pub(super) fn own_labels(labels: &Labels) -> Labels {
+    let own = labels.iter().filter(|(key, _)| OWN_LABELS.contains(&key.as_str()));
+    own.map(|(key, value)| (key.clone(), value.clone())).collect()
 }
 
 /// What selects pods by their labels.
@@ -33,6 +25,11 @@ pub trait Selects {
     fn selects(&self, labels: &Labels) -> bool;
     /// Whether it depends on the label `key`.
     fn names(&self, key: &str) -> bool;
+    /// Pairs and expressions that every selected pod meets; an index narrows the search by them.
+    #[doc(hidden)]
+    fn requirements(&self) -> Option<(&Labels, &[Requirement])> {
+        None
+    }
 }
 
 /// Every pair must be there, as in a Service's selector.
@@ -44,6 +41,10 @@ impl Selects for Labels {
     fn names(&self, key: &str) -> bool {
         self.get(key).is_some()
     }
+
+    fn requirements(&self) -> Option<(&Labels, &[Requirement])> {
+        Some((self, &[]))
+    }
 }
 
 impl Selects for LabelSelector {
@@ -54,6 +55,10 @@ impl Selects for LabelSelector {
     fn names(&self, key: &str) -> bool {
         let expressions = &self.match_expressions;
         self.match_labels.names(key) || expressions.iter().any(|it| it.key == *key)
+    }
+
+    fn requirements(&self) -> Option<(&Labels, &[Requirement])> {
+        Some(crate::client::requirements(self))
     }
 }
 

@@ -38,7 +38,7 @@ pub(super) enum Progress {
 }
 
 /// The account whose token a Secret holds.
-fn account(secret: &Secret) -> Option<ObjectKey> {
+pub(super) fn account(secret: &Secret) -> Option<ObjectKey> {
     let name = secret.metadata.annotations.get(ACCOUNT).filter(|_| secret.kind == TOKEN)?;
     Some(ObjectKey::new(secret.metadata.namespace.clone(), name.clone()))
 }
@@ -105,9 +105,7 @@ impl Controller for ServiceAccountTokenController {
                 queue.add(change.key());
             }
         } else if change.kind() == Kind::ServiceAccount {
-            let key = change.key();
-            let all = view.caches.in_namespace::<Secret>(&key.namespace);
-            let own = all.filter(|secret| account(secret).as_ref() == Some(&key));
+            let own = view.caches.tokens_of(change.key());
             own.for_each(|secret| queue.add(secret.metadata.key()));
         }
     }

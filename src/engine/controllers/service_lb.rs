@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use crate::api::service::ServiceType;
 use crate::api::{Kind, ObjectKey, Service, Str, Time};
-use crate::kernel::{OrderedMap, Span};
+use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::api::{ApiCall, Part, Patch, Spelling};
 
 use super::config::Config;
@@ -159,8 +159,9 @@ fn give_back(service: &Arc<Service>) -> Plan<Option<Span>> {
 ///
 /// Source: RFC 5737.
 fn free_address(view: &View<'_>) -> String {
-    let services = || view.caches.all::<Service>().iter();
-    let is_taken = |address: &str| services().any(|own| own.ingress().any(|it| it == address));
+    let services = view.caches.all::<Service>().iter();
+    let taken: OrderedSet<String> =
+        services.flat_map(|own| own.ingress()).map(|it| it.to_string()).collect();
     let mut all = (0u32..).map(|number| {
         let (block, last) = (number / 254, number % 254 + 1);
         if block == 0 {
@@ -169,7 +170,7 @@ fn free_address(view: &View<'_>) -> String {
             format!("198.18.{}.{last}", block - 1)
         }
     });
-    all.find(|address| !is_taken(address)).unwrap_or_default()
+    all.find(|address| !taken.contains(address)).unwrap_or_default()
 }
 
 #[cfg(test)]

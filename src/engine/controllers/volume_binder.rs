@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use crate::api::persistent_volume::{
     AVAILABLE, BOUND, BOUND_BY_CONTROLLER, ClaimReference, PENDING, PersistentVolumeStatus,
-    RELEASED, best_match,
+    RELEASED,
 };
 use crate::api::persistent_volume_claim::{
     BIND_COMPLETED, PROVISIONER, PersistentVolumeClaimStatus, SELECTED_NODE,
@@ -294,7 +294,7 @@ fn look_at_unbound(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>) -> Plan<
     let class = view.caches.get::<StorageClass>(&ObjectKey::new("", claim.class()));
     let waits = class.is_some_and(|own| own.waits());
     // The scheduler joins a claim that waits for its pod with a volume near the pod.
-    if let Some(volume) = best_match(claim, view.caches.all::<PersistentVolume>().iter(), waits) {
+    if let Some(volume) = view.caches.best_volume(claim, waits) {
         return join(claim.clone(), volume.clone());
     }
     if !claim.names_class()

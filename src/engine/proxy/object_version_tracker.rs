@@ -2,7 +2,7 @@
 
 use crate::api::{Object, ObjectKey, Stored};
 use crate::client::Feed;
-use crate::kernel::{OrderedMap, OrderedSet};
+use crate::kernel::{OrderedSet, SortedMap};
 use crate::wire::api::WatchChange;
 
 /// What the rules' mark hears of a change: which versions are new, and which are gone, as a sum.
@@ -23,7 +23,7 @@ fn share(version: u64) -> u64 {
 
 /// Which objects of a kind there are, in which version; none until the first list has arrived.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Kept(Option<OrderedMap<ObjectKey, u64>>);
+pub(super) struct Kept(Option<SortedMap<ObjectKey, u64>>);
 
 impl Kept {
     /// Whether the first list has arrived.
@@ -41,10 +41,11 @@ impl Kept {
         match feed {
             Feed::Replace { items, .. } => {
                 let now: OrderedSet<ObjectKey> = items.iter().map(Object::key).collect();
-                for (key, version) in self.0.replace(OrderedMap::new()).unwrap_or_default() {
-                    mark.moved(version, 0);
-                    if !now.contains(&key) {
-                        each(&key, None);
+                let before = self.0.replace(SortedMap::default()).unwrap_or_default();
+                for (key, version) in before.iter() {
+                    mark.moved(*version, 0);
+                    if !now.contains(key) {
+                        each(key, None);
                     }
                 }
                 items.iter().for_each(|own| self.set(own, true, mark, each));

@@ -10,13 +10,14 @@
 use std::sync::Arc;
 
 use crate::api::{Labels, Node, Pod, Str, Uid};
-use crate::kernel::{FixedMap, OrderedMap, OrderedSet};
+use crate::kernel::{FixedMap, OrderedMap, OrderedSet, Shared};
 
+use super::affinity_index::{AffinityIndex, Class};
 use super::default_spread_selectors::Selectors;
 use super::devices::Devices;
 use super::image_index::Images;
 use super::node_info::{NodeId, NodeInfo, PodInfo};
-use super::plugins::inter_pod_affinity::{has_likings, keeps_others_away};
+use super::plugins::inter_pod_affinity::{all_terms, has_likings, keeps_others_away};
 use super::spread_count_index::{ClassId, GroupId, SpreadIndex};
 use super::topology_interning::{KeyId, Topology, ValueId};
 use super::volume_binder::Claims;
@@ -29,6 +30,8 @@ struct Placed {
     info: Arc<PodInfo>,
     node: NodeId,
     class: Option<ClassId>,
+    /// Its class in the affinity index, once there is one.
+    affinity_class: u64,
     assumed: bool,
 }
 
@@ -50,6 +53,8 @@ pub struct Snapshot {
     has_seen_mild_taints: bool,
     topology: Topology,
     spread: SpreadIndex,
+    /// Built when the first pod with inter-pod affinity appears.
+    affinity: Option<AffinityIndex>,
     images: Images,
     /// How many pods there are of each priority.
     priorities: OrderedMap<i32, usize>,
@@ -175,6 +180,9 @@ impl Snapshot {
         let Some(placed) = self.pods.remove(&uid) else { return false };
         self.keeping_away.remove(&uid);
         self.with_likings.remove(&uid);
+        if let Some(index) = &mut self.affinity {
+            index.remove(placed.affinity_class, placed.node);
+        }
         self.pod_count -= 1;
         let priority = placed.info.pod.spec.priority;
         if let Some(count) = self.priorities.get_mut(&priority) {
@@ -207,6 +215,7 @@ impl Snapshot {
             return;
         }
         self.remove_pod(uid);
+        self.index_affinity_for(&info.pod);
         let id = self.place(node);
         self.has_changed(id);
         let meta = &info.pod.metadata;
@@ -221,8 +230,44 @@ impl Snapshot {
             self.with_likings.insert(uid);
         }
         *self.priorities.entry(info.pod.spec.priority).or_default() += 1;
-        self.pods.insert(uid, Placed { info, node: id, class, assumed });
+        let affinity_class = self.affinity.as_mut().map_or(0, |index| index.add(&info.pod, id));
+        self.pods.insert(uid, Placed { info, node: id, class, affinity_class, assumed });
         self.pod_count += 1;
+    }
+
+    /// Builds the affinity index if the terms of `pod` need one, or a finer one: twice at most.
+    fn index_affinity_for(&mut self, pod: &Pod) {
+        if all_terms(pod).next().is_none() || self.affinity.as_ref().is_some_and(|it| it.suits(pod))
+        {
+            return;
+        }
+        let mut index = AffinityIndex::suiting(pod);
+        let uids: OrderedSet<&Uid> = self.nodes.iter().flat_map(|node| node.pods.iter()).collect();
+        for uid in uids {
+            if let Some(placed) = self.pods.get_mut(uid) {
+                placed.affinity_class = index.add(&placed.info.pod, placed.node);
+            }
+        }
+        self.affinity = Some(index);
+    }
+
+    /// The pods on nodes that a term of `pod` may match, and those with a term that may match `pod`.
+    pub(super) fn related_by_affinity(&mut self, pod: &Pod) -> Vec<Shared<Class>> {
+        self.index_affinity_for(pod);
+        self.affinity.as_ref().map(|index| index.related(pod)).unwrap_or_default()
+    }
+
+    /// For each present node with pods of a class: its value of a topology key, if it has one, and
+    /// the number of those pods.
+    pub(super) fn values_of<'s>(
+        &'s self,
+        class: &'s Class,
+        key: KeyId,
+    ) -> impl Iterator<Item = (ValueId, u32)> {
+        let nodes = class.nodes.iter().map(|(id, pods)| (self.node(*id), *pods));
+        let present = nodes.filter(|(info, _)| info.node.is_some());
+        let values = present.map(move |(info, pods)| (info.value(key), pods));
+        values.filter(|(value, _)| *value != ValueId::MISSING)
     }
 
     /// The place of the node called `name`, made if need be.

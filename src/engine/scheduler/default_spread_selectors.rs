@@ -4,11 +4,12 @@ use std::sync::Arc;
 
 use crate::api::{Kind, LabelSelector, Labels, ObjectKey, Operator, Pod, ReplicaSet, Requirement};
 use crate::api::{Service, Str};
+use crate::client::SelectorIndex;
 use crate::kernel::{FixedMap, OrderedMap};
 
 /// Answers that are remembered at most; then all are forgotten. Pods of a StatefulSet each have
 /// labels of their own, and so an answer of their own.
-const MEMO_MAX: usize = 8192;
+const MEMO_MAX: usize = 1024;
 
 /// What an answer rests on: the pod's labels, its owner, its namespace.
 type Asked = (Labels, Option<(Kind, ObjectKey)>, Str);
@@ -17,7 +18,7 @@ type Asked = (Labels, Option<(Kind, ObjectKey)>, Str);
 #[derive(Clone, Debug, Default)]
 pub struct Selectors {
     /// Selectors of the Services of a namespace, by name.
-    services: OrderedMap<Str, OrderedMap<Str, Labels>>,
+    services: SelectorIndex<Str>,
     /// Selectors of ReplicaSets, StatefulSets and ReplicationControllers.
     sets: FixedMap<(Kind, ObjectKey), (LabelSelector, u64)>,
     memo: FixedMap<Asked, Remembered>,
@@ -39,14 +40,8 @@ impl Selectors {
     /// A Service came, changed or went.
     pub fn set_service(&mut self, key: &ObjectKey, service: Option<&Service>) {
         let selector = service.map(|service| &service.spec.selector).filter(|s| !s.is_empty());
-        let room = self.services.entry(key.namespace.clone()).or_default();
-        let changed = match selector {
-            Some(selector) => {
-                room.insert(key.name.clone(), selector.clone()).as_ref() != Some(selector)
-            }
-            None => room.remove(&key.name).is_some(),
-        };
-        if changed {
+        let selector = selector.cloned().map(LabelSelector::of);
+        if self.services.set(&key.namespace, key.name.clone(), selector.as_ref()) {
             self.services_version += 1;
         }
     }
@@ -102,9 +97,10 @@ impl Selectors {
     }
 
     fn join(&self, namespace: &Str, labels: &Labels, set: Option<&LabelSelector>) -> LabelSelector {
-        let services = self.services.get(namespace).into_iter().flat_map(OrderedMap::values);
+        let services = self.services.selecting(namespace, labels).into_iter();
         let mut pairs: OrderedMap<Str, Str> = OrderedMap::new();
-        for selector in services.filter(|selector| labels.contains_all(selector)) {
+        for selector in services.filter_map(|name| self.services.get(namespace, name)) {
+            let selector = &selector.match_labels;
             pairs.extend(selector.iter().map(|(key, value)| (key.clone(), value.clone())));
         }
         let mut expressions = Vec::new();

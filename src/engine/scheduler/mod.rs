@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `resource_amounts` | pod requests and node resources |
 //! | `cluster_snapshot` `node_info` `zone_round_robin` | the cluster snapshot |
-//! | `topology_interning` `spread_count_index` `image_index` `default_spread_selectors` `owner_informers` `volume_binder` | indexes for plugins |
+//! | `topology_interning` `spread_count_index` `affinity_index` `image_index` `default_spread_selectors` `owner_informers` `volume_binder` | indexes for plugins |
 //! | `framework` `plugin_list` | the extension points and the closed list of plugins |
 //! | `plugins/` | one file per plugin |
 //! | `fit_error` | filter failure reasons, with Kubernetes' messages |
@@ -26,6 +26,7 @@
 mod actor;
 #[cfg(test)]
 mod actor_tests;
+mod affinity_index;
 mod binding_cycle;
 pub mod cluster_events;
 pub mod cluster_snapshot;

@@ -9,7 +9,8 @@
 //! Terminating pods are not in here: they do not count for spreading.
 
 use crate::api::{LabelSelector, Labels, Str};
-use crate::kernel::{FixedMap, OrderedMap, OrderedSet};
+use crate::client::{LabelIndex, SelectorIndex, requirements};
+use crate::kernel::{FixedMap, OrderedMap};
 
 use super::node_info::{NodeId, NodeInfo};
 use super::topology_interning::KeyId;
@@ -19,7 +20,7 @@ use super::topology_interning::KeyId;
 pub struct ClassId(u32);
 
 /// A selector in a namespace that somebody spreads by.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct GroupId(u32);
 
 /// Groups that are kept at most; the one unused for longest gives way and is counted anew when it
@@ -44,13 +45,6 @@ struct Group {
     used: u64,
 }
 
-#[derive(Clone, Debug, Default)]
-struct Namespace {
-    /// Many, when pods carry their own names as labels (those of a StatefulSet do).
-    classes: OrderedSet<ClassId>,
-    groups: Vec<GroupId>,
-}
-
 /// The index.
 #[derive(Clone, Debug, Default)]
 pub struct SpreadIndex {
@@ -59,7 +53,10 @@ pub struct SpreadIndex {
     class_ids: FixedMap<(Str, Labels), ClassId>,
     groups: Vec<Group>,
     group_ids: FixedMap<(Str, LabelSelector), GroupId>,
-    namespaces: OrderedMap<Str, Namespace>,
+    class_labels: LabelIndex<ClassId>,
+    group_selectors: SelectorIndex<GroupId>,
+    /// Every group, by a time that is no later than its last use.
+    by_age: OrderedMap<u64, GroupId>,
     clock: u64,
 }
 
@@ -123,7 +120,8 @@ impl SpreadIndex {
         } else {
             self.groups[id.0 as usize] = group;
         }
-        self.namespaces.entry(namespace.clone()).or_default().groups.push(id);
+        self.group_selectors.set(namespace, id, Some(selector));
+        self.by_age.insert(self.clock, id);
         self.group_ids.insert(wanted, id);
         id
     }
@@ -167,9 +165,7 @@ impl SpreadIndex {
         if let Some(known) = self.class_ids.get(&wanted) {
             return *known;
         }
-        let room = self.namespaces.entry(namespace.clone()).or_default();
-        let selecting = room.groups.iter().copied();
-        let selecting = selecting.filter(|g| self.groups[g.0 as usize].selector.matches(labels));
+        let selecting = self.group_selectors.selecting(namespace, labels).into_iter().copied();
         let class = Class {
             namespace: namespace.clone(),
             labels: labels.clone(),
@@ -187,7 +183,7 @@ impl SpreadIndex {
                 ClassId(u32::try_from(self.classes.len() - 1).expect("classes are fewer than 2^32"))
             }
         };
-        room.classes.insert(id);
+        self.class_labels.insert(namespace, &id, labels);
         self.class_ids.insert(wanted, id);
         id
     }
@@ -197,9 +193,7 @@ impl SpreadIndex {
         let known = (class.namespace.clone(), std::mem::take(&mut class.labels));
         class.groups.clear();
         self.class_ids.remove(&known);
-        if let Some(room) = self.namespaces.get_mut(&known.0) {
-            room.classes.remove(&id);
-        }
+        self.class_labels.remove(&known.0, &id, &known.1);
         self.free_classes.push(id);
     }
 
@@ -208,15 +202,19 @@ impl SpreadIndex {
         if self.groups.len() < GROUPS_MAX {
             return GroupId(u32::try_from(self.groups.len()).expect("groups are few"));
         }
-        let oldest = (0..).zip(&self.groups).min_by_key(|(_, group)| group.used);
-        let id = GroupId(oldest.map_or(0, |(place, _)| place));
+        let id = loop {
+            let (filed, id) = self.by_age.pop_first().expect("every group has an age");
+            let used = self.groups[id.0 as usize].used;
+            if used == filed {
+                break id;
+            }
+            self.by_age.insert(used, id);
+        };
         let old = &self.groups[id.0 as usize];
         self.group_ids.remove(&(old.namespace.clone(), old.selector.clone()));
-        if let Some(room) = self.namespaces.get_mut(&old.namespace) {
-            room.groups.retain(|other| *other != id);
-            for class in &room.classes {
-                self.classes[class.0 as usize].groups.retain(|other| *other != id);
-            }
+        self.group_selectors.set(&old.namespace, id, None);
+        for class in self.class_labels.selected(&old.namespace, requirements(&old.selector)) {
+            self.classes[class.0 as usize].groups.retain(|other| *other != id);
         }
         id
     }
@@ -228,15 +226,11 @@ impl SpreadIndex {
         nodes: usize,
     ) -> Group {
         let mut by_node = vec![0; nodes];
-        if let Some(room) = self.namespaces.get(&namespace) {
-            for class in &room.classes {
-                let class = &mut self.classes[class.0 as usize];
-                if selector.matches(&class.labels) {
-                    class.groups.push(id);
-                    for (node, pods) in &class.nodes {
-                        *slot(&mut by_node, node.index()) += pods;
-                    }
-                }
+        for class in self.class_labels.selected(&namespace, requirements(&selector)) {
+            let class = &mut self.classes[class.0 as usize];
+            class.groups.push(id);
+            for (node, pods) in &class.nodes {
+                *slot(&mut by_node, node.index()) += pods;
             }
         }
         Group { namespace, selector, by_node, by_value: Vec::new(), used: self.clock }

@@ -11,6 +11,7 @@ use crate::api::{
     CSINode, Kind, Labels, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass,
     Str,
 };
+use crate::client::VolumeIndex;
 use crate::kernel::OrderedMap;
 
 use super::lazy_watch_cache::Followed;
@@ -23,6 +24,7 @@ pub(super) const CAPACITY_KINDS: [Kind; 2] = [Kind::CSIDriver, Kind::CSIStorageC
 pub struct Claims {
     claims: OrderedMap<ObjectKey, Arc<PersistentVolumeClaim>>,
     volumes: OrderedMap<Str, Arc<PersistentVolume>>,
+    volume_index: VolumeIndex,
     classes: OrderedMap<Str, Arc<StorageClass>>,
     /// What the drivers of each machine say.
     drivers: OrderedMap<Str, Arc<CSINode>>,
@@ -196,10 +198,11 @@ impl Claims {
 
     /// A volume came, changed or went.
     pub fn set_volume(&mut self, name: &Str, volume: Option<Arc<PersistentVolume>>) {
-        match volume {
-            Some(volume) => drop(self.volumes.insert(name.clone(), volume)),
-            None => drop(self.volumes.remove(name)),
-        }
+        let old = match &volume {
+            Some(volume) => self.volumes.insert(name.clone(), volume.clone()),
+            None => self.volumes.remove(name),
+        };
+        self.volume_index.change(old.as_ref(), volume.as_ref());
     }
 
     /// A class came, changed or went.
@@ -276,7 +279,9 @@ impl Claims {
             }
             let class = self.classes.get(claim.class()).filter(|own| own.waits());
             match class.filter(|_| volume.is_empty()) {
-                Some(class) => wishes.waiting.push(self.waiting(claim, class)),
+                Some(class) => {
+                    wishes.waiting.push(self.waiting(claim, class, pod.spec.volumes.len()))
+                }
                 None => unbound = true,
             }
         }
@@ -288,10 +293,15 @@ impl Claims {
         if unbound { Err(Obstacle::Unbound) } else { Ok(wishes) }
     }
 
-    fn waiting(&self, claim: &Arc<PersistentVolumeClaim>, class: &Arc<StorageClass>) -> Waiting {
-        let fits = |own: &&Arc<PersistentVolume>| own.is_for_waiting(claim);
-        let mut volumes: Vec<Arc<PersistentVolume>> =
-            self.volumes.values().filter(fits).cloned().collect();
+    /// The pod's other claims take fewer than `most` volumes away from this one.
+    fn waiting(
+        &self,
+        claim: &Arc<PersistentVolumeClaim>,
+        class: &Arc<StorageClass>,
+        most: usize,
+    ) -> Waiting {
+        let fitting = self.volume_index.candidates(claim, most, |own| own.is_for_waiting(claim));
+        let mut volumes: Vec<Arc<PersistentVolume>> = fitting.into_iter().cloned().collect();
         let size = |own: &PersistentVolume| own.spec.capacity.get("storage").map(|own| own.nano);
         volumes.sort_by_key(|own| (!own.is_kept_for(claim), size(own)));
         let driver = self.capacities.get(Kind::CSIDriver, &ObjectKey::new("", class.driver()));

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::network_policy::{Direction, End, PolicyRules, Port};
 use crate::api::pod::ContainerPort;
 use crate::api::{Container, Labels, Namespace, ObjectKey, Pod, PodSpec, Str};
-use crate::kernel::{OrderedMap, SharedMap};
+use crate::kernel::{SharedMap, SortedMap};
 
 use super::node_machine_messages::Target;
 
@@ -17,7 +17,7 @@ const NAMESPACE_NAME: Str = arcstr::literal!("kubernetes.io/metadata.name");
 /// Every node has the same ones, apart from when it learned of a change, so the nodes share them.
 #[derive(Clone, Debug)]
 pub struct Policies {
-    rules: OrderedMap<ObjectKey, Arc<PolicyRules>>,
+    rules: SortedMap<ObjectKey, Arc<PolicyRules>>,
     pods: SharedMap<ObjectKey, Arc<Pod>>,
     namespaces: SharedMap<Str, Labels>,
     dns: Arc<Pod>,
@@ -49,7 +49,7 @@ pub struct Barred {
 impl Default for Policies {
     fn default() -> Self {
         Policies {
-            rules: OrderedMap::new(),
+            rules: SortedMap::default(),
             pods: SharedMap::default(),
             namespaces: SharedMap::default(),
             dns: Arc::new(dns()),
@@ -190,7 +190,7 @@ impl Policies {
         if own.spec.host_network {
             return None;
         }
-        let all = self.rules.range(ObjectKey::new(home.clone(), "")..);
+        let all = self.rules.from(&ObjectKey::new(home.clone(), ""));
         let near = all.take_while(|(key, _)| key.namespace == *home);
         let mut isolating = None;
         for (key, rules) in

@@ -360,8 +360,8 @@ impl Attributes<'_> {
 
     /// The objects of a kind in the namespace of this call, each as new as this call has seen it.
     pub(super) fn in_namespace<R: Resource>(&self) -> impl Iterator<Item = &Arc<R>> {
-        let inside = |object: &&Arc<R>| object.meta().namespace == self.key.namespace;
-        self.all::<R>().filter(inside).filter_map(|object| {
+        let inside = self.known.caches[R::KIND.index()].in_namespace(&self.key.namespace);
+        inside.filter_map(R::of).filter_map(|object| {
             let version = |object: &R| object.meta().resource_version;
             match self.known.beside.read_of(R::KIND, &object.key()) {
                 Some(None) => None,

@@ -150,7 +150,8 @@ fn leads_to(node: &str, (kind, key): (Kind, &ObjectKey), rights: &Rights<'_>) ->
             leads_to(node, (Kind::PersistentVolumeClaim, &claim), rights)
         });
     }
-    let pods = rights.caches.get(Kind::Pod.index()).into_iter().flat_map(|cache| cache.all());
+    let pods =
+        rights.caches.get(Kind::Pod.index()).into_iter().flat_map(|cache| cache.on_node(node));
     pods.filter_map(Pod::of).any(|pod| {
         pod.spec.node_name == node
             && pod.metadata.namespace == key.namespace

@@ -110,6 +110,19 @@ impl KindCache {
         self.order.keys().filter_map(|key| self.entries.get(key)).map(|entry| &entry.object)
     }
 
+    /// The objects of a namespace, sorted by name.
+    pub(super) fn in_namespace<'c>(&'c self, name: &'c Str) -> impl Iterator<Item = &'c Object> {
+        let keys = self.order.from(&ObjectKey::new(name.clone(), Str::new())).map(|(key, ())| key);
+        let inside = keys.take_while(move |key| key.namespace == *name);
+        inside.filter_map(|key| self.entries.get(key)).map(|entry| &entry.object)
+    }
+
+    /// The pods of a node, sorted by key.
+    pub(super) fn on_node(&self, node: &str) -> impl Iterator<Item = &Object> {
+        let keys = self.by_node.get(node).into_iter().flat_map(|keys| keys.iter());
+        keys.filter_map(|key| self.entries.get(key)).map(|entry| &entry.object)
+    }
+
     /// Starts over from a list; history and watchers of before are gone.
     pub(super) fn replace(&mut self, pairs: &[Arc<KeyValue>], revision: u64) {
         self.entries.clear();

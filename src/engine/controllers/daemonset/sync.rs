@@ -98,7 +98,7 @@ impl SyncState {
         }
         let all_fit = memory.tallies.get(&meta.uid).is_some_and(|own| own.all_fit(set));
         let owned = view.caches.controlled_by::<Pod>(meta.uid).take_while(|_| !all_fit);
-        let orphans = view.caches.orphans::<Pod>(&meta.namespace);
+        let orphans = view.caches.adoptable::<Pod>(&meta.namespace, &set.spec.selector);
         let claims = claim(meta, &set.spec.selector, owned, orphans);
         let claimed = Claiming::begin(claims, (Kind::DaemonSet, meta));
         look.pods_claimed(view, memory, claimed)

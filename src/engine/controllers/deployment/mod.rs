@@ -119,11 +119,7 @@ fn replica_set_changed(
     if old.is_some_and(same) {
         return;
     }
-    for deployment in view.caches.in_namespace::<Deployment>(&rs.metadata.namespace) {
-        if deployment.spec.selector.matches(&rs.metadata.labels) {
-            queue.add(deployment.key());
-        }
-    }
+    view.caches.selecting::<Deployment>(&rs.metadata).for_each(|owner| queue.add(owner.key()));
 }
 
 /// The strategy `Recreate` waits for the last old pod to be gone.

@@ -107,7 +107,8 @@ impl SyncState {
             look.todo.pop_front();
         }
         let owned = view.caches.controlled_by::<ReplicaSet>(meta.uid);
-        let orphans = view.caches.orphans::<ReplicaSet>(&meta.namespace);
+        let orphans =
+            view.caches.adoptable::<ReplicaSet>(&meta.namespace, &deployment.spec.selector);
         let claims = claim(meta, &deployment.spec.selector, owned, orphans);
         if claims.is_settled() {
             look.sets = claims.owned;

@@ -18,6 +18,7 @@ use std::sync::Arc;
 use crate::api::{
     Kind, LabelSelector, Object, ObjectKey, Pod, PodDisruptionBudget, Requirement, Resource, Str,
 };
+use crate::kernel::OrderedSet;
 use crate::wire::api::{ApiCall, Part};
 
 use super::config::Config;
@@ -53,15 +54,11 @@ impl Controller for DisruptionController {
         }
         let namespace = change.key().namespace;
         let sides = [change.old.as_ref(), change.new.as_ref()];
-        let pods: Vec<&Arc<Pod>> = sides.into_iter().flatten().filter_map(Pod::of).collect();
-        let mut budgets = 0;
-        for budget in view.caches.in_namespace::<PodDisruptionBudget>(&namespace) {
-            if pods.iter().any(|pod| budget.selects(pod)) {
-                queue.add(budget.key());
-                budgets += 1;
-            }
-        }
-        if budgets > 1 {
+        let selecting = |pod: &Object| view.caches.selecting::<PodDisruptionBudget>(pod.meta());
+        let budgets: OrderedSet<ObjectKey> =
+            sides.into_iter().flatten().flat_map(selecting).map(|budget| budget.key()).collect();
+        budgets.iter().for_each(|budget| queue.add(budget.clone()));
+        if budgets.len() > 1 {
             queue.add(ObjectKey::new(namespace, format!("{POD}{}", change.key().name)));
         }
     }
@@ -116,8 +113,7 @@ impl Controller for DisruptionController {
 /// Source: as above, `getPdbForPod`.
 fn warn_of_several(view: &View<'_>, key: &ObjectKey) -> Plan<()> {
     let Some(pod) = view.caches.get::<Pod>(key) else { return Plan::done() };
-    let budgets = view.caches.in_namespace::<PodDisruptionBudget>(&key.namespace);
-    let mut budgets = budgets.filter(|budget| budget.selects(pod));
+    let mut budgets = view.caches.selecting::<PodDisruptionBudget>(&pod.metadata);
     let (Some(chosen), Some(_)) = (budgets.next(), budgets.next()) else { return Plan::done() };
     let message = format!(
         "Pod \"{}\"/\"{}\" matches multiple PodDisruptionBudgets.  Chose \"{}\" arbitrarily.",

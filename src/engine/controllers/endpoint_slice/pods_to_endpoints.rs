@@ -9,7 +9,10 @@ use serde_json::Value;
 use crate::api::service::{Endpoint, EndpointConditions, EndpointPort, ServicePort};
 use crate::api::service_traffic::Hints;
 use crate::api::well_known_constants::LABEL_ZONE;
-use crate::api::{IntOrString, Kind, Labels, Node, ObjectKey, ObjectReference, Pod, Service, Str};
+use crate::api::{
+    IntOrString, Kind, LabelSelector, Labels, Node, ObjectKey, ObjectReference, Pod, Service, Str,
+};
+use crate::client::SelectorIndex;
 use crate::kernel::OrderedMap;
 
 /// Protocol of a port that names none.
@@ -137,27 +140,23 @@ pub fn selects(service: &Service) -> bool {
     service.spec.kind != external && !service.spec.selector.is_empty()
 }
 
-/// Which Services select a pod, without asking each: a Service is found under the first pair of
-/// its selector.
+/// Which Services select a pod, without asking each.
 #[derive(Clone, Debug, Default)]
 pub struct Selectors {
-    /// (namespace, key, value) to the Services with this first pair and their whole selectors.
-    by_pair: OrderedMap<(Str, Str, Str), OrderedMap<Str, Labels>>,
+    /// By the first key of the selector and the name, which is the order in which they are queued.
+    services: SelectorIndex<(Str, Str)>,
 }
 
 impl Selectors {
     /// A Service came, changed or went.
     pub fn change(&mut self, old: Option<&Service>, new: Option<&Service>) {
-        if let Some((pair, name, _)) = old.and_then(place)
-            && let Some(services) = self.by_pair.get_mut(&pair)
-        {
-            services.remove(&name);
-            if services.is_empty() {
-                self.by_pair.remove(&pair);
-            }
-        }
-        if let Some((pair, name, selector)) = new.and_then(place) {
-            self.by_pair.entry(pair).or_default().insert(name, selector);
+        for (service, stays) in [(old, false), (new, true)] {
+            let Some(service) = service.filter(|service| selects(service)) else { continue };
+            let (meta, labels) = (&service.metadata, &service.spec.selector);
+            let Some((first, _)) = labels.iter().next() else { continue };
+            let selector = stays.then(|| LabelSelector::of(labels.clone()));
+            let place = (first.clone(), meta.name.clone());
+            self.services.set(&meta.namespace, place, selector.as_ref());
         }
     }
 
@@ -167,24 +166,7 @@ impl Selectors {
         namespace: &'a Str,
         labels: &'a Labels,
     ) -> impl Iterator<Item = ObjectKey> + 'a {
-        labels
-            .iter()
-            .filter_map(|(key, value)| {
-                self.by_pair.get(&(namespace.clone(), key.clone(), value.clone()))
-            })
-            .flatten()
-            .filter(|(_, selector)| labels.contains_all(selector))
-            .map(|(name, _)| ObjectKey { namespace: namespace.clone(), name: name.clone() })
+        let found = self.services.selecting(namespace, labels).into_iter();
+        found.map(|(_, name)| ObjectKey { namespace: namespace.clone(), name: name.clone() })
     }
-}
-
-type Place = ((Str, Str, Str), Str, Labels);
-
-fn place(service: &Service) -> Option<Place> {
-    if !selects(service) {
-        return None;
-    }
-    let (key, value) = service.spec.selector.iter().next()?;
-    let pair = (service.metadata.namespace.clone(), key.clone(), value.clone());
-    Some((pair, service.metadata.name.clone(), service.spec.selector.clone()))
 }

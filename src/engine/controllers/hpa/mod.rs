@@ -43,7 +43,8 @@ use crate::api::{
     HorizontalPodAutoscaler, Kind, LabelSelector, Labels, ObjectKey, Pod, Resource, Str, Time,
     printer_columns,
 };
-use crate::kernel::{OrderedMap, Span};
+use crate::client::SelectorIndex;
+use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::api::{ApiCall, Part, Patch, Spelling};
 use crate::wire::metrics_server_messages::{PodPlace, Usage};
 
@@ -67,6 +68,8 @@ const NO_ANSWER: &str = "unable to fetch metrics from resource metrics API: the 
 #[derive(Clone, Debug, Default)]
 pub struct HorizontalPodAutoscalerController {
     known: OrderedMap<ObjectKey, Known>,
+    /// The selector of the pods whose use each autoscaler last wanted to know.
+    selectors: SelectorIndex<Str>,
     /// Questions for the metrics server that have not been sent.
     questions: Vec<Question>,
     /// Who waits for the answer to which question.
@@ -79,8 +82,6 @@ pub struct HorizontalPodAutoscalerController {
 struct Known {
     memory: Memory,
     asking: Asking,
-    /// Whose use it last wanted to know; none until then.
-    counts: Option<LabelSelector>,
 }
 
 /// Where the question what its pods use stands.
@@ -129,7 +130,9 @@ impl Controller for HorizontalPodAutoscalerController {
         if change.new.is_some() {
             queue.add_after(change.key(), view.config.hpa.sync_period);
         } else {
-            self.known.remove(&change.key());
+            let key = change.key();
+            self.known.remove(&key);
+            self.selectors.set(&key.namespace, key.name, None);
         }
     }
 
@@ -167,9 +170,7 @@ impl Controller for HorizontalPodAutoscalerController {
         let selector: &LabelSelector = &scale.selector;
         let pods: Vec<Arc<Pod>> =
             view.caches.pods_with(&key.namespace, selector).cloned().collect();
-        if known.counts.as_ref() != Some(selector) {
-            known.counts = Some(selector.clone());
-        }
+        self.selectors.set(&key.namespace, key.name.clone(), Some(selector));
         let rivals = self.counting(&key.namespace, &pods);
         let Some(known) = self.known.get_mut(key) else { return Plan::done() };
         if rivals.len() > 1 {
@@ -286,13 +287,10 @@ impl HorizontalPodAutoscalerController {
         // Most pods of a target have the same labels.
         let mut labels: Vec<&Labels> = pods.iter().map(|pod| &pod.metadata.labels).collect();
         labels.dedup();
-        let first = ObjectKey::new(namespace.clone(), "");
-        let here = self.known.range(first..).take_while(|(key, _)| key.namespace == *namespace);
-        let counts = |known: &Known| {
-            let selector = known.counts.as_ref();
-            selector.is_some_and(|own| labels.iter().any(|labels| own.matches(labels)))
-        };
-        here.filter(|(_, known)| counts(known)).map(|(key, _)| key.clone()).take(2).collect()
+        let names = labels.into_iter().flat_map(|it| self.selectors.selecting(namespace, it));
+        let names: OrderedSet<&Str> = names.collect();
+        let key = |name: &Str| ObjectKey::new(namespace.clone(), name.clone());
+        names.into_iter().take(2).map(key).collect()
     }
 }
 

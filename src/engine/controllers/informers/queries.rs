@@ -2,13 +2,18 @@
 
 use std::sync::Arc;
 
-use crate::api::{ObjectKey, Pod, Str, Uid, VolumeAttachment};
+use crate::api::persistent_volume::best_match;
+use crate::api::{
+    LabelSelector, ObjectKey, ObjectMeta, PersistentVolume, PersistentVolumeClaim, Pod, Secret,
+    Service, Str, Uid, VolumeAttachment,
+};
 use crate::client::{IndexKey, Lister};
 use crate::controllers::pod_counts_by_owner::{Class, Selects, tells_apart};
 use crate::kernel::OrderedSet;
 
 use super::{
-    BY_CONTROLLER, BY_END, BY_NODE, BY_VOLUME, Cached, Caches, ENDED, ORPHANS, TERMINATING,
+    BY_ACCOUNT, BY_CONTROLLER, BY_END, BY_NODE, BY_VOLUME, Cached, Caches, ENDED, EXPOSED, ORPHANS,
+    TERMINATING,
 };
 
 impl Caches {
@@ -46,6 +51,53 @@ impl Caches {
     /// The objects of a namespace that nobody manages.
     pub fn orphans<R: Cached>(&self, namespace: &Str) -> impl Iterator<Item = &Arc<R>> {
         self.all::<R>().by(ORPHANS, &IndexKey::Name(namespace.clone()))
+    }
+
+    /// The pods, ReplicaSets or ControllerRevisions that nobody manages and `selector` selects, by name.
+    pub(crate) fn adoptable<'a, R: Cached>(
+        &'a self,
+        namespace: &Str,
+        selector: &LabelSelector,
+    ) -> impl Iterator<Item = &'a Arc<R>> + use<'a, R> {
+        self.named(namespace.clone(), self.labels.orphans(R::KIND, namespace, selector))
+    }
+
+    /// The workloads or budgets whose selectors select the object with this metadata, by name.
+    pub(crate) fn selecting<'a, R: Cached>(
+        &'a self,
+        meta: &ObjectMeta,
+    ) -> impl Iterator<Item = &'a Arc<R>> + use<'a, R> {
+        self.named(meta.namespace.clone(), self.labels.selecting(R::KIND, meta))
+    }
+
+    fn named<'a, R: Cached>(
+        &'a self,
+        namespace: Str,
+        names: Vec<&'a Str>,
+    ) -> impl Iterator<Item = &'a Arc<R>> {
+        let key = move |name: &Str| ObjectKey::new(namespace.clone(), name.clone());
+        names.into_iter().filter_map(move |name| self.get(&key(name)))
+    }
+
+    /// The volume that a claim without one gets; one that `waits` gets only what is reserved for it.
+    pub(crate) fn best_volume(
+        &self,
+        claim: &PersistentVolumeClaim,
+        waits: bool,
+    ) -> Option<&Arc<PersistentVolume>> {
+        let fits = |own: &PersistentVolume| own.fits(claim) && !own.metadata.is_terminating();
+        let candidates = self.volume_index.candidates(claim, usize::from(!waits), fits);
+        best_match(claim, candidates.into_iter(), waits)
+    }
+
+    /// The Secrets that hold a token of a ServiceAccount.
+    pub(crate) fn tokens_of(&self, account: ObjectKey) -> impl Iterator<Item = &Arc<Secret>> {
+        self.secrets.lister().by(BY_ACCOUNT, &IndexKey::Object(account))
+    }
+
+    /// The Services with node ports.
+    pub(crate) fn exposed_services(&self) -> impl Iterator<Item = &Arc<Service>> {
+        self.services.lister().by(EXPOSED, &IndexKey::Name(Str::new()))
     }
 
     /// The pods of a node.
@@ -100,8 +152,11 @@ impl Caches {
         selector: &'a impl Selects,
     ) -> impl Iterator<Item = &'a Arc<Pod>> {
         let single = tells_apart(selector);
-        self.selected_groups(namespace, selector)
+        let few = if single { self.labels.by_own_labels(namespace, selector) } else { None };
+        let groups = few.is_none().then(|| self.labels.groups(namespace, selector).flatten());
+        few.into_iter()
             .flatten()
+            .chain(groups.into_iter().flatten())
             .filter_map(|name| {
                 self.pods.get(&ObjectKey { namespace: namespace.clone(), name: name.clone() })
             })
@@ -114,17 +169,6 @@ impl Caches {
         if tells_apart(selector) {
             return self.pods_with(namespace, selector).count();
         }
-        self.selected_groups(namespace, selector).map(OrderedSet::len).sum()
-    }
-
-    /// The names of pods by shared labels, as far as the selector may select them.
-    fn selected_groups<'a>(
-        &'a self,
-        namespace: &Str,
-        selector: &'a impl Selects,
-    ) -> impl Iterator<Item = &'a OrderedSet<Str>> {
-        let single = tells_apart(selector);
-        let groups = self.label_groups.get(namespace).into_iter().flatten();
-        groups.filter(move |(labels, _)| single || selector.selects(labels)).map(|(_, names)| names)
+        self.labels.groups(namespace, selector).map(OrderedSet::len).sum()
     }
 }

@@ -169,10 +169,9 @@ impl JobController {
 
 /// The Jobs that could adopt a pod.
 fn adopters<'a>(view: &'a View<'_>, pod: &'a Pod) -> impl Iterator<Item = &'a Arc<Job>> {
-    let selects =
-        |selector: &LabelSelector| !selector.is_empty() && selector.matches(&pod.metadata.labels);
-    let all = view.caches.in_namespace::<Job>(&pod.metadata.namespace);
-    all.filter(move |job| job.spec.selector.as_ref().is_some_and(selects))
+    let is_narrow = |selector: &LabelSelector| !selector.is_empty();
+    let all = view.caches.selecting::<Job>(&pod.metadata);
+    all.filter(move |job| job.spec.selector.as_ref().is_some_and(is_narrow))
 }
 
 /// A new wish is looked at at once, a new status with what else comes in a second.

@@ -97,7 +97,7 @@ impl SyncState {
         let meta = &job.metadata;
         let selector = job.spec.selector.clone().unwrap_or_default();
         let owned = view.caches.controlled_by::<Pod>(meta.uid);
-        let orphans = view.caches.orphans::<Pod>(&meta.namespace);
+        let orphans = view.caches.adoptable::<Pod>(&meta.namespace, &selector);
         let mut claims = claim(meta, &selector, owned, orphans);
         claims.finalizer = Some(FINALIZER);
         let claimed = Claiming::begin(claims, (Kind::Job, meta));

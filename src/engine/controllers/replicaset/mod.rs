@@ -161,7 +161,8 @@ impl<O: Replicated> Controller for ReplicaSetController<O> {
         }
         let meta = &look.rs.metadata;
         let owned = view.caches.controlled_by::<Pod>(meta.uid).filter(|pod| is_active(pod));
-        let orphans = view.caches.orphans::<Pod>(&key.namespace).filter(|pod| is_active(pod));
+        let orphans = view.caches.adoptable::<Pod>(&key.namespace, &look.rs.spec.selector);
+        let orphans = orphans.filter(|pod| is_active(pod));
         let claims = claim(meta, &look.rs.spec.selector, owned, orphans);
         self.claim(view, look, claims)
     }
@@ -233,11 +234,7 @@ impl<O: Replicated> ReplicaSetController<O> {
                         && old.metadata.owner_references == pod.metadata.owner_references
                 };
                 if pod.metadata.controller().is_none() && !old.is_some_and(same) {
-                    for rs in view.caches.in_namespace::<O>(&pod.metadata.namespace) {
-                        if O::as_set(rs).spec.selector.matches(&pod.metadata.labels) {
-                            queue.add(rs.key());
-                        }
-                    }
+                    view.caches.selecting::<O>(&pod.metadata).for_each(|rs| queue.add(rs.key()));
                 }
             }
         }
@@ -348,8 +345,8 @@ impl<O: Replicated> ReplicaSetController<O> {
 fn counts_suffice(view: &View<'_>, look: &SyncState) -> Option<Counts> {
     let (meta, spec) = (&look.rs.metadata, &look.rs.spec);
     let counts = Counts::kept(&look.rs, view.caches.pod_counts(meta.uid))?;
-    let adopts = |pod: &Arc<Pod>| is_active(pod) && spec.selector.matches(&pod.metadata.labels);
-    let claims = !meta.is_terminating() && view.caches.orphans(&meta.namespace).any(adopts);
+    let mut orphans = view.caches.adoptable::<Pod>(&meta.namespace, &spec.selector);
+    let claims = !meta.is_terminating() && orphans.any(|pod| is_active(pod));
     let too_many = look.may_manage && counts.replicas > spec.replicas;
     (!claims && !too_many).then_some(counts)
 }

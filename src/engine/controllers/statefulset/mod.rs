@@ -3,13 +3,14 @@
 //! One look: claim pods and revisions, find the revision of the template, decide ([`plan_pod_changes`]), do
 //! it phase by phase, report, delete old revisions.
 //!
-//! Soft state: none. What was made has a name, so nothing is made twice.
+//! Soft state: which pods need nothing. What was made has a name, so nothing is made twice.
 //!
 //! | file | what lives there |
 //! |---|---|
 //! | `plan_pod_changes` | plans the next actions |
 //! | `pod_identity` | names, ordinals and claims of the pods |
 //! | `pvc_retention` | the PVC retention policy |
+//! | `settled_pods` | the pods that a sync can skip |
 //! | `status` | the counts |
 //! | `sync` | the state machine of one sync |
 //!
@@ -18,6 +19,7 @@
 pub mod plan_pod_changes;
 pub mod pod_identity;
 pub mod pvc_retention;
+mod settled_pods;
 pub mod status;
 mod sync;
 
@@ -26,19 +28,28 @@ pub use crate::aliases::controllers_statefulset::*;
 #[cfg(test)]
 mod tests;
 
-use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Pod, Resource, StatefulSet};
+use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Pod, StatefulSet};
+use crate::kernel::OrderedMap;
 use crate::wire::api::{ApiCall, Spelling};
 
 use super::adoption_and_pod_results::{concerned, matters};
 use super::config::Config;
 use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::informers::Change;
+use settled_pods::SettledPods;
 
 pub use sync::{SyncState, superfluous};
 
 /// The StatefulSet controller.
-#[derive(Clone, Debug)]
-pub struct StatefulSetController;
+#[derive(Clone, Debug, Default)]
+pub struct StatefulSetController {
+    settled: OrderedMap<ObjectKey, SettledPods>,
+}
+
+impl StatefulSetController {
+    /// The controller before its first sync.
+    pub(crate) const NEW: Self = StatefulSetController { settled: OrderedMap::new() };
+}
 
 impl Controller for StatefulSetController {
     type Key = ObjectKey;
@@ -48,7 +59,7 @@ impl Controller for StatefulSetController {
     const KINDS: &'static [Kind] = &[Kind::StatefulSet, Kind::Pod, Kind::PersistentVolumeClaim];
 
     fn new(_config: &Config) -> Self {
-        StatefulSetController
+        StatefulSetController::NEW
     }
 
     fn workers(config: &Config) -> u32 {
@@ -61,21 +72,32 @@ impl Controller for StatefulSetController {
 
     fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
         if let Some((old, new)) = change.of::<Pod>() {
+            for meta in old.into_iter().chain(new).map(|pod| &pod.metadata) {
+                let owner = meta.controller().filter(|owner| owner.kind == Kind::StatefulSet);
+                let key = owner.map(|it| ObjectKey::new(meta.namespace.clone(), it.name.clone()));
+                if let Some(known) = key.and_then(|key| self.settled.get_mut(&key)) {
+                    known.touch(&meta.name);
+                }
+            }
             if matters(old, new) {
                 let keys = concerned::<StatefulSet>(view, (old, new), |set| &set.spec.selector);
                 keys.into_iter().for_each(|key| queue.add(key));
             }
-        } else if let Some((old, new)) = change.of::<PersistentVolumeClaim>() {
-            // A pod may wait until the claim of the one before it is gone.
-            if let (Some(claim), None) = (old, new) {
-                let all = view.caches.in_namespace::<StatefulSet>(&claim.metadata.namespace);
-                let has = |set: &&std::sync::Arc<StatefulSet>| {
-                    let (parent, _) = pod_identity::parent_and_ordinal(&claim.metadata.name);
-                    parent
-                        .strip_suffix(set.metadata.name.as_str())
-                        .is_some_and(|it| it.ends_with('-'))
-                };
-                all.filter(has).for_each(|set| queue.add(set.key()));
+        } else if let Some((_, new)) = change.of::<PersistentVolumeClaim>() {
+            let ObjectKey { namespace, name } = change.key();
+            // A claim is named TEMPLATE-SET-ORDINAL, and either name may contain dashes.
+            let (parent, ordinal) = pod_identity::parent_and_ordinal(&name);
+            let mut sets: Vec<&str> =
+                parent.match_indices('-').map(|(dash, _)| &parent[dash + 1..]).collect();
+            sets.sort_unstable();
+            for key in sets.into_iter().map(|set| ObjectKey::new(namespace.clone(), set)) {
+                if let Some(known) = self.settled.get_mut(&key) {
+                    known.unsettle(ordinal);
+                }
+                // A pod may wait until the claim of the one before it is gone.
+                if new.is_none() && view.caches.get::<StatefulSet>(&key).is_some() {
+                    queue.add(key);
+                }
             }
         } else {
             queue.add(change.key());
@@ -88,10 +110,11 @@ impl Controller for StatefulSetController {
     }
 
     fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Box<SyncState>> {
-        match view.caches.get::<StatefulSet>(key) {
-            Some(set) => SyncState::begin(view, set),
-            None => Plan::done(),
-        }
+        let mut known = self.settled.remove(key);
+        let Some(set) = view.caches.get::<StatefulSet>(key) else { return Plan::done() };
+        let plan = SyncState::begin(view, set, &mut known);
+        self.settled.extend(known.map(|known| (key.clone(), known)));
+        plan
     }
 
     fn resume(

@@ -95,13 +95,22 @@ struct Sorted {
 
 /// What to do next.
 pub fn next(of: &Situation<'_>) -> Phases {
+    let spec = &of.set.spec;
+    // No pod has a number that 31 bits do not hold.
+    next_among(of, &mut (0..spec.replicas).map_while(|place| spec.start().checked_add(place)))
+}
+
+/// The same, where settled pods are left out of the situation and their ordinals out of `wanted`.
+///
+/// Invariant: pods are left out only while no pod is outdated.
+pub(super) fn next_among(of: &Situation<'_>, wanted: &mut dyn Iterator<Item = i32>) -> Phases {
     let mut plan = Phases::new();
     if of.set.metadata.is_terminating() {
         return plan;
     }
     let ordered = of.set.spec.pod_management_policy == PodManagementPolicy::OrderedReady;
     let Sorted { replicas, is_cut, condemned } =
-        of.sorted(if ordered { 1 } else { BATCH_SIZE_MAX });
+        of.sorted(wanted, if ordered { 1 } else { BATCH_SIZE_MAX });
     let unavailable = replicas.iter().map(Replica::pod).chain(condemned.iter().rev());
     let first_unavailable = unavailable.clone().find(|pod| of.is_unavailable(pod)).cloned();
     let keep = |plan: &mut Phases, deeds: Vec<Deed>| match plan.last_mut() {
@@ -160,7 +169,7 @@ impl Deed {
 impl Situation<'_> {
     /// The pods in their order, with at most `most` missing ones as they would be made: no look
     /// costs more than the pods that there are, however many are wanted.
-    fn sorted(&self, most: usize) -> Sorted {
+    fn sorted(&self, wanted: &mut dyn Iterator<Item = i32>, most: usize) -> Sorted {
         let spec = &self.set.spec;
         let (mut replicas, mut condemned) = (OrderedMap::new(), Vec::new());
         for pod in self.pods {
@@ -172,9 +181,7 @@ impl Situation<'_> {
             }
         }
         condemned.sort_by_key(|pod| std::cmp::Reverse(pod_identity::ordinal(pod)));
-        // No pod has a number that 31 bits do not hold.
-        let all = (0..spec.replicas).map_while(|place| spec.start().checked_add(place));
-        let missing = all.filter(|ordinal| !replicas.contains_key(ordinal));
+        let missing = wanted.filter(|ordinal| !replicas.contains_key(ordinal));
         let mut missing: Vec<i32> = missing.take(most + 1).collect();
         let is_cut = missing.len() > most;
         missing.truncate(most);
@@ -183,6 +190,20 @@ impl Situation<'_> {
             replicas.insert(ordinal, Replica::Missing(Arc::new(pod)));
         }
         Sorted { replicas: replicas.into_values().collect(), is_cut, condemned }
+    }
+
+    /// Whether an up-to-date pod needs nothing, holds up no other pod, and stays so until it or one
+    /// of its claims changes.
+    pub(super) fn is_settled(&self, pod: &Arc<Pod>) -> bool {
+        let spec = &self.set.spec;
+        let ordered = spec.pod_management_policy == PodManagementPolicy::OrderedReady;
+        if pod.is_ready() && !is_available(pod, spec.min_ready_seconds, self.now) {
+            return false;
+        }
+        if pod_identity::is_in_range(spec, pod_identity::ordinal(pod)) {
+            return matches!(self.process(&Replica::There(pod.clone()), ordered), (None, false));
+        }
+        !ordered && pod.metadata.is_terminating() && self.retention(pod).is_empty()
     }
 
     /// What a pod of the wanted range needs, and whether those behind it must wait.

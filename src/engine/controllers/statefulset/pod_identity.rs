@@ -65,7 +65,7 @@ pub fn identity_matches(set: &StatefulSet, pod: &Pod) -> bool {
 
 /// The name in a claim template.
 fn template_name(template: &Value) -> &str {
-    template.pointer("/metadata/name").and_then(Value::as_str).unwrap_or_default()
+    template["metadata"]["name"].as_str().unwrap_or_default()
 }
 
 /// The name of the claim that a pod gets from a template.

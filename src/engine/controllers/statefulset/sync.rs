@@ -21,12 +21,14 @@ use super::super::controller_trait::{Answer, Next, Plan, View, Voice, is_failure
 use super::super::replicaset::status::available_in;
 use super::plan_pod_changes::{self, Act, BATCH_SIZE_MAX, Deed, Situation};
 use super::pod_identity::{self, Version, revision_of};
+use super::settled_pods::SettledPods;
 use super::status;
 
 /// One look at a StatefulSet.
 #[derive(Clone, Debug)]
 pub struct SyncState {
     set: Arc<StatefulSet>,
+    /// Its pods; the settled ones may be left out.
     pods: Vec<Arc<Pod>>,
     /// The history, the oldest first.
     revisions: Vec<Arc<ControllerRevision>>,
@@ -61,8 +63,12 @@ enum Phase {
 }
 
 impl SyncState {
-    pub(super) fn begin(view: &View<'_>, set: &Arc<StatefulSet>) -> Plan<Box<SyncState>> {
-        let look = Box::new(SyncState {
+    pub(super) fn begin(
+        view: &View<'_>,
+        set: &Arc<StatefulSet>,
+        memory: &mut Option<SettledPods>,
+    ) -> Plan<Box<SyncState>> {
+        let mut look = Box::new(SyncState {
             set: set.clone(),
             pods: Vec::new(),
             revisions: Vec::new(),
@@ -76,12 +82,40 @@ impl SyncState {
             doing: Phase::Nothing,
         });
         let meta = &set.metadata;
-        let orphans = view.caches.orphans::<Pod>(&meta.namespace);
-        let orphans = orphans.filter(|pod| pod_identity::is_member_of(set, pod));
+        let orphans = view.caches.adoptable::<Pod>(&meta.namespace, &set.spec.selector);
+        let mut orphans = orphans.filter(|pod| pod_identity::is_member_of(set, pod)).peekable();
+        if orphans.peek().is_none() && look.plan_unsettled(view, memory).is_some() {
+            return look.work(view);
+        }
         let owned = view.caches.controlled_by::<Pod>(meta.uid);
         let claims = claim(meta, &set.spec.selector, owned, orphans);
         let claimed = Claiming::begin(claims, (Kind::StatefulSet, meta));
         look.pods_claimed(view, claimed)
+    }
+
+    /// Plans from the unsettled pods alone. None: revisions must be written or an update is under
+    /// way, so the sync must see all pods.
+    fn plan_unsettled(&mut self, view: &View<'_>, memory: &mut Option<SettledPods>) -> Option<()> {
+        let set = &self.set;
+        let Searched::There(history) = Search::begin(view, &subject(set)) else { return None };
+        let [current, update] = versions(set, &history);
+        if current.revision != update.revision {
+            return None;
+        }
+        memory.take_if(|known| !known.is_of(set, &update.revision));
+        let known = memory.get_or_insert_with(|| SettledPods::new(view, set, &update.revision));
+        let claim = claim_finder(view, set);
+        let without_pods = situation(view, set, (&current, &update), &claim);
+        let pods = known.refresh(view, &without_pods)?;
+        let of = Situation { pods: &pods, ..without_pods };
+        let phases = plan_pod_changes::next_among(&of, &mut known.open_ordinals());
+        self.phases = phases.into_iter().map(VecDeque::from).collect();
+        let names = (&current.revision, &update.revision, history.collisions);
+        self.status = status::calculate(set, &pods, names, view.now);
+        known.add_to(&mut self.status);
+        self.live = [current.revision, update.revision];
+        (self.pods, self.revisions) = (pods, history.revisions);
+        Some(())
     }
 
     fn ask(mut self: Box<Self>, calls: Vec<ApiCall>, doing: Phase) -> Plan<Box<SyncState>> {
@@ -129,40 +163,21 @@ impl SyncState {
 
     /// When the revision of the template is there: decides what to do.
     fn searched(mut self: Box<Self>, view: &View<'_>, of: Searched) -> Plan<Box<SyncState>> {
-        let (update, collisions) = match of {
+        let history = match of {
             Searched::Failed => return Plan::retry(),
             Searched::Asks(calls, search) => return self.ask(calls, Phase::Revisions(search)),
-            Searched::There(History { revisions, present, collisions }) => {
-                self.revisions = revisions;
-                (present, collisions)
-            }
+            Searched::There(history) => history,
         };
-        let known = &self.set.status.current_revision;
-        let current = self.revisions.iter().find(|it| it.metadata.name == *known);
-        let current = current.unwrap_or(&update);
-        let version = |of: &ControllerRevision| Version {
-            revision: of.metadata.name.clone(),
-            template: of.kept_template().unwrap_or_else(|| self.set.spec.template.clone()),
-        };
-        let versions = (version(current), version(&update));
-        let names = (&versions.0.revision, &versions.1.revision, collisions);
-        let status = status::calculate(&self.set, &self.pods, names, view.now);
-        let namespace = &self.set.metadata.namespace;
-        let claim = |name: &str| {
-            let key = ObjectKey::new(namespace.clone(), name);
-            view.caches.get::<PersistentVolumeClaim>(&key).cloned()
-        };
-        let phases = plan_pod_changes::next(&Situation {
-            set: &self.set,
-            versions: (&versions.0, &versions.1),
-            pods: &self.pods,
-            claim: &claim,
-            now: view.now,
-            max_unavailable: view.config.max_unavailable_stateful_set,
-        });
+        let set = self.set.clone();
+        let [current, update] = versions(&set, &history);
+        let names = (&current.revision, &update.revision, history.collisions);
+        self.status = status::calculate(&set, &self.pods, names, view.now);
+        let claim = claim_finder(view, &set);
+        let without_pods = situation(view, &set, (&current, &update), &claim);
+        let phases = plan_pod_changes::next(&Situation { pods: &self.pods, ..without_pods });
         self.phases = phases.into_iter().map(VecDeque::from).collect();
-        self.status = status;
-        self.live = [versions.0.revision, versions.1.revision];
+        self.live = [current.revision, update.revision];
+        self.revisions = history.revisions;
         self.work(view)
     }
 
@@ -337,6 +352,37 @@ impl SyncState {
         let after = pods.iter().filter_map(waits).filter(|span| *span > Span::ZERO).min();
         Plan { calls: Vec::new(), events: self.voice.said, next: Next::Done { after } }
     }
+}
+
+/// The template before the update, and that of the update.
+fn versions(set: &StatefulSet, history: &History) -> [Version; 2] {
+    let is_current =
+        |it: &&Arc<ControllerRevision>| it.metadata.name == set.status.current_revision;
+    let current = history.revisions.iter().find(is_current).unwrap_or(&history.present);
+    [current, &history.present].map(|of| Version {
+        revision: of.metadata.name.clone(),
+        template: of.kept_template().unwrap_or_else(|| set.spec.template.clone()),
+    })
+}
+
+/// Finds the claims of the set's namespace by name.
+fn claim_finder<'v>(
+    view: &View<'v>,
+    set: &StatefulSet,
+) -> impl Fn(&str) -> Option<Arc<PersistentVolumeClaim>> + use<'v> {
+    let (caches, namespace) = (view.caches, set.metadata.namespace.clone());
+    move |name| caches.get(&ObjectKey::new(namespace.clone(), name)).cloned()
+}
+
+/// The situation of a set, without its pods.
+fn situation<'a>(
+    view: &View<'_>,
+    set: &'a StatefulSet,
+    versions: (&'a Version, &'a Version),
+    claim: &'a dyn Fn(&str) -> Option<Arc<PersistentVolumeClaim>>,
+) -> Situation<'a> {
+    let max_unavailable = view.config.max_unavailable_stateful_set;
+    Situation { set, versions, pods: &[], claim, now: view.now, max_unavailable }
 }
 
 fn subject(set: &StatefulSet) -> Subject<'_> {

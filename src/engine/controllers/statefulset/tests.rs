@@ -7,7 +7,7 @@ use serde_json::json;
 use crate::api::stateful_set::{
     ClaimRetention, PodManagementPolicy, RollingUpdateStatefulSet, UpdateStrategyType,
 };
-use crate::api::{ControllerRevision, IntOrString, Str};
+use crate::api::{ControllerRevision, IntOrString, Resource, Str};
 use crate::kernel::Span;
 
 use super::super::test_harness::{Rig, key, make_ready, play_kubelet, set_image};

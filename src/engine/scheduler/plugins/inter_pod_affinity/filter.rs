@@ -3,7 +3,7 @@
 use crate::api::node_selector::checked_requirement;
 use crate::api::pod_affinity::PodAffinityTerm;
 use crate::api::{LabelSelector, Operator, Pod, Requirement};
-use crate::kernel::OrderedSet;
+use crate::scheduler::affinity_index::Class;
 use crate::scheduler::cluster_events::{ClusterEvent, labels_of};
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::fit_error::{Reason, Rejection};
@@ -11,7 +11,7 @@ use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
 use crate::scheduler::topology_interning::{KeyId, ValueId};
 
-use super::{InterPodAffinity, means, preferences, terms};
+use super::{InterPodAffinity, all_terms, means, terms};
 
 /// Nobody whom the pod must be near to is there.
 const NO_AFFINITY: &str = "node(s) didn't match pod affinity rules";
@@ -26,27 +26,56 @@ pub struct Neighbours {
     /// The labels of the pod's affinity terms.
     near: Vec<KeyId>,
     /// Where pods are that all affinity terms mean.
-    wanted: OrderedSet<(KeyId, ValueId)>,
+    wanted: Places,
     /// Whether the pod may be the first of its kind.
     may_be_first: bool,
     /// Where pods are that the pod does not want near.
-    unwanted: OrderedSet<(KeyId, ValueId)>,
+    unwanted: Places,
     /// Where pods are that do not want the pod near.
-    unwilling: OrderedSet<(KeyId, ValueId)>,
-    /// The labels of the places in `unwanted` and `unwilling`.
-    apart: OrderedSet<KeyId>,
+    unwilling: Places,
+}
+
+/// A set of topology domains: for each key that has any, whether each of its values is in the set.
+#[derive(Clone, Debug, Default)]
+struct Places(Vec<(KeyId, Vec<bool>)>);
+
+impl Places {
+    /// Adds the domains of `key` in which pods of a class are.
+    fn add(&mut self, snapshot: &Snapshot, class: &Class, key: KeyId) {
+        let known = self.0.iter().position(|(known, _)| *known == key);
+        let mut marks = known.map(|place| self.0.swap_remove(place).1).unwrap_or_default();
+        for (value, _) in snapshot.values_of(class, key) {
+            if marks.len() <= value.index() {
+                marks.resize(value.index() + 1, false);
+            }
+            marks[value.index()] = true;
+        }
+        self.0.extend((!marks.is_empty()).then_some((key, marks)));
+    }
+
+    fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// The keys by which `node` lies in one of the domains.
+    fn keys_with(&self, node: &NodeInfo) -> impl Iterator<Item = KeyId> {
+        let has = |(key, marks): &&(KeyId, Vec<bool>)| {
+            marks.get(node.value(*key).index()).is_some_and(|is_in| *is_in)
+        };
+        self.0.iter().filter(has).map(|(key, _)| *key)
+    }
 }
 
 impl InterPodAffinity {
     fn neighbours(pod: &Pod, snapshot: &mut Snapshot) -> Neighbours {
         let (near, away) = terms(pod);
         let mut found = Neighbours::default();
-        for uid in snapshot.keeping_away() {
-            let Some(other) = snapshot.pod(uid).cloned() else { continue };
-            for term in terms(&other.pod).1 {
-                if means(snapshot, term, &other.pod, pod) {
+        let related = snapshot.related_by_affinity(pod);
+        for class in &related {
+            for term in terms(&class.pod).1 {
+                if means(snapshot, term, &class.pod, pod) {
                     let key = snapshot.topology_key(&term.topology_key);
-                    found.unwilling.extend(snapshot.value_of(uid, key).map(|value| (key, value)));
+                    found.unwilling.add(snapshot, class, key);
                 }
             }
         }
@@ -61,18 +90,13 @@ impl InterPodAffinity {
         let snapshot = &*snapshot;
         let is_meant = |term: &PodAffinityTerm, other: &Pod| means(snapshot, term, pod, other);
         found.may_be_first = near.iter().all(|term| is_meant(term, pod));
-        for node in snapshot.present() {
-            for other in node.pods.iter().filter_map(|uid| snapshot.pod(*uid)) {
-                if !near.is_empty() && near.iter().all(|term| is_meant(term, &other.pod)) {
-                    found.wanted.extend(found.near.iter().map(|key| (*key, node.value(*key))));
-                }
-                let refused = away.iter().zip(&away_keys);
-                let refused = refused.filter(|(term, _)| is_meant(term, &other.pod));
-                found.unwanted.extend(refused.map(|(_, key)| (*key, node.value(*key))));
+        for class in &related {
+            if near.iter().all(|term| is_meant(term, &class.pod)) {
+                found.near.iter().for_each(|key| found.wanted.add(snapshot, class, *key));
             }
-        }
-        for places in [&mut found.wanted, &mut found.unwanted] {
-            places.retain(|(_, value)| *value != ValueId::MISSING);
+            let refused = away.iter().zip(&away_keys);
+            let refused = refused.filter(|(term, _)| is_meant(term, &class.pod));
+            refused.for_each(|(_, key)| found.unwanted.add(snapshot, class, *key));
         }
         found
     }
@@ -91,13 +115,8 @@ fn unreadable(selector: &LabelSelector) -> Option<String> {
 }
 
 fn first_unreadable(pod: &Pod) -> Option<String> {
-    let ((near, away), (likes, dislikes)) = (terms(pod), preferences(pod));
-    let preferred = likes.iter().chain(dislikes).map(|it| &it.pod_affinity_term);
-    let mut selectors = near
-        .iter()
-        .chain(away)
-        .chain(preferred)
-        .flat_map(|term| term.label_selector.iter().chain(&term.namespace_selector));
+    let mut selectors =
+        all_terms(pod).flat_map(|term| term.label_selector.iter().chain(&term.namespace_selector));
     selectors.find_map(unreadable)
 }
 
@@ -110,8 +129,7 @@ impl FilterPlugin for InterPodAffinity {
             let plugin = PluginId::InterPodAffinity;
             return PreFiltered::Rejected(Rejection::unresolvable(plugin, reason));
         }
-        let mut found = InterPodAffinity::neighbours(&info.pod, snapshot);
-        found.apart = found.unwanted.iter().chain(&found.unwilling).map(|(key, _)| *key).collect();
+        let found = InterPodAffinity::neighbours(&info.pod, snapshot);
         let (near, away) = terms(&info.pod);
         if near.is_empty() && away.is_empty() && found.unwilling.is_empty() {
             return PreFiltered::Skip;
@@ -122,14 +140,12 @@ impl FilterPlugin for InterPodAffinity {
     fn filter(&self, found: &Neighbours, _: &PodInfo, node: &NodeInfo) -> Result<(), Rejection> {
         let plugin = PluginId::InterPodAffinity;
         let there = |key: &KeyId| node.value(*key) != ValueId::MISSING;
-        let wanted = |key: &KeyId| found.wanted.contains(&(*key, node.value(*key)));
+        let wanted = |key: &KeyId| found.wanted.keys_with(node).any(|own| own == *key);
         let first = found.wanted.is_empty() && found.may_be_first;
         if !found.near.iter().all(|key| there(key) && (first || wanted(key))) {
             return Err(Rejection::unresolvable(plugin, Reason::Plain(NO_AFFINITY)));
         }
-        let meets = |places: &OrderedSet<(KeyId, ValueId)>| {
-            found.apart.iter().any(|key| places.contains(&(*key, node.value(*key))))
-        };
+        let meets = |places: &Places| places.keys_with(node).next().is_some();
         if meets(&found.unwanted) {
             return Err(Rejection::unschedulable(plugin, Reason::Plain(ANTI_AFFINITY)));
         }

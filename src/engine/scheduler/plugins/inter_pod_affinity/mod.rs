@@ -5,7 +5,6 @@
 //! So do preferences: what the pods that are there would like counts as much as what the newcomer
 //! would.
 //!
-//! Simplified: the pods of all nodes are walked for each pod with such rules.
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/interpodaffinity.
 
 mod filter;
@@ -60,6 +59,13 @@ fn preferences(pod: &Pod) -> (&[WeightedPodAffinityTerm], &[WeightedPodAffinityT
     }
     let (near, away) = rules(pod);
     (preferred(near), preferred(away))
+}
+
+/// All terms of a pod, required and preferred.
+pub(in crate::scheduler) fn all_terms(pod: &Pod) -> impl Iterator<Item = &PodAffinityTerm> {
+    let ((near, away), (likes, dislikes)) = (terms(pod), preferences(pod));
+    let preferred = likes.iter().chain(dislikes).map(|it| &it.pod_affinity_term);
+    near.iter().chain(away).chain(preferred)
 }
 
 /// Whether the pod keeps others away.

@@ -2,6 +2,7 @@
 
 use crate::api::Pod;
 use crate::api::pod_affinity::PodAffinityTerm;
+use crate::scheduler::affinity_index::Class;
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::framework::{MAX_NODE_SCORE, ScorePlugin};
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
@@ -17,36 +18,24 @@ pub struct Liking {
 }
 
 impl Liking {
-    /// A term between the newcomer and a pod on `node` holds.
-    fn add(&mut self, snapshot: &mut Snapshot, node: NodeId, term: &PodAffinityTerm, weight: i64) {
+    /// A term between the newcomer and the pods of a class holds.
+    fn add(&mut self, snapshot: &mut Snapshot, class: &Class, term: &PodAffinityTerm, weight: i64) {
         let key = snapshot.topology_key(&term.topology_key);
-        let value = snapshot.node(node).value(key);
-        if value == ValueId::MISSING {
-            return;
-        }
-        let place = match self.keys.iter().position(|(known, _)| *known == key) {
-            Some(place) => place,
-            None => {
-                self.keys.push((key, Vec::new()));
-                self.keys.len() - 1
+        let known = self.keys.iter().position(|(known, _)| *known == key);
+        let mut values = known.map(|place| self.keys.swap_remove(place).1).unwrap_or_default();
+        for (value, pods) in snapshot.values_of(class, key) {
+            if values.len() <= value.index() {
+                values.resize(value.index() + 1, 0);
             }
-        };
-        let values = &mut self.keys[place].1;
-        if values.len() <= value.index() {
-            values.resize(value.index() + 1, 0);
+            values[value.index()] += weight * i64::from(pods);
         }
-        values[value.index()] += weight;
+        self.keys.extend((!values.is_empty()).then_some((key, values)));
     }
 
-    /// What the newcomer and one pod that is there think of each other; a rule of the latter that
+    /// What the newcomer and the pods of a class think of each other; a rule of the latter that
     /// must hold counts `hard`.
-    fn weigh(
-        &mut self,
-        snapshot: &mut Snapshot,
-        node: NodeId,
-        (pod, other): (&Pod, &Pod),
-        hard: i64,
-    ) {
+    fn weigh(&mut self, snapshot: &mut Snapshot, pod: &Pod, class: &Class, hard: i64) {
+        let other = &*class.pod;
         let sides = [(pod, other), (other, pod)];
         for (owner, meant) in sides {
             let (likes, dislikes) = preferences(owner);
@@ -54,7 +43,7 @@ impl Liking {
                 for preferred in terms {
                     let term = &preferred.pod_affinity_term;
                     if means(snapshot, term, owner, meant) {
-                        self.add(snapshot, node, term, sign * i64::from(preferred.weight));
+                        self.add(snapshot, class, term, sign * i64::from(preferred.weight));
                     }
                 }
             }
@@ -62,7 +51,7 @@ impl Liking {
         let required = if hard > 0 { terms(other).0 } else { &[] };
         for term in required {
             if means(snapshot, term, other, pod) {
-                self.add(snapshot, node, term, hard);
+                self.add(snapshot, class, term, hard);
             }
         }
     }
@@ -77,18 +66,9 @@ impl ScorePlugin for InterPodAffinity {
         _: &[NodeId],
         snapshot: &mut Snapshot,
     ) -> Option<Self::State> {
-        let (likes, dislikes) = preferences(&info.pod);
-        // A pod without preferences only meets those of the pods that have some.
-        let others = if likes.is_empty() && dislikes.is_empty() {
-            snapshot.with_likings()
-        } else {
-            snapshot.present().flat_map(|node| node.pods.iter().copied()).collect()
-        };
         let mut liking = Liking::default();
-        for uid in others {
-            let Some(node) = snapshot.present_node_of(uid) else { continue };
-            let Some(other) = snapshot.pod(uid).cloned() else { continue };
-            liking.weigh(snapshot, node, (&info.pod, &other.pod), self.hard_pod_affinity_weight);
+        for class in snapshot.related_by_affinity(&info.pod) {
+            liking.weigh(snapshot, &info.pod, &class, self.hard_pod_affinity_weight);
         }
         (!liking.keys.is_empty()).then_some(liking)
     }

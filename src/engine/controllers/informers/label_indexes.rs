@@ -1,0 +1,144 @@
+//! The controllers' indexes by label: pods for a selector, orphans for an owner, and owners and
+//! budgets for a pod.
+
+use crate::api::{
+    DaemonSet, Deployment, Job, Kind, LabelSelector, Labels, Object, ObjectKey, ObjectMeta,
+    PodDisruptionBudget, ReplicaSet, ReplicationController, Resource as _, StatefulSet, Str,
+};
+use crate::client::{LabelIndex, SelectorIndex, requirements};
+use crate::controllers::pod_counts_by_owner::{Selects, own_labels, shared_labels, tells_apart};
+use crate::kernel::{OrderedMap, OrderedSet, Shared, SharedMap};
+
+use super::Change;
+
+const NO_LABELS: &Labels = &Labels::EMPTY;
+
+/// The indexes. They change only when an object comes or goes, or gets other labels, another
+/// controller or another selector.
+#[derive(Clone, Debug, Default)]
+pub(super) struct LabelIndexes {
+    /// The names of pods by namespace and shared labels.
+    groups: SharedMap<(Str, Labels), Shared<OrderedSet<Str>>>,
+    /// Those groups by their labels.
+    group_labels: LabelIndex<Labels>,
+    /// Pods, with their group, by the labels that each has for itself.
+    own_labels: LabelIndex<(Labels, Str)>,
+    /// The names of objects that could be adopted.
+    orphans: OrderedMap<Kind, LabelIndex<Str>>,
+    /// The names of objects by their selectors.
+    selectors: OrderedMap<Kind, SelectorIndex<Str>>,
+}
+
+/// The selector of a workload or a PodDisruptionBudget.
+fn selector_of(object: &Object) -> Option<LabelSelector> {
+    let of_controller = || ReplicationController::of(object).map(|it| it.spec.selector.clone());
+    ReplicaSet::of(object)
+        .map(|it| &it.spec.selector)
+        .or_else(|| Deployment::of(object).map(|it| &it.spec.selector))
+        .or_else(|| StatefulSet::of(object).map(|it| &it.spec.selector))
+        .or_else(|| DaemonSet::of(object).map(|it| &it.spec.selector))
+        .or_else(|| Job::of(object)?.spec.selector.as_ref())
+        .or_else(|| PodDisruptionBudget::of(object)?.spec.selector.as_ref())
+        .cloned()
+        .or_else(|| of_controller().map(LabelSelector::of))
+}
+
+/// The labels of an object without a managing controller.
+fn orphan_labels(meta: &ObjectMeta) -> Option<&Labels> {
+    meta.controller().is_none().then_some(&meta.labels)
+}
+
+impl LabelIndexes {
+    pub(super) fn change(&mut self, change: &Change) {
+        let kind = change.kind();
+        let ObjectMeta { namespace, name, .. } = change.object().meta();
+        let metas = [&change.old, &change.new].map(|side| side.as_ref().map(Object::meta));
+        if matches!(kind, Kind::Pod | Kind::ReplicaSet | Kind::ControllerRevision) {
+            let [before, after] = metas.map(|meta| meta.and_then(orphan_labels));
+            if before != after {
+                let orphans = self.orphans.entry(kind).or_default();
+                before.into_iter().for_each(|labels| orphans.remove(namespace, name, labels));
+                after.into_iter().for_each(|labels| orphans.insert(namespace, name, labels));
+            }
+        }
+        if kind == Kind::Pod {
+            let [before, after] = metas.map(|meta| meta.map(|meta| &meta.labels));
+            if before != after {
+                before.into_iter().for_each(|labels| self.remove_pod(&change.key(), labels));
+                after.into_iter().for_each(|labels| self.insert_pod(&change.key(), labels));
+            }
+            return;
+        }
+        let [before, after] =
+            [&change.old, &change.new].map(|it| it.as_ref().and_then(selector_of));
+        if before != after {
+            self.selectors.entry(kind).or_default().set(namespace, name.clone(), after.as_ref());
+        }
+    }
+
+    fn insert_pod(&mut self, ObjectKey { namespace, name }: &ObjectKey, labels: &Labels) {
+        let shared = shared_labels(labels);
+        let names = self.groups.get_or_default(&(namespace.clone(), shared.clone()));
+        if names.is_empty() {
+            self.group_labels.insert(namespace, &shared, &shared);
+        }
+        names.insert(name.clone());
+        if shared.len() < labels.len() {
+            self.own_labels.insert(namespace, &(shared, name.clone()), &own_labels(labels));
+        }
+    }
+
+    fn remove_pod(&mut self, ObjectKey { namespace, name }: &ObjectKey, labels: &Labels) {
+        let group = (namespace.clone(), shared_labels(labels));
+        let Some(names) = self.groups.get_mut(&group) else { return };
+        names.remove(name);
+        if names.is_empty() {
+            self.groups.remove(&group);
+            self.group_labels.remove(namespace, &group.1, &group.1);
+        }
+        if group.1.len() < labels.len() {
+            self.own_labels.remove(namespace, &(group.1, name.clone()), &own_labels(labels));
+        }
+    }
+
+    /// The names of pods, by shared labels and then by name. If the selector tells the pods of a
+    /// group apart, it selects only some of them.
+    pub(super) fn groups<'a>(
+        &'a self,
+        namespace: &'a Str,
+        selector: &'a impl Selects,
+    ) -> impl Iterator<Item = &'a OrderedSet<Str>> {
+        let single = tells_apart(selector);
+        let (pairs, expressions) = selector.requirements().unwrap_or((NO_LABELS, &[]));
+        let narrowed = (&shared_labels(pairs), if single { &[] } else { expressions });
+        let groups = self.group_labels.selected(namespace, narrowed).into_iter();
+        groups
+            .filter(move |labels| single || selector.selects(labels))
+            .filter_map(|labels| self.groups.get(&(namespace.clone(), labels.clone())))
+            .map(|names| &**names)
+    }
+
+    /// For a selector that demands labels that a pod has for itself: the names of the pods that have
+    /// them, in the order of [`Self::groups`].
+    pub(super) fn by_own_labels(
+        &self,
+        namespace: &Str,
+        selector: &impl Selects,
+    ) -> Option<Vec<&Str>> {
+        let own = Some(own_labels(selector.requirements()?.0)).filter(|own| !own.is_empty())?;
+        let found = self.own_labels.selected(namespace, (&own, &[]));
+        Some(found.into_iter().map(|(_, name)| name).collect())
+    }
+
+    /// The names of the orphans that a selector selects, sorted.
+    pub(super) fn orphans(&self, kind: Kind, namespace: &Str, by: &LabelSelector) -> Vec<&Str> {
+        let index = self.orphans.get(&kind);
+        index.map(|index| index.selected(namespace, requirements(by))).unwrap_or_default()
+    }
+
+    /// The names of the objects whose selectors select the object with this metadata, sorted.
+    pub(super) fn selecting(&self, kind: Kind, meta: &ObjectMeta) -> Vec<&Str> {
+        let index = self.selectors.get(&kind);
+        index.map(|index| index.selecting(&meta.namespace, &meta.labels)).unwrap_or_default()
+    }
+}
