@@ -15,6 +15,9 @@ pub(super) trait Reader {
     /// A mark is reached: everything before it was told.
     fn mark(&mut self, run: &Run, checkpoint: &Checkpoint);
 
+    /// All readers have passed a mark.
+    fn after_mark(&mut self, _run: &mut Run) {}
+
     /// Nobody wants more.
     fn enough(&self) -> bool {
         false
@@ -40,6 +43,7 @@ pub(super) fn play(
         }
         let stamp = checkpoint(run);
         readers.iter_mut().for_each(|reader| reader.mark(run, &stamp));
+        readers.iter_mut().for_each(|reader| reader.after_mark(run));
         let enough = !readers.is_empty() && readers.iter().all(|reader| reader.enough());
         if at == end || enough {
             return;
@@ -54,4 +58,17 @@ fn tell(seen: &Observation, told: u32, readers: &mut [&mut dyn Reader]) -> u32 {
         readers.iter_mut().for_each(|reader| reader.fact(id, seen));
     }
     all
+}
+
+/// Lets a long run drop the facts that the other readers have seen. None of them may need causes.
+pub(super) struct ForgetFacts;
+
+impl Reader for ForgetFacts {
+    fn fact(&mut self, _id: FactId, _seen: &Observation) {}
+
+    fn mark(&mut self, _run: &Run, _checkpoint: &Checkpoint) {}
+
+    fn after_mark(&mut self, run: &mut Run) {
+        run.forget_facts();
+    }
 }

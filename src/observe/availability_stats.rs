@@ -82,6 +82,8 @@ impl RequestCounts {
 pub struct Metrics {
     /// Events are counted, but not kept.
     brief: bool,
+    /// Further Events are not kept, though the rest is not brief.
+    pub(super) drops_events: bool,
     /// Requests by Service.
     pub requests: OrderedMap<ObjectKey, RequestCounts>,
     /// How many of them each pod answered: by Service, then by the pod's name.
@@ -380,7 +382,7 @@ impl Metrics {
             };
             let more = u64::try_from(event.count.max(1) - before).unwrap_or(0);
             *self.events.entry(event.reason.clone()).or_default() += more;
-            if !self.brief {
+            if !self.brief && !self.drops_events {
                 self.told.push((at, more, event.clone()));
             }
         }

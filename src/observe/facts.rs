@@ -6,6 +6,7 @@
 //! inheritance: every delivery knows the nearest fact behind it.
 
 mod cause_inference;
+mod forgetting;
 
 use crate::api::Kind;
 use crate::api::Object;
@@ -31,6 +32,7 @@ use super::committed_state::Change;
 use super::notable_changes::{is_backstage, is_notable, matters, restarted};
 use super::unresponsive_by_fault::Harms;
 use cause_inference::Story;
+use forgetting::Forgetting;
 
 /// The number of a fact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -64,6 +66,8 @@ pub struct Facts {
     /// What happens to single pods is left out.
     brief: bool,
     facts: Chunks<Fact, 64>,
+    /// The facts after those, in a run that no longer keeps them all.
+    forgetting: Option<Forgetting>,
     web: CausalGraph,
     /// The nearest fact behind each event, by the event's number; 0 for none, else fact + 1.
     behind: Chunks<u32, 512>,
@@ -106,24 +110,25 @@ impl Facts {
     /// How many facts there are.
     #[must_use]
     pub fn len(&self) -> usize {
-        self.facts.len()
+        self.forgetting.as_ref().map_or(self.facts.len(), Forgetting::len)
     }
 
     /// Whether nothing notable has happened.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.facts.is_empty()
+        self.len() == 0
     }
 
     /// One fact.
     #[must_use]
     pub fn get(&self, id: FactId) -> Option<&Fact> {
-        self.facts.get(id.0 as usize)
+        self.facts.get(id.0 as usize).or_else(|| self.forgetting.as_ref()?.get(id))
     }
 
     /// All facts in the order in which they happened.
     pub fn iter(&self) -> impl Iterator<Item = (FactId, &Fact)> {
-        (0..).map(FactId).zip(self.facts.iter())
+        let later = self.forgetting.iter().flat_map(Forgetting::iter);
+        (0..).map(FactId).zip(self.facts.iter()).chain(later)
     }
 
     /// What caused a fact, the nearest cause first.
@@ -197,7 +202,7 @@ impl Facts {
 
     /// An event is about to be handled: it inherits the fact behind it.
     pub(super) fn delivery(&mut self, event: &Event<Msg>) {
-        if self.brief {
+        if self.brief || self.is_incomplete() {
             return;
         }
         let inherited = self.behind(event.cause);
@@ -235,10 +240,11 @@ impl Facts {
 
     /// A note was taken that is not a change of objects.
     pub(super) fn note(&mut self, noted: &Noted<Note>, directory: &Directory) {
-        if let Note::Call(call) = &noted.note {
+        let has_causes = !self.is_incomplete();
+        if has_causes && let Note::Call(call) = &noted.note {
             self.adopt(call);
         }
-        if let Note::Because(event) = &noted.note {
+        if has_causes && let Note::Because(event) = &noted.note {
             self.set_behind(noted.event, self.behind(*event));
         }
         if !is_notable(&noted.note) || self.brief && matches!(noted.note, Note::Rules { .. }) {
@@ -248,6 +254,9 @@ impl Facts {
             return;
         }
         let id = self.add(noted, What::Noted(noted.note.clone()));
+        if !has_causes {
+            return;
+        }
         if let Story::Own(own) = self.story(noted, directory) {
             self.tell_of(id, own);
         }
@@ -291,6 +300,9 @@ impl Facts {
             return;
         }
         let id = self.add(noted, What::Changed(Box::new(change.clone())));
+        if self.is_incomplete() {
+            return;
+        }
         if let Some(place) = self.place_of(change.revision) {
             self.revisions.set(place, id.0 + 1, &0);
         }
@@ -324,7 +336,11 @@ impl Facts {
         // A name for a moment brings nothing about.
         let brings_about = !matches!(what, What::Noted(Note::Bookmark(_)));
         let fact = Fact { at: noted.at, event: noted.event, actor: noted.actor, what };
-        let id = FactId(u32::try_from(self.facts.len()).unwrap_or(u32::MAX));
+        let id = FactId(u32::try_from(self.len()).unwrap_or(u32::MAX));
+        if let Some(forgetting) = &mut self.forgetting {
+            forgetting.push(fact);
+            return id;
+        }
         self.facts.push(fact);
         self.web.add();
         if let Some(cause) = self.behind(noted.event) {
@@ -361,7 +377,7 @@ impl Facts {
     #[must_use]
     pub fn first_fault(&self) -> Option<SimTime> {
         let is_fault = |fact: &&Fact| matches!(&fact.what, What::Noted(Note::Fault { .. }));
-        self.facts.iter().find(is_fault).map(|fact| fact.at)
+        self.iter().map(|(_, fact)| fact).find(is_fault).map(|fact| fact.at)
     }
 }
 

@@ -189,6 +189,13 @@ impl Observation {
         (self.model, self.metrics) = (Model::new(false), Metrics::new(false));
     }
 
+    /// Drops the facts that a verdict does not read, and keeps further Events only if `counts_events`.
+    #[doc(hidden)]
+    pub fn forget(&mut self, now: SimTime, counts_events: bool) {
+        self.facts.forget(now);
+        self.metrics.drops_events = !counts_events;
+    }
+
     /// The latest changes.
     #[doc(hidden)]
     #[inline]

@@ -28,7 +28,7 @@ use crate::cli::output::io_error_messages::reason;
 use crate::cli::output::narrate::Narrator;
 use crate::cli::output::progress::Progress;
 use crate::cli::output::recording_format::Writer;
-use crate::cli::run_playback_loop::{Reader, play};
+use crate::cli::run_playback_loop::{ForgetFacts, Reader, play};
 use crate::cli::shared_options;
 use crate::cli::{
     number_format, output::junit, output::output_files, output::print_verdict, output::run_summary,
@@ -120,6 +120,11 @@ fn judge(
     let mut writers = output_files::open_all(wishes, staged, run.sim().seed(), screen)?;
     let started = Instant::now();
     tell(staged, &mut run, wishes, &mut writers, screen);
+    if run.lacks_facts() {
+        // The same seed gives the same run, this time with the causes of the failure.
+        run = begin(staged, screen)?;
+        run.play_until(staged.plan.until);
+    }
     let end = run.report();
     if wishes.json {
         let value = run_summary::to_json(staged, &run, &end, screen.lang);
@@ -158,7 +163,11 @@ fn tell(
     if story {
         print_verdict::opening(staged, run.sim().seed(), screen);
     }
+    let mut forget = ForgetFacts;
     let mut readers: Vec<&mut dyn Reader> = Vec::new();
+    if writers.is_empty() {
+        readers.push(&mut forget);
+    }
     for (_, writer) in writers.iter_mut() {
         readers.push(writer);
     }

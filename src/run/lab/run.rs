@@ -3,6 +3,7 @@
 //! What the plan wants at a moment happens before any event of that moment. A run is a value: a
 //! clone is a checkpoint, with its agenda, its observation and its judge.
 
+mod forget_facts;
 mod in_flight_steps;
 mod initial_applies;
 mod kubectl_step;

@@ -404,6 +404,11 @@ impl Folder {
         self.add(page, at, group, (key.name.to_string(), message));
     }
 
+    /// Forgets the Events whose repetition would be news again.
+    pub(super) fn forget_old_events(&mut self, now: SimTime) {
+        self.events.retain(|_, last| now.since(*last) < NEWS_AFTER);
+    }
+
     /// The message of an Event. A failed pull causes three Events: the last one is told, with the error of the
     /// first.
     fn with_pull_error(&mut self, pod: &ObjectKey, message: &str) -> Option<String> {

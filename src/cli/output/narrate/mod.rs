@@ -110,6 +110,7 @@ impl Reader for Narrator<'_> {
 
     fn mark(&mut self, run: &Run, _checkpoint: &Checkpoint) {
         self.folder.settle(&mut self.page, run.now());
+        self.folder.forget_old_events(run.now());
         self.print();
         self.screen.flush();
     }
