@@ -83,6 +83,12 @@ impl Shelf {
         self.read.borrow().iter().map(|(name, text)| (name.clone(), String::clone(text))).collect()
     }
 
+    /// Frees the texts that were read from files; nothing may be loaded or recorded afterwards.
+    pub(super) fn release(&self) {
+        self.read.take();
+        self.clean.take();
+    }
+
     /// The names that a load understands, for the names that a person gave: folders become the
     /// manifests in them, `-` and pipes become what they hold, short names become built-in scenarios, and
     /// what kustomize makes of a folder is kept as a text.

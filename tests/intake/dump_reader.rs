@@ -135,6 +135,14 @@ proptest! {
 }
 
 #[test]
+fn a_separator_is_found_at_every_offset() {
+    for value in ["b", "b-", "b--", "b---"] {
+        let file = SourceFile::new("a.yaml", format!("a: {value}\n---\n---\nc: {value}\n---"));
+        assert_eq!(from_pieces(&file).map(|documents| documents.len()), Some(2), "{value}");
+    }
+}
+
+#[test]
 fn json_lists_and_streams_are_read_in_pieces() {
     let list = r#"{"items": [{"a": [1, "ğ\n"]}, {"items": [null]}], "kind": "List"}"#;
     assert!(compare(list) && compare(&format!("{list}{list}\n---\na: b\n")));

@@ -118,6 +118,8 @@ fn judge(
 ) -> Result<(Exit, Option<String>), Exit> {
     let mut run = begin(staged, screen)?;
     let mut writers = output_files::open_all(wishes, staged, run.sim().seed(), screen)?;
+    // Only the header of a recording needs the texts, and a dump is large.
+    staged.shelf.release();
     let started = Instant::now();
     tell(staged, &mut run, wishes, &mut writers, screen);
     if run.lacks_facts() {

@@ -18,7 +18,7 @@ pub(super) const ITEMS: &str = "items";
 /// Whether a text has none of the characters that the scanner does not look for.
 pub(super) fn has_usual_characters(text: &str) -> bool {
     let ends_line = |(at, _): (usize, &str)| text[at + 1..].starts_with('\n');
-    !text.contains('\0') && !text.contains("\u{feff}") && text.match_indices('\r').all(ends_line)
+    !text.contains('\0') && !text.contains('\u{feff}') && text.match_indices('\r').all(ends_line)
 }
 
 /// Hands the events of the document that is `text` from `start` on to `take`; an empty one has none.

@@ -12,7 +12,8 @@ use crate::texts::diagnostics::{encoding_and_limits, yaml_syntax};
 ///
 /// Source: kubernetes/apimachinery:pkg/util/yaml/decoder.go `YAMLReader.Read`.
 pub(crate) fn documents(text: &str, start: usize) -> impl Iterator<Item = Span> {
-    let lines = text[start..].match_indices("\n---").map(move |(at, _)| start + at + 1);
+    let first = dashed_line(text, start);
+    let lines = std::iter::successors(first, move |line| dashed_line(text, *line));
     let mut separators = lines.filter(move |line| {
         text[line + 3..].chars().next().is_none_or(|next| next.is_whitespace() || next == '#')
     });
@@ -22,6 +23,22 @@ pub(crate) fn documents(text: &str, start: usize) -> impl Iterator<Item = Span> 
         from = separators.find(|end| !ends_with_directive(&text[start..*end]));
         Some(Span::new(start, from.unwrap_or(text.len())))
     })
+}
+
+/// The first line that begins after `from` and with `---`.
+fn dashed_line(text: &str, from: usize) -> Option<usize> {
+    let (bytes, mut at) = (text.as_bytes(), from + 3);
+    // One of three dashes lies on every third byte; a general search takes several times as long.
+    while at < bytes.len() {
+        if bytes[at] == b'-' && (bytes[at - 1] == b'-' || bytes[at - 1] == b'\n') {
+            let is_it = |line: &usize| bytes[line - 1..].starts_with(b"\n---");
+            if let Some(line) = (at - 2..=at).find(is_it) {
+                return Some(line);
+            }
+        }
+        at += 3;
+    }
+    None
 }
 
 /// `%YAML 1.1` belongs to the document after it.
