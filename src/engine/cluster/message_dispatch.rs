@@ -183,6 +183,7 @@ impl World for Cluster {
             (Msg::Etcd(msg), Role::Etcd(n)) => {
                 self.etcd.with(n as usize, |member| member.handle(cx, from, msg));
             }
+            (Msg::Kubelet(KubeletIn::WakeProbes(n)), Role::Kubectl) => self.wake_probes(cx, n),
             (Msg::Kubelet(msg), Role::Kubelet(n)) => {
                 self.nodes[n as usize].kubelet.handle(cx, from, msg);
             }

@@ -14,6 +14,7 @@
 //! | `build` | builds the actors from a specification |
 //! | `message_dispatch` | exhaustive message dispatch |
 //! | `dns_lookup_shortcut` | the choice between simulated and direct DNS lookups |
+//! | `sleeping_probes` | waking probes for a pause |
 //! | `cloud_provider_wiring` | cloud-provisioned machines |
 //! | `kubeadm` | the workloads in `kube-system` |
 //! | `snapshot` | starting from an existing cluster |
@@ -39,6 +40,7 @@ mod rest_layer_accessors;
 mod settings_by_flag_name;
 #[cfg(test)]
 mod shared_state_tests;
+mod sleeping_probes;
 mod snapshot;
 mod spec;
 

@@ -232,6 +232,8 @@ impl Docker {
             RuntimeReply::Changed { .. }
             | RuntimeReply::SandboxStopped { .. }
             | RuntimeReply::Probed { .. }
+            | RuntimeReply::ProbeSteady { .. }
+            | RuntimeReply::ProbesMayFail { .. }
             | RuntimeReply::LastWords { .. }
             | RuntimeReply::Resized { .. }
             | RuntimeReply::HookEnded { .. }

@@ -31,6 +31,7 @@
 //! | `node_shutdown` | graceful node shutdown |
 //! | `pleg` | the pod lifecycle event generator (PLEG) |
 //! | `probes` `probe_thresholds` | probes |
+//! | `sleeping_probes` `probe_schedule` | probes that can only succeed are not played; the order of ticks |
 //! | `status_manager` | the status manager |
 //! | `compute_pod_phase` `restart_policy` `container_status` `pod_status` | status computation, as pure functions |
 //! | `go_list_format` | Go's formatting of lists |
@@ -67,6 +68,7 @@ mod pod_updates;
 mod pod_worker_context;
 mod pod_worker_state;
 mod post_start;
+mod probe_schedule;
 mod probe_thresholds;
 mod probes;
 mod pvc_mount_checks;
@@ -74,6 +76,7 @@ mod resize;
 mod restart_all_containers;
 mod restart_policy;
 mod run_as_non_root;
+mod sleeping_probes;
 mod start_container;
 mod static_pods;
 mod status_manager;
@@ -158,6 +161,11 @@ impl Kubelet {
         match msg {
             KubeletIn::Api(reply) => self.hub.client.handle(cx, from, reply),
             KubeletIn::Client(timer) => self.hub.client.timer(cx, timer),
+            // No real kubelet gets these, so they are no occasion to retry anything.
+            KubeletIn::Runtime(
+                reply @ (RuntimeReply::ProbeSteady { .. } | RuntimeReply::ProbesMayFail { .. }),
+            ) => return self.runtime(cx, reply),
+            KubeletIn::WakeProbes(_) => return self.hub.wake_probes(cx, None),
             KubeletIn::Runtime(reply) => self.runtime(cx, reply),
             KubeletIn::Scrape => {
                 self.hub.scrapers.push(from);
@@ -173,6 +181,9 @@ impl Kubelet {
         }
         self.look_for_network(cx);
         self.try_resizes(cx);
+        if self.hub.needs_every_tick() {
+            self.hub.wake_probes(cx, None);
+        }
     }
 
     /// The process dies; containers go on without it.
@@ -297,11 +308,18 @@ impl Kubelet {
                 let found = (container, probe, outcome);
                 self.with(cx, pod, |hub, cx, worker| hub.probed(cx, worker, found));
             }
+            RuntimeReply::ProbeSteady { pod, container, probe, at } => {
+                self.probe_is_steady(cx, (pod, container, probe), at);
+            }
+            RuntimeReply::ProbesMayFail { pod, before_calls } => {
+                self.probes_may_fail(cx, pod, before_calls);
+            }
             RuntimeReply::HookEnded { pod, container, hook, outcome } => {
                 let ended = (container, hook, outcome);
                 self.with(cx, pod, |hub, cx, worker| hub.hook_ended(cx, worker, ended));
             }
             RuntimeReply::List(list) => {
+                self.hub.wake_probes(cx, None);
                 self.found = Some(list);
                 self.take_over(cx);
             }
@@ -324,7 +342,7 @@ impl Kubelet {
                 }
             }),
             KubeletTimer::Probe(pod, container, probe) => {
-                self.with(cx, pod, |hub, cx, worker| hub.probe_due(cx, worker, (container, probe)));
+                self.probe_timer(cx, (pod, container, probe));
             }
             KubeletTimer::SyncStatuses(ticket) => self.sync_statuses(cx, ticket),
             KubeletTimer::Eviction(ticket) => self.eviction_due(cx, ticket),

@@ -100,6 +100,7 @@ impl Hub {
         let record = worker.record_mut(index);
         let Some(container) = record.container else { return };
         record.stopping = true;
+        self.wake_probes(cx, Some(worker.uid()));
         let hook = index.of(&worker.pod.spec).is_some_and(|own| own.pre_stop().is_some());
         let hook = hook && !grace.is_zero();
         if hook {

@@ -146,6 +146,9 @@ impl Kubelet {
 impl Hub {
     /// The API server shows the pod anew.
     fn pod_updated(&mut self, cx: &mut Cx<'_>, worker: &mut Worker, foreign: bool) {
+        if worker.pod.spec.active_deadline_seconds.is_some() {
+            self.wake_probes(cx, Some(worker.uid()));
+        }
         match worker.stage {
             Stage::Active if worker.deleting() => self.sync(cx, worker),
             Stage::Active if foreign => {

@@ -19,6 +19,7 @@ use super::image_puller::Pulls;
 use super::node_registration_and_lease::{NodeAgent, NodeTag};
 use super::node_shutdown::Shutdown;
 use super::pleg::Relist;
+use super::probe_schedule::Schedule;
 
 /// What a call of this kubelet was about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,7 +40,7 @@ pub(super) enum Tag {
 
 /// From the kubelet to the runtime's socket.
 /// Simplified: gRPC over a Unix socket takes less than a millisecond.
-const CRI_CALL: Span = Span::micros(500);
+pub(super) const CRI_CALL: Span = Span::micros(500);
 
 /// Moments that are spread at random over a period.
 pub(super) const SPREAD: Purpose = Purpose::named("spread");
@@ -63,6 +64,9 @@ pub(super) struct Hub {
     pub(super) node: NodeAgent,
     pub(super) pulls: Pulls,
     pub(super) relist: Relist,
+    pub(super) probes: Schedule,
+    /// If not, `probes` stays empty.
+    pub(super) lets_probes_sleep: bool,
     pub(super) sources: Sources,
     pub(super) pressure: Pressure,
     pub(super) shutdown: Shutdown,
@@ -100,6 +104,8 @@ impl Hub {
             node: NodeAgent::default(),
             pulls: Pulls::default(),
             relist: Relist::default(),
+            probes: Schedule::default(),
+            lets_probes_sleep: true,
             sources: Sources::default(),
             pressure: Pressure::default(),
             shutdown: Shutdown::default(),
@@ -133,6 +139,7 @@ impl Hub {
         self.node = NodeAgent::default();
         self.pulls = Pulls::default();
         self.relist = Relist::default();
+        self.probes = Schedule::default();
         self.sources = Sources::default();
         self.pressure = Pressure::default();
         self.shutdown = Shutdown::default();

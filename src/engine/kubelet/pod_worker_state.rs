@@ -161,6 +161,15 @@ pub(super) struct Counters {
 }
 
 impl Counters {
+    /// Whether more successes would change nothing. The first one ends a startup probe.
+    pub(super) fn keeps_succeeding(&self, probe: ProbeKind) -> bool {
+        match probe {
+            ProbeKind::Startup => false,
+            ProbeKind::Readiness => self.readiness.keeps_succeeding(),
+            ProbeKind::Liveness => self.liveness.keeps_succeeding(),
+        }
+    }
+
     pub(super) fn of(&mut self, probe: ProbeKind) -> &mut Thresholds {
         match probe {
             ProbeKind::Startup => &mut self.startup,

@@ -31,6 +31,11 @@ impl Thresholds {
         self.result.unwrap_or(Self::initial(kind))
     }
 
+    /// Whether more successes would change nothing.
+    pub(super) fn keeps_succeeding(&self) -> bool {
+        self.last == Some(true) && self.result == Some(true)
+    }
+
     /// Whether nothing is asked any more of this container: it has started, or it is killed.
     fn is_on_hold(&self, kind: ProbeKind) -> bool {
         match kind {

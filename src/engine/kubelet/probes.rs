@@ -13,6 +13,7 @@ use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 use super::pod_termination::grace;
 use super::pod_worker_context::Hub;
 use super::pod_worker_state::{Counters, Record, Stage, Worker};
+use super::probe_schedule::{Prober, Tick};
 use super::restart_policy::LastRun;
 use super::sync_pod::name_of;
 
@@ -45,6 +46,7 @@ impl Hub {
         if !probed || index.is_init(&worker.pod.spec) && !worker.is_sidecar(index) {
             return;
         }
+        self.wake_probes(cx, Some(worker.uid()));
         worker.record_mut(index).probes = Some(Box::<Counters>::default());
         if worker.record(index).started {
             self.begin_later_probes(cx, worker, index);
@@ -116,6 +118,7 @@ impl Hub {
         let record = worker.record(index);
         let (Some(container), Some(since)) = (record.container, since(record)) else { return };
         let period = seconds(probe.period_seconds.max(1));
+        let timeout = seconds(probe.timeout_seconds.max(1));
         let now = cx.now();
         // The first tick from now on that lies after the initial delay.
         let earliest = now.max(since + seconds(probe.initial_delay_seconds));
@@ -123,6 +126,10 @@ impl Hub {
         let behind = earliest.since(base).as_nanos();
         let ticks = behind.div_ceil(period.as_nanos());
         let at = base + period.saturating_mul(ticks);
+        if self.lets_probes_sleep {
+            let key = (worker.uid(), container, kind);
+            self.probes.begin(Prober { key, period, timeout, cause: cx.event() }, now, at);
+        }
         self.schedule(cx, worker, (container, kind), at.since(now));
     }
 
@@ -142,6 +149,7 @@ impl Hub {
         cx: &mut Cx<'_>,
         worker: &mut Worker,
         (container, kind): (ContainerId, ProbeKind),
+        tick: Option<Tick>,
     ) {
         let Some(index) = worker.index_of(container) else { return };
         let Some(probe) = self.probe(worker, index, kind) else { return };
@@ -150,6 +158,9 @@ impl Hub {
         // What is being ended is not asked any more whether it lives.
         let ending = record.stopping || worker.stage != Stage::Active;
         if !record.is_running() || over || ending && kind != ProbeKind::Readiness {
+            return;
+        }
+        if tick.is_some_and(|tick| self.skips(cx, (&*worker, index), tick)) {
             return;
         }
         self.ask(cx, container, (kind, probe));

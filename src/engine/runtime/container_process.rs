@@ -49,6 +49,8 @@ pub(super) struct Process {
     pub(super) hangs: bool,
     /// It was ready before the run: its probes get good answers, whatever its manifest lets fear.
     pub(super) proven: bool,
+    /// When the kubelet gets the last failure that was sent, for each kind of probe.
+    failures_due: [SimTime; 3],
     pub(super) memory: u64,
     memory_limit: u64,
     /// What it has written into its own layer \[bytes\].
@@ -133,6 +135,7 @@ impl Process {
             terminating: false,
             hangs: false,
             proven: false,
+            failures_due: [SimTime::ZERO; 3],
             memory,
             disk: 0,
             files: 0,
@@ -291,6 +294,16 @@ impl Process {
             ProbeKind::Readiness => is_ready && !not_ready && !self.is_unsynced(Unsynced::Unready),
         } && !self.is_unsynced(Unsynced::Closed);
         (waits, if good { ProbeOutcome::Success } else { ProbeOutcome::Unhealthy })
+    }
+
+    /// Until when a failure of this probe is on its way to the kubelet.
+    pub(super) const fn failed_until(&self, probe: ProbeKind) -> SimTime {
+        self.failures_due[probe as usize]
+    }
+
+    /// A failure of this probe reaches the kubelet at `due`.
+    pub(super) fn fails_at(&mut self, probe: ProbeKind, due: SimTime) {
+        self.failures_due[probe as usize] = due.max(self.failed_until(probe));
     }
 
     /// How long a new request would wait for those before it.

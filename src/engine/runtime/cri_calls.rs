@@ -30,12 +30,16 @@ impl Runtime {
         match call {
             CriCall::RunPodSandbox(pod) => self.run_sandbox(cx, pod),
             CriCall::StopPodSandbox(sandbox) => self.stop_sandbox(cx, sandbox),
-            CriCall::RemovePodSandbox(sandbox) => self.remove_sandbox(sandbox),
+            CriCall::RemovePodSandbox(sandbox) => {
+                self.wake_probes(cx, sandbox);
+                self.remove_sandbox(sandbox);
+            }
             CriCall::ImageStatus { pod, index, image } => {
                 self.image_status(cx, (pod, index), &image)
             }
             CriCall::PullImage { pod, index, image } => self.pull_image(cx, (pod, index), image),
             CriCall::CreateContainer { sandbox, index, attempt, given } => {
+                self.wake_probes(cx, sandbox);
                 if let Some(given) = given {
                     self.give(sandbox, index, &given);
                 }
@@ -47,6 +51,7 @@ impl Runtime {
             }
             CriCall::RemoveContainer(container) => self.remove_container(container),
             CriCall::UpdateContainerResources { sandbox, spec, now } => {
+                self.wake_probes(cx, sandbox);
                 self.resize(cx, sandbox, (&spec, &now));
             }
             CriCall::Probe { container, probe, timeout } => {
@@ -154,6 +159,7 @@ impl Runtime {
     }
 
     fn start_container(&mut self, cx: &mut Cx<'_>, id: ContainerId) {
+        self.wake_probes_beside(cx, id);
         let Some(process) = self.containers.get_mut(&id) else { return };
         let since = cx.now() + self.config.start_container;
         process.run(since);
@@ -202,6 +208,7 @@ impl Runtime {
 
     fn stop_container(&mut self, cx: &mut Cx<'_>, id: ContainerId, timeout: Span) {
         let now = cx.now();
+        self.wake_probes_beside(cx, id);
         let Some(process) = self.containers.get_mut(&id) else { return };
         match process.state {
             RunState::Exited { .. } => return,
@@ -241,12 +248,15 @@ impl Runtime {
         if process.exit.rings(ticket)
             && let Some(end) = process.end
         {
+            let sandbox = process.sandbox;
+            self.revoke(cx, sandbox, true);
             self.end_process(cx, id, end);
         }
     }
 
     /// A process is over: its connections are reset, and the kubelet will see it.
     pub(super) fn end_process(&mut self, cx: &mut Cx<'_>, id: ContainerId, end: End) {
+        self.wake_probes_beside(cx, id);
         let Some(process) = self.containers.get_mut(&id) else { return };
         let since = match process.state {
             RunState::Exited { .. } => return,

@@ -17,6 +17,7 @@ use super::ingress_forwarding::Lead;
 use super::probe_and_hook_specs;
 use super::sandbox::Sandbox;
 use super::service_routing::{self, Way};
+use super::steady_probes::STEADY_WAIT_MAX;
 use super::{Lookups, Runtime};
 
 impl Runtime {
@@ -151,6 +152,10 @@ impl Runtime {
             process.done.arm(cx, done_at.since(now), |ticket| {
                 RuntimeIn::Timer(RuntimeTimer::Done(id, ticket)).into()
             });
+        }
+        if process.backlog(now) + slow > STEADY_WAIT_MAX {
+            let sandbox = process.sandbox;
+            self.wake_probes(cx, sandbox);
         }
     }
 

@@ -342,6 +342,7 @@ impl Runtime {
         let late = cx.now().since(since).saturating_sub(before);
         let model = self.played(&pod, index, (Some(&course), late));
         let asks = course.in_vain.is_some();
+        self.wake_probes_beside(cx, id);
         if let Some(process) = self.containers.get_mut(&id) {
             process.model = model;
             process.played = Some(Box::new(course));

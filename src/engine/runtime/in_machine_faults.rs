@@ -4,7 +4,7 @@ use crate::api::{ObjectKey, Str};
 use crate::kernel::Shared;
 use crate::wire::Cx;
 use crate::wire::Note;
-use crate::wire::cri::{ContainerId, RuntimeReply};
+use crate::wire::cri::{ContainerId, RuntimeReply, SandboxId};
 use crate::wire::node_machine_messages::{Behaviour, RuntimeFault};
 
 use super::Runtime;
@@ -68,6 +68,9 @@ impl Runtime {
     }
 
     fn behave(&mut self, cx: &mut Cx<'_>, pod: &ObjectKey, change: Behaviour) {
+        let named = self.sandboxes.iter().filter(|(_, own)| own.pod.metadata.name == pod.name);
+        let named: Vec<SandboxId> = named.map(|(id, _)| *id).collect();
+        named.into_iter().for_each(|sandbox| self.wake_probes(cx, sandbox));
         let meta_of = |sandbox: &super::Sandbox| sandbox.pod.metadata.key();
         let of_pod =
             |sandbox: &&mut Shared<super::Sandbox>| sandbox.ready && meta_of(sandbox) == *pod;
@@ -116,6 +119,7 @@ impl Runtime {
             return;
         }
         self.daemon_up = up;
+        self.wake_all_probes(cx);
         let news = if up { RuntimeReply::Available } else { RuntimeReply::Unavailable };
         self.reply(cx, self.config.call, news);
         if up {

@@ -189,8 +189,10 @@ impl Runtime {
         let pause = informers.pause;
         informers.pause = pause.saturating_mul(2).min(PAUSES.1);
         if listing == Listing::Failed {
-            return informers.wait(cx, id, pause);
+            informers.wait(cx, id, pause);
+            return self.wake_probes_beside(cx, id);
         }
+        self.wake_probes_beside(cx, id);
         let began = self.containers.get(&id).and_then(|own| own.since()).unwrap_or_default();
         self.schedule_end(cx, id, End { at: cx.now().max(began) + pause, code: FATAL, oom: false });
     }

@@ -23,6 +23,7 @@
 //! | `running_pods_from_dump` `dump_readiness_overrides_guesses` | pods that ran here before the run began; containers like theirs |
 //! | `node_usage_and_oom` `oom_score` `tmpfs_size` | memory and disk that run short |
 //! | `cri_calls` `run_probes_and_hooks` | CRI, call by call; probes and hooks |
+//! | `steady_probes` | which probes may sleep, and what wakes them |
 //! | `data_plane` | rules, connections, requests |
 //! | `resize` | changing the limits of running containers |
 //! | `dns_resolver` | DNS: the resolver's cache, queries to the cluster's DNS |
@@ -64,12 +65,13 @@ mod run_probes_and_hooks;
 mod running_pods_from_dump;
 mod sandbox;
 mod service_routing;
+mod steady_probes;
 mod tmpfs_size;
 mod watches_required_by_image;
 
 use std::sync::Arc;
 
-use crate::api::{ObjectKey, Str};
+use crate::api::{ObjectKey, Str, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, Shared, Slot, Start};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, RuntimeReply, SandboxId};
@@ -138,6 +140,9 @@ pub struct Runtime {
     containers: OrderedMap<ContainerId, Shared<Process>>,
     /// Containers that asked for a Service in vain.
     asking: OrderedSet<ContainerId>,
+    /// Sandboxes in which a probe was called steady, with their pods.
+    steady: OrderedMap<SandboxId, Uid>,
+    lets_probes_sleep: bool,
     last_host: u8,
     rules: Arc<Rules>,
     memory: service_routing::Memory,
@@ -164,6 +169,8 @@ impl Runtime {
             sandboxes: OrderedMap::new(),
             containers: OrderedMap::new(),
             asking: OrderedSet::new(),
+            steady: OrderedMap::new(),
+            lets_probes_sleep: true,
             last_host: 1,
             rules: Arc::default(),
             memory: service_routing::Memory::default(),
@@ -219,6 +226,7 @@ impl Runtime {
         self.sandboxes.clear();
         self.containers.clear();
         self.asking.clear();
+        self.steady.clear();
         self.rules = Arc::default();
         self.memory = service_routing::Memory::default();
         self.names = dns_resolver::Cache::default();

@@ -1,5 +1,7 @@
 //! Executes the kubelet's probes and lifecycle hooks against the simulated programs.
 
+use std::cell::Cell;
+
 use crate::api::{PodSpec, Str};
 use crate::kernel::{SimTime, Span};
 use crate::programs::Catalog;
@@ -10,6 +12,7 @@ use super::Runtime;
 use super::container_process::Process;
 use super::probe_and_hook_specs::{self, Hook};
 use super::sandbox::Sandbox;
+use super::steady_probes::STEADY_WAIT_MAX;
 use crate::programs::shell::{self, Files, Need, ServiceLookup};
 
 impl Runtime {
@@ -19,8 +22,42 @@ impl Runtime {
         Some((process, self.sandboxes.get(&process.sandbox)?))
     }
 
-    pub(super) fn probe(&self, cx: &mut Cx<'_>, container: ContainerId, ask: (ProbeKind, Span)) {
+    pub(super) fn probe(
+        &mut self,
+        cx: &mut Cx<'_>,
+        container: ContainerId,
+        ask: (ProbeKind, Span),
+    ) {
         let Some((process, sandbox)) = self.asked(container) else { return };
+        let asks_service = Cell::new(false);
+        let sight = |need: &Need| {
+            asks_service.set(asks_service.get() || need.service != shell::HERE);
+            self.sees_from(sandbox, need)
+        };
+        let (waits, outcome) = self.answer(cx.now(), (process, sandbox), ask, &sight);
+        let reply = RuntimeReply::Probed { pod: process.pod, container, probe: ask.0, outcome };
+        self.reply(cx, self.config.call + waits, reply);
+        if outcome != ProbeOutcome::Success {
+            let due = cx.now() + self.config.call + waits;
+            if let Some(process) = self.containers.get_mut(&container) {
+                process.fails_at(ask.0, due);
+            }
+        } else if waits <= STEADY_WAIT_MAX
+            && !asks_service.get()
+            && self.stays_successful(cx.now(), (process, sandbox), ask)
+        {
+            self.tell_steady(cx, container, ask.0);
+        }
+    }
+
+    /// What a probe finds, and after what time.
+    fn answer(
+        &self,
+        now: SimTime,
+        (process, sandbox): (&Process, &Sandbox),
+        ask: (ProbeKind, Span),
+        sight: ServiceLookup<'_>,
+    ) -> (Span, ProbeOutcome) {
         let own = process.index.of(&sandbox.pod.spec);
         let port = own.and_then(|own| probe_and_hook_specs::probed_port(own, ask.0));
         let closed =
@@ -28,32 +65,28 @@ impl Runtime {
         let spec: &PodSpec = &sandbox.pod.spec;
         let refused = || {
             let probe = probe_and_hook_specs::probe(own?, ask.0).filter(|_| !process.proven)?;
-            let age = cx.now().since(process.since()?);
-            let sight = |need: &Need| self.sees_from(sandbox, need);
+            let age = now.since(process.since()?);
             shell::refuses(&self.config.catalog, (spec, process.index), probe)
-                .or_else(|| shell::falters(&self.config.catalog, (own?, age), probe, &sight))
+                .or_else(|| shell::falters(&self.config.catalog, (own?, age), probe, sight))
         };
-        let (waits, outcome) = if closed {
+        if closed {
             (Span::ZERO, ProbeOutcome::Refused)
         } else {
-            let answer = process.probe(cx.now(), ask, (sandbox.slow, sandbox.not_ready));
+            let answer = process.probe(now, ask, (sandbox.slow, sandbox.not_ready));
             let command =
                 own.and_then(|own| probe_and_hook_specs::probe(own, ask.0)?.exec.as_ref());
             let told_off = sandbox.not_ready && ask.0 == ProbeKind::Readiness;
             match command.filter(|_| !told_off && !process.proven) {
                 Some(own) => {
-                    let sight = |need: &Need| self.sees_from(sandbox, need);
-                    let place = (process, spec, cx.now());
-                    executed(&self.config.catalog, place, (&own.command, ask.1, &sight), answer)
+                    let place = (process, spec, now);
+                    executed(&self.config.catalog, place, (&own.command, ask.1, sight), answer)
                 }
                 None if answer.1 == ProbeOutcome::Success => {
                     (answer.0, refused().unwrap_or(answer.1))
                 }
                 None => answer,
             }
-        };
-        let reply = RuntimeReply::Probed { pod: process.pod, container, probe: ask.0, outcome };
-        self.reply(cx, self.config.call + waits, reply);
+        }
     }
 
     /// Whether the program of a container listens on a port, or another one of its pod: they share one

@@ -315,4 +315,24 @@ pub enum RuntimeReply {
     Unavailable,
     /// The runtime answers again.
     Available,
+    /// A probe will succeed until [`RuntimeReply::ProbesMayFail`], so it need not be played.
+    #[doc(hidden)]
+    ProbeSteady {
+        /// The pod.
+        pod: Uid,
+        /// The run.
+        container: ContainerId,
+        /// Which probe.
+        probe: ProbeKind,
+        /// When this was sent.
+        at: SimTime,
+    },
+    /// Something has changed that the probes of a pod read.
+    #[doc(hidden)]
+    ProbesMayFail {
+        /// The pod.
+        pod: Uid,
+        /// Whether probes that arrive at this very instant see the change.
+        before_calls: bool,
+    },
 }

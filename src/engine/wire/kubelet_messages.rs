@@ -24,6 +24,9 @@ pub enum KubeletIn {
     ShutDown,
     /// A timer of the kubelet's own.
     Timer(KubeletTimer),
+    /// The node of this number is being paused, so its probes must not sleep.
+    #[doc(hidden)]
+    WakeProbes(u32),
 }
 
 /// What a kubelet reminds itself of.
@@ -63,6 +66,7 @@ impl KubeletIn {
             KubeletIn::Manifests => "Manifests",
             KubeletIn::ShutDown => "PrepareForShutdown",
             KubeletIn::Timer(_) => "Timer",
+            KubeletIn::WakeProbes(_) => "WakeProbes",
         }
     }
 
@@ -75,6 +79,7 @@ impl KubeletIn {
             KubeletIn::Scrape => digest.fold(0xd1),
             KubeletIn::Manifests => digest.fold(0xd3),
             KubeletIn::ShutDown => digest.fold(0xd2),
+            KubeletIn::WakeProbes(node) => digest.fold(u64::from(*node) << 8 | 0xd4),
             KubeletIn::Timer(timer) => timer.digest(digest),
         }
     }

@@ -445,6 +445,12 @@ impl Run {
         reached.into_iter().for_each(|number| self.reach(number));
     }
 
+    /// Plays every tick of every probe, for tests that sleeping changes nothing. Call it before the first step.
+    #[doc(hidden)]
+    pub fn keep_probes_awake(&mut self) {
+        self.sim.world_mut().keep_probes_awake();
+    }
+
     /// Numbers an intervention that changes nothing, for tests that a digest notices it.
     pub fn disturb(&mut self) {
         self.final_report.take();

@@ -83,6 +83,8 @@ impl RuntimeReply {
             RuntimeReply::NodeUse(_) => "NodeUse",
             RuntimeReply::Unavailable => "RuntimeUnavailable",
             RuntimeReply::Available => "RuntimeAvailable",
+            RuntimeReply::ProbeSteady { .. } => "ProbeSteady",
+            RuntimeReply::ProbesMayFail { .. } => "ProbesMayFail",
         }
     }
 
@@ -124,6 +126,12 @@ impl RuntimeReply {
             RuntimeReply::NodeUse(found) => (found.memory.used ^ found.disk.used) << 8 | 15,
             RuntimeReply::Unavailable => 11,
             RuntimeReply::Available => 12,
+            RuntimeReply::ProbeSteady { container, probe, .. } => {
+                u64::from(container.0) << 16 | (*probe as u64) << 8 | 17
+            }
+            RuntimeReply::ProbesMayFail { pod, before_calls } => {
+                pod.bits() << 9 | u64::from(*before_calls) << 8 | 18
+            }
         });
     }
 }

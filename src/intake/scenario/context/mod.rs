@@ -216,7 +216,7 @@ impl<'r> StepContext<'r> {
 
     /// A process is frozen; what is sent to it waits.
     pub fn pause(&mut self, slot: Slot) {
-        self.sim.pause(slot);
+        Cluster::pause(self.sim, slot);
     }
 
     /// A frozen process goes on.

@@ -108,6 +108,8 @@ crate::texts! {
         Remove { tr: "{from}, makineden durmuş konteyneri silmesini istedi.", en: "{from} asked the machine to remove a stopped container." },
         Probe { tr: "{from}, bir podu yokladı.", en: "{from} probed a pod." },
         Probed { tr: "{from}, {whom} yoklamanın sonucunu bildirdi.", en: "{from} told {whom} what came of the probe." },
+        ProbeSteady { tr: "Bu yoklama artık hep başarılı olacak; gerçek kubelet yoklamayı sürdürür, Prova ise bir şey değişene kadar atlar.", en: "This probe can only succeed now. A real kubelet keeps probing; Prova skips it until something changes." },
+        ProbesWake { tr: "Bir şey değişti; Prova atladığı yoklamaları yeniden oynatıyor.", en: "Something has changed, so Prova plays the skipped probes again." },
         Hook { tr: "{from}, konteynerin kendi komutunu çalıştırttı.", en: "{from} had the container's own hook run." },
         Hooked { tr: "{from}, {whom} konteynerin komutunun bittiğini bildirdi.", en: "{from} told {whom} that the container's hook has ended." },
         UseAsk { tr: "{from}, {whom} podların ne kadar kaynak kullandığını sordu.", en: "{from} asked {whom} how much the pods use." },

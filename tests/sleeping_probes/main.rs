@@ -1,0 +1,136 @@
+//! Sleeping probes change nothing: a run writes the same objects at the same times as one in which
+//! every probe is played.
+//!
+//! `PROVA_RUNS=1000` plays so many random runs, and every built-in scenario. `PROVA_SEED` sets the first seed.
+
+#![expect(clippy::disallowed_methods, reason = "the environment says how much is played")]
+
+#[path = "../common/mod.rs"]
+mod common;
+mod random_scenario;
+
+use std::sync::Arc;
+
+use prova::api::{Event, Kind};
+use prova::kernel::SimTime;
+use prova::lab::{Options, Report, Run};
+use prova::observe::Change;
+use prova::observe::invalidation_journal::Entry;
+use prova::scenario::source::ReadError;
+use prova::scenario::{Overrides, Plan, load};
+
+fn number(name: &str) -> Option<u64> {
+    std::env::var(name).ok()?.parse().ok()
+}
+
+/// What became of a plan.
+struct Played {
+    run: Run,
+    writes: Vec<(SimTime, Change)>,
+    report: Report,
+}
+
+fn play(plan: &Arc<Plan>, is_awake: bool) -> Played {
+    let mut run = Run::new(plan.clone(), Options::default()).expect("a checked plan is built");
+    if is_awake {
+        run.keep_probes_awake();
+    }
+    let mut writes = Vec::new();
+    let mut position = run.seen().expect("it is observed").journal().position();
+    while run.step() {
+        let journal = run.seen().expect("it is observed").journal();
+        // The restore of a snapshot is not journaled entry by entry.
+        for entry in journal.since(position).unwrap_or_default() {
+            if let Entry::Object(change) = entry {
+                writes.push((run.now(), change.clone()));
+            }
+        }
+        position = journal.position();
+    }
+    let report = run.finish();
+    Played { run, writes, report }
+}
+
+/// Each fact's time, with the times of its causes.
+fn causes(run: &Run) -> Vec<(SimTime, Vec<SimTime>)> {
+    let facts = &run.seen().expect("it is observed").facts;
+    let times = |id| facts.causes(id).filter_map(|cause| Some(facts.get(cause)?.at)).collect();
+    facts.iter().map(|(id, fact)| (fact.at, times(id))).collect()
+}
+
+/// Plays a plan with sleeping probes and without, and fails at the first difference.
+fn play_both_ways(plan: &Arc<Plan>, name: &str) -> [Played; 2] {
+    let [asleep, awake] = [false, true].map(|is_awake| play(plan, is_awake));
+    let told = |(at, own): &(SimTime, Change)| {
+        let json = own.new.as_ref().map(|new| new.to_json().to_string());
+        format!("{at:?} {:?} {:?} {json:?}", own.kind, own.key)
+    };
+    for (one, other) in asleep.writes.iter().zip(&awake.writes) {
+        let is_same = one.0 == other.0
+            && (one.1.revision, &one.1.key, &one.1.new)
+                == (other.1.revision, &other.1.key, &other.1.new);
+        assert!(is_same, "{name}\nasleep: {}\nawake: {}", told(one), told(other));
+    }
+    assert_eq!(asleep.writes.len(), awake.writes.len(), "{name}");
+    assert_eq!(asleep.report.outcomes, awake.report.outcomes, "{name}");
+    assert_eq!(asleep.report.verdict, awake.report.verdict, "{name}");
+    [asleep, awake]
+}
+
+fn plan_of(text: &str) -> Arc<Plan> {
+    let source = |_: &str| Ok::<_, ReadError>(text.to_owned());
+    let loaded = load(&["random.ron"], &Overrides::default(), &source);
+    Arc::new(loaded.value.unwrap_or_else(|| panic!("{text}\n{:?}", loaded.diagnostics)))
+}
+
+fn failed_probes(played: &Played) -> usize {
+    let events = played.writes.iter().filter(|(_, own)| own.kind == Kind::Event);
+    let events = events.filter_map(|(_, own)| own.new.as_ref()?.as_kind::<Event>());
+    events.filter(|event| event.reason == "Unhealthy").count()
+}
+
+#[test]
+fn random_runs_write_the_same_objects_with_fewer_events() {
+    let (first, runs) = (number("PROVA_SEED").unwrap_or(1), number("PROVA_RUNS").unwrap_or(8));
+    let (mut with_sleep, mut without, mut failures) = (0, 0, 0);
+    for seed in first..first + runs {
+        let text = random_scenario::text(seed);
+        let [asleep, awake] = play_both_ways(&plan_of(&text), &text);
+        with_sleep += asleep.report.delivered;
+        without += awake.report.delivered;
+        failures += failed_probes(&asleep) as u64;
+    }
+    println!("{with_sleep} events in place of {without}; {failures} failed probes");
+    assert!(with_sleep + 500 * runs < without, "{with_sleep} events in place of {without}");
+    assert!(failures > 10 * runs, "only {failures} probes failed");
+}
+
+#[test]
+fn built_in_scenarios_write_the_same_objects() {
+    let mut names = common::scenario_names();
+    names.retain(|name| number("PROVA_RUNS").is_some() || name.starts_with("node-shutdown"));
+    assert!(!names.is_empty());
+    for name in names {
+        let all = play_both_ways(&common::plan(&name), &name);
+        // Not so in random runs: a fault that strikes while a skipped call is under way is its cause.
+        let [one, other] = all.map(|own| causes(&own.run));
+        assert_eq!(one.iter().zip(&other).find(|(one, other)| one != other), None, "{name}");
+        assert_eq!(one.len(), other.len(), "{name}");
+    }
+}
+
+#[test]
+fn probes_that_succeed_cost_no_events() {
+    let plan = plan_of(&random_scenario::steady());
+    let [asleep, awake] = [false, true].map(|is_awake| {
+        let mut run = Run::new(plan.clone(), Options::default()).expect("a checked plan is built");
+        if is_awake {
+            run.keep_probes_awake();
+        }
+        run.play_until(SimTime::from_secs(60));
+        let before = run.sim().delivered();
+        run.finish().delivered - before
+    });
+    // Eight probes a second for a minute, each with a timer, a call and an answer.
+    assert_eq!(awake - asleep, 8 * 60 * 3);
+}
