@@ -6,6 +6,7 @@ mod common;
 mod determinism;
 mod dump_variants;
 mod dumps;
+mod growth;
 mod judge;
 mod rows;
 #[path = "../side_by_side/mod.rs"]
