@@ -7,8 +7,6 @@
 //! Simplified: upstream's client spreads requests over all members of its list, and finds a
 //! silent one by HTTP/2 keep-alives (30 s and 10 s).
 
-use std::collections::VecDeque;
-
 use crate::api::Kind;
 use crate::kernel::{OrderedMap, SimTime, Slot, Span};
 use crate::wire::Cx;
@@ -56,9 +54,8 @@ pub(super) struct EtcdClient {
     members: Vec<Slot>,
     current: usize,
     next_id: u64,
+    /// By number, so the first is the oldest.
     waiting: OrderedMap<u64, Asked>,
-    /// When the requests in flight are given up, oldest first; answered ones are skipped.
-    deadlines: VecDeque<(SimTime, u64)>,
     timer_armed: bool,
     last_answer: SimTime,
     turned_at: SimTime,
@@ -72,7 +69,6 @@ impl EtcdClient {
             current: 0,
             next_id: 1,
             waiting: OrderedMap::new(),
-            deadlines: VecDeque::new(),
             timer_armed: false,
             last_answer: SimTime::ZERO,
             turned_at: SimTime::ZERO,
@@ -108,7 +104,6 @@ impl EtcdClient {
         let at = cx.now();
         let member = self.member();
         self.waiting.insert(id, Asked { asker, at, member });
-        self.deadlines.push_back((at + ANSWER_TIMEOUT, id));
         cx.stream(self.member(), Msg::Etcd(EtcdIn::Client { id, request: Box::new(request) }));
         self.arm(cx);
     }
@@ -129,18 +124,13 @@ impl EtcdClient {
         self.timer_armed = false;
         let mut expired = Vec::new();
         let mut silent = None;
-        while let Some(&(at, id)) = self.deadlines.front() {
-            let waits = self.waiting.contains_key(&id);
-            if waits && at > cx.now() {
-                break;
+        while self.first_deadline().is_some_and(|at| at <= cx.now())
+            && let Some((_, asked)) = self.waiting.pop_first()
+        {
+            if self.last_answer < asked.at {
+                silent = Some(asked.member);
             }
-            self.deadlines.pop_front();
-            if let Some(asked) = self.waiting.remove(&id) {
-                if self.last_answer < asked.at {
-                    silent = Some(asked.member);
-                }
-                expired.push(asked.asker);
-            }
+            expired.push(asked.asker);
         }
         self.arm(cx);
         (expired, silent)
@@ -165,12 +155,17 @@ impl EtcdClient {
         lost.iter().filter_map(|id| self.waiting.remove(id)).map(|asked| asked.asker).collect()
     }
 
+    /// When the oldest request is given up.
+    fn first_deadline(&self) -> Option<SimTime> {
+        self.waiting.first_key_value().map(|(_, asked)| asked.at + ANSWER_TIMEOUT)
+    }
+
     /// One timer watches over the oldest request.
     fn arm(&mut self, cx: &mut Cx<'_>) {
         if self.timer_armed {
             return;
         }
-        if let Some(&(at, _)) = self.deadlines.front() {
+        if let Some(at) = self.first_deadline() {
             self.timer_armed = true;
             let timer = ApiServerIn::Timer(ApiServerTimer::EtcdDeadline);
             cx.after(at.since(cx.now()), timer);

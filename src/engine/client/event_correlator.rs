@@ -11,6 +11,7 @@ use crate::kernel::{Digest, Few, SimTime, Span};
 use super::event_recorder::Told;
 use super::lru::Lru;
 use super::ratelimit::TokenBucket;
+use super::recent_texts::RecentTexts;
 
 /// Before the message of a combined event.
 const COMBINED: &str = "(combined from similar events): ";
@@ -82,12 +83,20 @@ pub(super) struct Correlator {
     similar: Lru<Similar>,
     known: Lru<Known>,
     objects: Lru<Option<TokenBucket>>,
+    /// etcd keeps every Event for an hour, and most of them say the same.
+    pub(super) texts: RecentTexts,
 }
 
 impl Correlator {
     pub(super) fn new(config: CorrelateConfig) -> Self {
         let max = config.entries_max;
-        Correlator { config, similar: Lru::new(max), known: Lru::new(max), objects: Lru::new(max) }
+        Correlator {
+            config,
+            similar: Lru::new(max),
+            known: Lru::new(max),
+            objects: Lru::new(max),
+            texts: RecentTexts::default(),
+        }
     }
 
     /// Weighs a tale; none when there were too many about the same object.

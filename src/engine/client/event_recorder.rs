@@ -265,8 +265,8 @@ impl EventRecorder {
         Event {
             metadata: ObjectMeta::named(namespace, name),
             involved_object: about.clone(),
-            reason: told.reason,
-            message,
+            reason: self.correlator.texts.share(told.reason),
+            message: self.correlator.texts.share(message),
             kind: told.kind,
             count,
             first_timestamp: Some(whole_seconds(first)),

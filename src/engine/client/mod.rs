@@ -11,7 +11,7 @@
 //! | `workqueue` | [`WorkQueue`]: de-duplicating, delayed, rate-limited |
 //! | `backoff` `ratelimit` `deadline_timer` | exponential backoff, token bucket, deadline timer |
 //! | `leader_election` | [`LeaderElector`]: leader election |
-//! | `event_recorder` `event_correlator` `lru` | [`EventRecorder`]: recording and correlating Events |
+//! | `event_recorder` `event_correlator` `lru` `recent_texts` | [`EventRecorder`]: recording and correlating Events |
 //! | `config` | defaults |
 //! | `testing` | a test harness with fake API servers |
 //!
@@ -90,6 +90,7 @@ mod leader_election;
 mod lister;
 mod lru;
 mod ratelimit;
+mod recent_texts;
 mod reflector;
 #[cfg(test)]
 pub mod testing;

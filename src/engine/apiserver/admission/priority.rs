@@ -2,12 +2,21 @@
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/priority/admission.go.
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
-use crate::api::{Kind, Object, ObjectKey, Pod, PriorityClass, Str};
+use crate::api::{Kind, Object, ObjectKey, Pod, PriorityClass, Rest, Str};
 
 use super::super::status_errors::forbidden;
 use super::{Attributes, Plugin, Stop};
+
+const USUAL_POLICY: &str = "PreemptLowerPriority";
+
+/// The untyped fields of nearly every pod's spec after this plugin. Such pods share them.
+static ONLY_USUAL_POLICY: LazyLock<Rest> = LazyLock::new(|| {
+    let mut rest = Rest::default();
+    rest.set("preemptionPolicy", Some(USUAL_POLICY.into()));
+    rest
+});
 
 /// The plugin.
 pub(super) struct Priority;
@@ -61,7 +70,7 @@ fn resolve(call: &Attributes<'_>, pod: &mut Arc<Pod>) -> Result<(), Stop> {
     };
     let value = class.as_ref().map_or(0, |class| class.value);
     let never = class.as_ref().is_some_and(|class| class.preemption_policy == "Never");
-    let policy = if never { "Never" } else { "PreemptLowerPriority" };
+    let policy = if never { "Never" } else { USUAL_POLICY };
     let stated = pod.spec.rest.get("preemptionPolicy").and_then(|own| own.as_str());
     let refused = |what: &str, stated: &str, computed: &str| {
         let why = format!(
@@ -80,8 +89,12 @@ fn resolve(call: &Attributes<'_>, pod: &mut Arc<Pod>) -> Result<(), Stop> {
         return refused("string value of PreemptionPolicy", stated, policy);
     }
     let spec = &mut Arc::make_mut(pod).spec;
-    spec.rest.set("priority", None);
-    spec.rest.set("preemptionPolicy", Some(policy.into()));
+    if spec.rest.is_empty() && !never {
+        spec.rest = ONLY_USUAL_POLICY.clone();
+    } else {
+        spec.rest.set("priority", None);
+        spec.rest.set("preemptionPolicy", Some(policy.into()));
+    }
     if let Some(class) = class {
         spec.priority = class.value;
         spec.priority_class_name = class.metadata.name.clone();

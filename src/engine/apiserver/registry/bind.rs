@@ -47,6 +47,10 @@ pub(super) fn bind(
     // What it was promised is history now (ClearingNominatedNodeNameAfterBinding, on since 1.35).
     bound.status.nominated_node_name = Str::new();
     let scheduled = Condition::new(POD_SCHEDULED, true, Str::new(), Str::new());
+    if bound.status.conditions.0.is_empty() {
+        // etcd keeps this version until it compacts, so the list gets no more room than it needs.
+        bound.status.conditions.0.reserve_exact(1);
+    }
     bound.status.conditions.set(scheduled, env.time());
     Ok(Outcome::Put(Object::Pod(next)))
 }
