@@ -204,6 +204,12 @@ impl Observation {
         &self.journal
     }
 
+    /// Keeps no log of single messages and calls, and no paths of requests.
+    #[doc(hidden)]
+    pub fn skip_message_log(&mut self) {
+        (self.tape, self.ways) = (MessageLog::new(true), Ways::new(true));
+    }
+
     /// Takes in what was there before the run: it is true, and no news.
     pub fn know(&mut self, standing: &AppliedRevision) {
         for change in self.model.apply(SimTime::ZERO, standing) {

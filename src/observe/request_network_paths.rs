@@ -56,6 +56,9 @@ impl Ways {
 
     /// A note was taken.
     pub(super) fn note(&mut self, noted: &Noted<Note>) {
+        if self.brief {
+            return;
+        }
         if let Note::Hop(hop) = &noted.note {
             let hops = self.open.entry(hop.request).or_default();
             // A machine that waited for DNS tells again when it has the answer.
@@ -65,7 +68,7 @@ impl Ways {
             }
             hops.push(hop.clone());
         }
-        if let (Note::Request(end), false) = (&noted.note, self.brief) {
+        if let Note::Request(end) = &noted.note {
             self.ended((noted.actor, noted.at), end);
         }
     }

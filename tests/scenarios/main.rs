@@ -11,6 +11,7 @@ mod judge;
 mod rows;
 #[path = "../side_by_side/mod.rs"]
 mod side_by_side;
+mod skip_inspection;
 mod timeline;
 
 use prova::lab::{Options, Outcome, Run};
@@ -46,7 +47,8 @@ fn every_scenario_meets_its_expectations() {
 #[test]
 fn no_scenario_has_a_finding() {
     let names = common::scenario_names();
-    let large = ["scale/5000-nodes", "scale/5000-nodes-services"].map(str::to_owned);
+    let large = ["100-nodes", "1000-nodes", "5000-nodes", "5000-nodes-services"];
+    let large = large.map(|name| format!("scale/{name}"));
     for name in names.iter().chain(&large) {
         let file = format!("scenarios/{name}.ron");
         let loaded = load(&[&file], &Overrides::default(), &common::Files);

@@ -117,6 +117,7 @@ fn judge(
     screen: &mut Screen,
 ) -> Result<(Exit, Option<String>), Exit> {
     let mut run = begin(staged, screen)?;
+    run.skip_inspection();
     let mut writers = output_files::open_all(wishes, staged, run.sim().seed(), screen)?;
     // Only the header of a recording needs the texts, and a dump is large.
     staged.shelf.release();

@@ -93,6 +93,8 @@ pub struct ApiServer {
     pub(super) next_etcd_watch: i64,
     /// Responses that outside clients have not collected yet, by request number.
     pub(super) external_results: OrderedMap<u64, ExternalResult>,
+    /// Whether the note of a call has its stages and what admission changed. It outlives the process.
+    pub(crate) describes_calls: bool,
 }
 
 impl ApiServer {
@@ -128,6 +130,7 @@ impl ApiServer {
             etcd_watches: FixedMap::default(),
             next_etcd_watch: 1,
             external_results: OrderedMap::new(),
+            describes_calls: true,
         }
         .with_caches()
     }
@@ -171,6 +174,7 @@ impl ApiServer {
             next_etcd_watch,
             found_policy: self.found_policy.take(),
             network: self.network.clone(),
+            describes_calls: self.describes_calls,
             ..ApiServer::new(self.config.clone(), self.etcd.members())
         };
     }

@@ -258,11 +258,10 @@ impl Call {
         }
     }
 
-    /// What the observers are told when it ends.
+    /// What the observers are told when it ends, without its stages and what admission did.
     pub(super) fn note(
         &self,
         now: SimTime,
-        config: &Config,
         refused: Option<&crate::wire::api::Status>,
     ) -> CallNote {
         let denied = self.denial.as_ref().map(|denial| &denial.user);
@@ -277,8 +276,8 @@ impl Call {
             request: self.cause,
             version: self.version,
             took: now.since(self.arrived),
-            stages: self.stages(now, config),
-            admitted: self.told.clone().unwrap_or_default(),
+            stages: Vec::new(),
+            admitted: Vec::new(),
             change: self.change.clone().filter(|_| refused.is_none()),
             refused: refused.map(|status| (status.reason, status.message.clone())),
             denial: self.denial.clone(),
@@ -288,7 +287,7 @@ impl Call {
     /// The stages it went through, each with its time.
     ///
     /// The server's own work is one span in the play; here it is shared out over its parts.
-    fn stages(&self, now: SimTime, config: &Config) -> Vec<(&'static str, Span)> {
+    pub(super) fn stages(&self, now: SimTime, config: &Config) -> Vec<(&'static str, Span)> {
         let mutating = self.request.call.is_mutating();
         let cost = if mutating { config.write_cost } else { config.read_cost };
         let started = self.started.unwrap_or(now);

@@ -101,7 +101,7 @@ impl ApiServer {
         let ApiCall::Create { object: wanted } = &call.request.call else {
             return Err(status_errors::bad_request("not a create").into());
         };
-        let sent = cx.tells_details().then(|| wanted.clone());
+        let sent = (self.describes_calls && cx.tells_details()).then(|| wanted.clone());
         self.know_rights();
         custom_resource_validation::look_up(&self.attributes(cx, call, None))?;
         let is_unnamed = wanted.meta().name.is_empty();
@@ -187,6 +187,7 @@ impl ApiServer {
                 registrations,
                 disabled,
                 bounds_resizes,
+                lists_changes: self.describes_calls,
                 rights,
             },
         }
@@ -309,7 +310,8 @@ impl ApiServer {
                 (Some(object.clone()), object)
             }
         };
-        let change = current.zip(object.as_ref()).filter(|_| cx.tells_details());
+        let is_described = self.describes_calls && cx.tells_details();
+        let change = current.zip(object.as_ref()).filter(|_| is_described);
         call.change = change.map(|(old, new)| Arc::new((old.clone(), new.clone())));
         let after = object.as_ref().map_or_else(Vec::new, service_allocator::of);
         let mut write = Write::new(key, expected, object);

@@ -94,7 +94,7 @@ impl ApiServer {
         let refused = Err(status_errors::too_many());
         self.audit(cx, &call, AuditStage::ResponseComplete, Some(&refused));
         let status = status_errors::too_many();
-        cx.note_in_detail(|| Note::Call(Box::new(call.note(now, &self.config, Some(&status)))));
+        self.note_call(cx, &call, Some(&status));
         if call.external.is_some() {
             return self.keep_result(&call, Err(status));
         }
@@ -156,9 +156,7 @@ impl ApiServer {
         let now = cx.now();
         self.audit(cx, &call, AuditStage::ResponseComplete, Some(&result));
         call.warn(cx);
-        cx.note_in_detail(|| {
-            Note::Call(Box::new(call.note(now, &self.config, result.as_ref().err())))
-        });
+        self.note_call(cx, &call, result.as_ref().err());
         self.calls.done(now, &call).into_iter().for_each(|next| self.begin(cx, next));
         match call.client {
             Some(_) if call.external.is_some() => self.keep_result(&call, result),
@@ -169,6 +167,19 @@ impl ApiServer {
             }
             None => self.boot_answered(cx, call.request.id, result),
         }
+    }
+
+    /// Tells the observers that a call has ended.
+    fn note_call(&self, cx: &mut Cx<'_>, call: &Call, refused: Option<&Status>) {
+        let now = cx.now();
+        cx.note_in_detail(|| {
+            let mut note = Box::new(call.note(now, refused));
+            if self.describes_calls {
+                note.stages = call.stages(now, &self.config);
+                note.admitted = call.told.clone().unwrap_or_default();
+            }
+            Note::Call(note)
+        });
     }
 
     pub(super) fn ask(

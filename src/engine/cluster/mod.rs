@@ -15,6 +15,7 @@
 //! | `message_dispatch` | exhaustive message dispatch |
 //! | `dns_lookup_shortcut` | the choice between simulated and direct DNS lookups |
 //! | `sleeping_probes` | waking probes for a pause |
+//! | `note_detail` | how much notes for observers contain |
 //! | `cloud_provider_wiring` | cloud-provisioned machines |
 //! | `kubeadm` | the workloads in `kube-system` |
 //! | `snapshot` | starting from an existing cluster |
@@ -36,6 +37,7 @@ mod kubeadm;
 mod kubernetes_versions;
 mod leader_and_object_queries;
 mod message_dispatch;
+mod note_detail;
 mod rest_layer_accessors;
 mod settings_by_flag_name;
 #[cfg(test)]

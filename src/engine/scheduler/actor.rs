@@ -114,6 +114,8 @@ pub struct Scheduler {
     pub(super) writes_failure: bool,
     /// Whether FailedScheduling leaves out which taints a pod does not tolerate.
     hides_taints: bool,
+    /// Whether the note of a decision has each plugin's score for each node.
+    pub(crate) describes_scores: bool,
     flush: Alarm,
 }
 
@@ -160,6 +162,7 @@ impl Scheduler {
             decision: None,
             writes_failure: false,
             hides_taints: false,
+            describes_scores: true,
             flush: Alarm::default(),
             config,
         }

@@ -170,7 +170,7 @@ impl Scheduler {
                 (name(*id), rejection.plugin.name(), why)
             });
             let table = self.algorithm.table();
-            let columns = table.columns();
+            let columns = if self.describes_scores { table.columns() } else { &[] };
             let scored = self.algorithm.suitable().iter().zip(&table.totals).enumerate();
             let scored = scored.map(|(place, (id, total))| NodeScore {
                 node: name(*id),

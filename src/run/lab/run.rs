@@ -9,6 +9,7 @@ mod initial_applies;
 mod kubectl_step;
 mod predicate_bookmarks;
 mod scheduled_actions;
+mod skip_inspection;
 
 use std::sync::{Arc, OnceLock};
 

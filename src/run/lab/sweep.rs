@@ -79,6 +79,7 @@ pub fn sweep(
 ) -> Result<Sweep, BuildError> {
     let one = |seed: u64| {
         let mut run = Run::new(plan.clone(), Options { seed: Some(seed), observe: true })?;
+        run.skip_inspection();
         let report = run.finish();
         let broken = report.outcomes.iter().enumerate();
         let broken = broken.filter(|(_, outcome)| outcome.is_broken()).map(|(number, _)| number);

@@ -143,6 +143,9 @@ pub(super) fn differences(before: &Object, now: &Object) -> Vec<String> {
 }
 
 fn differ(before: &Value, now: &Value, path: &str, found: &mut Vec<String>) {
+    if before == now {
+        return;
+    }
     let at = |name: &str| {
         if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") }
     };
@@ -159,8 +162,7 @@ fn differ(before: &Value, now: &Value, path: &str, found: &mut Vec<String>) {
                 differ(before, now, &format!("{path}[{place}]"), found);
             }
         }
-        (before, now) if before != now => found.push(format!("{path}: {now}")),
-        _ => {}
+        (_, now) => found.push(format!("{path}: {now}")),
     }
 }
 

@@ -90,6 +90,8 @@ pub(super) struct Known<'a> {
     pub(super) standards: u32,
     /// Whether no pod may be made larger than its node.
     pub(super) bounds_resizes: bool,
+    /// Whether observers want to know which fields each plugin has set.
+    pub(super) lists_changes: bool,
     /// Who else is asked.
     pub(super) registrations: &'a Registrations,
     /// Plugins that are switched off.
@@ -238,14 +240,15 @@ fn admit_once(
     told: &mut Told,
 ) -> Result<bool, Stop> {
     let mut is_changed = false;
+    let lists_changes = told.is_some() && call.known.lists_changes;
     for (name, plugin) in plugins(call) {
         let is_outside = plugin.is_from_outside() && call.known.registrations.may_change();
-        let before = object.as_deref().filter(|_| is_outside || told.is_some()).cloned();
+        let before = object.as_deref().filter(|_| is_outside || lists_changes).cloned();
         let verdict = plugin.admit(call, object.as_deref_mut());
         let now = object.as_deref();
         let change = before.as_ref().zip(now).filter(|(before, now)| !now.same(before));
         is_changed |= is_outside && change.is_some();
-        if let Some(told) = told {
+        if let Some(told) = told.as_mut().filter(|_| lists_changes) {
             let remarks = if is_outside { plugin.remarks(call, now) } else { Vec::new() };
             let changes = change.map(|(before, now)| apply_mutations::differences(before, now));
             told.extend(note(name, &verdict, (changes.unwrap_or_default(), remarks)));
@@ -284,8 +287,11 @@ fn note(
     (changes, remarks): (Vec<String>, Vec<String>),
 ) -> Option<PluginNote> {
     let refused = matches!(verdict, Err(Stop::Refused(_)));
-    let did: Vec<Str> = changes.into_iter().chain(remarks).map(Str::from).collect();
-    (refused || !did.is_empty()).then_some(PluginNote { plugin, did, notices: Vec::new(), refused })
+    if !refused && changes.is_empty() && remarks.is_empty() {
+        return None;
+    }
+    let did = changes.into_iter().chain(remarks).map(Str::from).collect();
+    Some(PluginNote { plugin, did, notices: Vec::new(), refused })
 }
 
 impl Operation {
@@ -429,6 +435,7 @@ mod tests {
                 beside: &beside,
                 standards: 37,
                 bounds_resizes: true,
+                lists_changes: true,
                 registrations: &registrations,
                 disabled: &PluginNames::default(),
                 rights: None,

@@ -1,0 +1,16 @@
+//! Runs that nobody inspects message by message.
+
+use super::Run;
+
+impl Run {
+    /// Stops collecting what only the dashboard, the book's diagrams and `explain` show: single messages
+    /// and calls, the paths of requests, and the scheduler's table of scores. The digest, the facts with
+    /// their causes and the verdict stay the same.
+    #[doc(hidden)]
+    pub fn skip_inspection(&mut self) {
+        self.sim.world_mut().shorten_notes();
+        if let Some(seen) = &mut self.seen {
+            seen.skip_message_log();
+        }
+    }
+}
