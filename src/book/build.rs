@@ -12,11 +12,13 @@ use crate::cluster::Version;
 use crate::texts::book_pages::{Frame, Page};
 use crate::texts::{Key as _, Lang};
 
+use super::browser_links::Targets;
 use super::directive_expansion::{escape, expand, page, with_places};
 use super::html_postprocess;
 use super::minify::lean;
 use super::search;
-use super::source_loader::{Shelf, page_name};
+use super::source_loader::{Shelf, names, page_name};
+use super::web_engine;
 
 /// The settings of mdBook; its own search knows no Turkish, so it is off.
 const CONFIG: &str = r#"
@@ -34,8 +36,6 @@ default-theme = "light"
 preferred-dark-theme = "navy"
 smart-punctuation = false
 hash-files = false
-additional-css = ["theme/prova.css"]
-additional-js = ["theme/arama.js", "theme/kopyala.js", "theme/sahne.js"]
 
 [output.html.search]
 enable = false
@@ -82,6 +82,16 @@ impl Preprocessor for Carried {
 ///
 /// Errors: what mdBook says.
 pub fn build(root: &Path, out: &Path, shelf: &Shelf) -> Result<(), String> {
+    build_edition(root, out, shelf, false)
+}
+
+/// The same for a site that may have the engine folder at its top.
+pub(crate) fn build_edition(
+    root: &Path,
+    out: &Path,
+    shelf: &Shelf,
+    has_engine: bool,
+) -> Result<(), String> {
     let mut config: Config = CONFIG.parse().map_err(|why| format!("{why}"))?;
     config.build.build_dir = out.to_owned();
     let lang = shelf.lang;
@@ -109,7 +119,10 @@ pub fn build(root: &Path, out: &Path, shelf: &Shelf) -> Result<(), String> {
     book.with_preprocessor(Carried { pages, drafts, lang });
     book.build().map_err(|why| format!("{why:#}"))?;
     drop_unused(out).map_err(|why| why.to_string())?;
-    let sections = finish_pages(out, shelf).map_err(|why| why.to_string())?;
+    copy_theme(root, out).map_err(|why| why.to_string())?;
+    let top = if lang == Lang::En { "../" } else { "" };
+    let engine = has_engine.then(|| format!("{top}{}/", web_engine::FOLDER));
+    let sections = finish_pages(out, shelf, engine.as_deref()).map_err(|why| why.to_string())?;
     let sections = serde_json::to_string(&sections).map_err(|why| why.to_string())?;
     // A script and no data: a page that was opened as a file may load it too.
     let index =
@@ -118,7 +131,8 @@ pub fn build(root: &Path, out: &Path, shelf: &Shelf) -> Result<(), String> {
 }
 
 /// What mdBook copies for its own frame; ours loads none of it.
-const UNUSED: [&str; 10] = [
+const UNUSED: [&str; 11] = [
+    ".gitkeep",
     "ayu-highlight.css",
     "book.js",
     "clipboard.min.js",
@@ -140,6 +154,15 @@ fn drop_unused(out: &Path) -> std::io::Result<()> {
         }
     }
     Ok(())
+}
+
+/// Copies the scripts and style sheets of the pages. The dashboard page brings its own.
+fn copy_theme(root: &Path, out: &Path) -> std::io::Result<()> {
+    let (from, to) = (root.join("book/theme"), out.join("theme"));
+    std::fs::create_dir_all(&to)?;
+    let all = ["css", "js"].into_iter().flat_map(|ending| names(&from, ending));
+    all.filter(|name| !name.starts_with("dashboard"))
+        .try_for_each(|name| std::fs::write(to.join(&name), std::fs::read(from.join(&name))?))
 }
 
 /// A page in the order of reading.
@@ -204,8 +227,37 @@ const TURNED: [(&str, &str); 8] = [
     ),
 ];
 
+/// What the footer says in a site without the engine; the dashboard page has the steps.
+const NO_ENGINE: &str = "<p>%StillsOnly% <a href=\"dashboard.html\">%HowToGetEngine%</a></p>";
+
+/// A host shows the 404 page under the missing address, where no relative link holds and no script
+/// file can be found. So the page looks for the nearest folder above that has the style sheet.
+const FIND_TOP: &str = r#"<script>
+(function look(folder) {
+  if (document.querySelector("base") || location.pathname.endsWith("/404.html")) return;
+  const add = (name, fields) => document.head.appendChild(Object.assign(document.createElement(name), fields));
+  const above = new URL("..", folder).href;
+  add("link", {
+    rel: "stylesheet",
+    href: folder + "theme/prova.css",
+    onload() {
+      add("base", { href: folder });
+      document.querySelector(".atla").href = location.href.split('#')[0] + '#icerik';
+      if (folder.endsWith("/en/") && document.documentElement.lang !== "en") location.replace(folder + "404.html");
+    },
+    onerror() { if (above !== folder) look(above); },
+  });
+})(new URL(".", location.href).href);
+</script>"#;
+
 /// The frame in the language of its edition, with the link to the page's twin.
-fn with_frame(page: String, name: &str, shelf: &Shelf) -> String {
+fn with_frame(page: String, name: &str, shelf: &Shelf, engine: Option<&str>) -> String {
+    let page = match engine {
+        Some(folder) => page.replace(" %Engine%", &format!(" data-engine=\"{folder}\"")),
+        None => page.replace(" %Engine%", "").replace("%NoEngine%", NO_ENGINE),
+    };
+    let find_top = if name == "404.html" { FIND_TOP } else { "" };
+    let page = page.replace("%NoEngine%", "").replace("%FindTop%", find_top);
     let version = [("version", Version::NEWEST.to_string())];
     let word = |page: String, key: &Frame| {
         page.replace(&format!("%{}%", key.name()), &key.fill(shelf.lang, &version))
@@ -225,8 +277,12 @@ fn with_frame(page: String, name: &str, shelf: &Shelf) -> String {
 }
 
 /// Gives the sections of each page.
-fn finish_pages(out: &Path, shelf: &Shelf) -> std::io::Result<BTreeMap<String, Vec<[String; 3]>>> {
-    let mut sections = BTreeMap::new();
+fn finish_pages(
+    out: &Path,
+    shelf: &Shelf,
+    engine: Option<&str>,
+) -> std::io::Result<BTreeMap<String, Vec<[String; 3]>>> {
+    let (mut sections, targets) = (BTreeMap::new(), Targets::of(shelf));
     for entry in std::fs::read_dir(out)? {
         let file = entry?.path();
         if file.extension().is_some_and(|ending| ending == "html") {
@@ -234,8 +290,9 @@ fn finish_pages(out: &Path, shelf: &Shelf) -> std::io::Result<BTreeMap<String, V
             let turned = |text: String, (from, to): (&str, &str)| text.replace(from, to);
             let text = TURNED.into_iter().fold(text, turned);
             let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
-            let text = with_frame(text, &name, shelf);
-            sections.insert(name, html_postprocess::sections(&text));
+            let text = with_frame(text, &name, shelf, engine);
+            sections.insert(name.clone(), html_postprocess::sections(&text));
+            let text = targets.link(&text, &name);
             let text =
                 if shelf.lang == Lang::Tr { html_postprocess::with_voices(&text) } else { text };
             let text = html_postprocess::with_headings(&text);

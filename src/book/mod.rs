@@ -27,6 +27,7 @@
 //! | `source_loader` `embedded_sources` | the book's source directory, read once; the built-in book, for use outside a checkout |
 //! | `search` | the index of the search |
 //! | `build` `serve` | the mdBook build; a localhost server (feature `book`) |
+//! | `browser_links` `web_engine` `site_inventory` | links into the dashboard page; the engine folder; the list of a site's files |
 //!
 //! Proving needs no mdBook: `tests/course/book.rs` and `prova book check` do it in any build.
 //!
@@ -35,6 +36,8 @@
 
 mod animation_lane_state;
 pub mod animation_model;
+#[cfg(feature = "book")]
+mod browser_links;
 #[cfg(feature = "book")]
 pub mod build;
 pub mod chapter_ron_schema;
@@ -66,12 +69,16 @@ pub mod search;
 pub mod sequence_diagram;
 #[cfg(feature = "book")]
 pub mod serve;
+#[cfg(feature = "book")]
+pub(crate) mod site_inventory;
 pub mod source_loader;
 pub mod static_cluster_picture;
 pub mod topic_coverage;
 mod translation_check;
 mod translation_overlay;
 pub mod turkish_numbers;
+#[cfg(feature = "book")]
+pub(crate) mod web_engine;
 pub mod worksheet;
 
 #[doc(hidden)]

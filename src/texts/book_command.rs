@@ -70,10 +70,49 @@ crate::texts! {
     }
 }
 
+crate::texts! {
+    /// Messages about the site's folder and its engine.
+    pub(crate) enum SiteTalk {
+        Out {
+            tr: "Sitenin yazılacağı klasör (öntanımlı: target/book)",
+            en: "Folder to write the site to; default: target/book",
+        },
+        Engine {
+            tr: "Tarayıcıda çalışan motorun klasörü (öntanımlı: target/web-engine ya da programa gömülü olan)",
+            en: "Folder with the engine for the browser; default: target/web-engine, or the embedded one",
+        },
+        NeedsBuild {
+            tr: "--{option} yalnızca `book build` ve `book serve` ile kullanılır",
+            en: "--{option} goes with `book build` and `book serve` only",
+        },
+        ForeignFile {
+            tr: "örneğin `{file}`; --out ile yeni bir klasör de seçebilirsiniz",
+            en: "for example `{file}`; you can also name a new folder with --out",
+        },
+        CurrentFolder {
+            tr: "şu an `{folder}` klasörünün içindesiniz, yerine yenisi konamaz; yeni bir klasör seçin: --out site",
+            en: "you are inside `{folder}`, so it cannot be replaced; name a new folder: --out site",
+        },
+        NotAnEngine {
+            tr: "`{folder}` bir motor klasörü değil: {file} okunamadı ({why}); klasörü Prova'nın kaynak kodundaki .ci/web-engine betiğiyle oluşturun",
+            en: "`{folder}` is no engine folder: cannot read {file} ({why}); make one with .ci/web-engine in Prova's sources",
+        },
+        OtherEngine {
+            tr: "`{folder}` içindeki motor başka bir Prova sürümüne ait (motor: {found}, bu program: {wanted}); onu bu sürümün kaynak kodunda .ci/web-engine ile yeniden derleyin ya da kitabı bu klasör olmadan kurun",
+            en: "the engine in `{folder}` belongs to another Prova (engine: {found}, this program: {wanted}); build it again with .ci/web-engine in this version's sources, or build the book without that folder",
+        },
+        NoEngine {
+            tr: "bu sitede motor yok: şekiller durağan, panel tarayıcıda açılmaz. Motor, sürüm arşivindeki programla birlikte gelir; kaynak koddan derlemek için .ci/web-engine betiğini çalıştırıp yazdığı klasörü --engine ile verin",
+            en: "this site has no engine: its figures are stills, and the dashboard does not open in the browser. The program of a release archive carries the engine; to build it from the sources, run .ci/web-engine and pass its folder with --engine",
+        },
+    }
+}
+
 #[cfg(test)]
 mod tests {
     #[test]
     fn both_languages_are_there() {
         crate::texts::assert_complete::<super::BookTalk>();
+        crate::texts::assert_complete::<super::SiteTalk>();
     }
 }

@@ -12,10 +12,10 @@ use crate::book::source_loader::{Findings, Shelf};
 use crate::book::topic_coverage::{ROWS, carried};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::book_command::BookTalk;
+use crate::texts::book_command::{BookTalk, SiteTalk};
 
 use super::Verb;
-use crate::cli::clap_command_tree::{choices, sub};
+use crate::cli::clap_command_tree::{choices, place, sub};
 use crate::cli::exercises::learner_workspace::trouble;
 use crate::cli::exit_codes::Exit;
 use crate::cli::number_format;
@@ -27,8 +27,6 @@ pub(super) const VERB: Verb = Verb { name: "book", alias: "kitap", define, run }
 /// The arguments of `book`.
 struct BookArgs {
     task: Task,
-    /// Where `serve` listens.
-    port: u16,
     /// The pages to check; all when it is empty.
     only: Vec<String>,
     /// Whether the output of the kubectl blocks is printed.
@@ -45,9 +43,15 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let outputs = Arg::new("outputs").long("outputs").action(ArgAction::SetTrue);
     let edition =
         Arg::new("edition").long("edition").value_name("tr|en").value_parser(["tr", "en"]);
+    let folder = |name: &'static str, help: SiteTalk| {
+        let arg = Arg::new(name).long(name).value_name(place(lang, "KLASÖR"));
+        arg.value_hint(clap::ValueHint::DirPath).help(help.text(lang))
+    };
     sub(lang, names, BookTalk::Help, "check|build|serve")
         .arg(task.value_parser(tasks).hide_possible_values(true))
         .arg(only.action(ArgAction::Append).help(BookTalk::Only.text(lang)))
+        .arg(folder("out", SiteTalk::Out))
+        .arg(folder("engine", SiteTalk::Engine))
         .arg(outputs.help(BookTalk::Outputs.text(lang)))
         .arg(edition.hide_possible_values(true).help(BookTalk::Edition.text(lang)))
         .arg(port.value_parser(clap::value_parser!(u16)).help(BookTalk::Port.text(lang)))
@@ -59,7 +63,6 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
         Some("serve" | "sun") => Task::Serve,
         _ => Task::Check,
     };
-    let port = matches.get_one::<u16>("port").copied().unwrap_or(3000);
     let (only, outputs) = (shared_options::texts(matches, "only"), matches.get_flag("outputs"));
     let edition = shared_options::text(matches, "edition");
     let edition = edition.map(|code| if code == "en" { Lang::En } else { Lang::Tr });
@@ -67,7 +70,15 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
         screen.complain(BookTalk::EditionNeedsCheck.text(screen.lang));
         return Exit::Usage;
     }
-    book(&BookArgs { task, port, only, outputs, edition }, screen)
+    let args = BookArgs { task, only, outputs, edition };
+    if args.task != Task::Check {
+        return build(&args, matches, screen);
+    }
+    if let Some(option) = ["out", "engine"].into_iter().find(|name| matches.contains_id(name)) {
+        screen.complain(&SiteTalk::NeedsBuild.fill(screen.lang, &[("option", option)]));
+        return Exit::Usage;
+    }
+    check(&args, screen, |_, _, _| Exit::Fine)
 }
 
 /// What is to be done with the book.
@@ -81,28 +92,43 @@ enum Task {
     Serve,
 }
 
-/// Where the pages go.
-#[cfg(feature = "book")]
-const OUT: &str = "target/book";
+/// Whether the current folder has a book of its own.
+pub(super) fn is_checkout() -> bool {
+    Path::new("book/src/SUMMARY.md").exists()
+}
 
-/// Carries out `prova book`.
-fn book(wishes: &BookArgs, screen: &mut Screen) -> Exit {
-    #[cfg(feature = "book")]
-    if wishes.task != Task::Check && !is_replaceable(Path::new(OUT)) {
-        use crate::texts::{cli_help_and_errors::Talk, output_files::Output};
-        let text = Output::NoBook.fill(screen.lang, &[("folder", OUT)]);
-        screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
-        return Exit::Files;
-    }
+/// Carries out `prova book build` and `prova book serve`.
+#[cfg(feature = "book")]
+fn build(args: &BookArgs, matches: &ArgMatches, screen: &mut Screen) -> Exit {
+    let [out, engine] = ["out", "engine"].map(|name| shared_options::text(matches, name));
+    let site = match super::book_site::Site::prepare(out.as_deref(), engine.as_deref(), screen) {
+        Ok(site) => site,
+        Err(exit) => return exit,
+    };
     // The unpacked book is gone by the time of serving, which only a signal ends.
-    match (check_and_build(wishes, screen), wishes.task) {
-        (Exit::Fine, Task::Serve) => serve(wishes.port, screen),
-        (exit, _) => exit,
+    match check(args, screen, |root, editions, screen| site.build(root, editions, screen)) {
+        Exit::Fine if args.task == Task::Serve => {
+            site.serve(matches.get_one::<u16>("port").copied().unwrap_or(3000), screen)
+        }
+        exit => exit,
     }
 }
 
-fn check_and_build(wishes: &BookArgs, screen: &mut Screen) -> Exit {
-    let unpacked = if Path::new("book/src/SUMMARY.md").exists() {
+#[cfg(not(feature = "book"))]
+fn build(args: &BookArgs, _matches: &ArgMatches, screen: &mut Screen) -> Exit {
+    check(args, screen, |_, _, screen| {
+        screen.complain(BookTalk::NeedsFeature.text(screen.lang));
+        Exit::Usage
+    })
+}
+
+/// Plays and checks the book. If it has no fault, `then` gets its folder and its editions.
+fn check(
+    wishes: &BookArgs,
+    screen: &mut Screen,
+    then: impl FnOnce(&Path, &[&Shelf], &mut Screen) -> Exit,
+) -> Exit {
+    let unpacked = if is_checkout() {
         None
     } else {
         screen.talk(BookTalk::NoBook.text(screen.lang));
@@ -140,12 +166,8 @@ fn check_and_build(wishes: &BookArgs, screen: &mut Screen) -> Exit {
     if !found.faults.is_empty() || !of_english.faults.is_empty() || !found.uncovered.is_empty() {
         return Exit::Failed;
     }
-    match wishes.task {
-        Task::Check => Exit::Fine,
-        Task::Build | Task::Serve => {
-            build(root, &shelf, english.as_ref().filter(|it| it.has_english_edition()), screen)
-        }
-    }
+    let english = english.as_ref().filter(|it| it.has_english_edition());
+    then(root, &Vec::from_iter([&shelf].into_iter().chain(english)), screen)
 }
 
 /// Counts the runs on a terminal.
@@ -235,81 +257,4 @@ fn tell(shelf: &Shelf, found: &Findings, is_brief: bool, screen: &mut Screen) {
         let args = [("rows", found.uncovered.join(" "))];
         screen.line(&BookTalk::Uncovered.fill(lang, &args));
     }
-}
-
-#[cfg(feature = "book")]
-fn build(root: &Path, shelf: &Shelf, english: Option<&Shelf>, screen: &mut Screen) -> Exit {
-    use crate::cli::output::atomic_write;
-
-    // mdBook wants a place that does not depend on where the book stands.
-    let out = std::path::absolute(OUT).unwrap_or_else(|_| OUT.into());
-    let out = atomic_write::resolved(&out);
-    // mdBook empties its folder first, so a failed build would cost the former book.
-    let (new, old) = (atomic_write::temporary_name(&out), atomic_write::temporary_name(&out));
-    let built = atomic_write::with_folders(&out, || {
-        let built = crate::book::build::build(root, &new, shelf);
-        let second = |english| crate::book::build::build(root, &new.join("en"), english);
-        let built =
-            built.and_then(|()| english.map_or(Ok(()), second)).map_err(std::io::Error::other);
-        let built = built.and_then(|()| swap(&new, &out, &old));
-        let _ = std::fs::remove_dir_all(&new);
-        built
-    });
-    if let Err(why) = built {
-        return trouble(OUT)(why).told(screen);
-    }
-    let folder = format!("{OUT}{}", edition_path(screen.lang).trim_end_matches('/'));
-    screen.line(&BookTalk::Built.fill(screen.lang, &[("folder", folder)]));
-    Exit::Fine
-}
-
-/// Where the built edition of a language is, seen from the top of the book.
-#[cfg(feature = "book")]
-fn edition_path(lang: Lang) -> &'static str {
-    if lang == Lang::En && Path::new(OUT).join("en/index.html").is_file() { "/en/" } else { "" }
-}
-
-/// Whether a place holds nothing, or a book that was built before.
-#[cfg(feature = "book")]
-fn is_replaceable(out: &Path) -> bool {
-    let is_empty = std::fs::read_dir(out).is_ok_and(|mut entries| entries.next().is_none());
-    !out.exists() || is_empty || out.join("theme/prova.css").is_file()
-}
-
-/// Puts the folder `new` in the place of `out`, which is called `old` until it is removed.
-#[cfg(feature = "book")]
-fn swap(new: &Path, out: &Path, old: &Path) -> std::io::Result<()> {
-    if out.exists() {
-        std::fs::rename(out, old)?;
-    }
-    std::fs::rename(new, out).inspect_err(|_| drop(std::fs::rename(old, out)))?;
-    let _ = std::fs::remove_dir_all(old);
-    Ok(())
-}
-
-#[cfg(feature = "book")]
-fn serve(port: u16, screen: &mut Screen) -> Exit {
-    screen.line(&BookTalk::Serving.fill(
-        screen.lang,
-        &[("port", port.to_string().as_str()), ("path", edition_path(screen.lang))],
-    ));
-    screen.flush();
-    match crate::book::serve::serve(Path::new(OUT), port) {
-        Ok(()) => Exit::Fine,
-        Err(why) => {
-            screen.complain(&why);
-            Exit::Files
-        }
-    }
-}
-
-#[cfg(not(feature = "book"))]
-fn build(_root: &Path, _shelf: &Shelf, _english: Option<&Shelf>, screen: &mut Screen) -> Exit {
-    screen.complain(BookTalk::NeedsFeature.text(screen.lang));
-    Exit::Usage
-}
-
-#[cfg(not(feature = "book"))]
-fn serve(_port: u16, _screen: &mut Screen) -> Exit {
-    Exit::Usage
 }

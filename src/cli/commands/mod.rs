@@ -1,6 +1,8 @@
 //! One module for each command, and the questions of `prova explain`.
 
 mod book;
+#[cfg(feature = "book")]
+mod book_site;
 pub(super) mod bug_option;
 mod check;
 mod clock;

@@ -1,0 +1,53 @@
+//! The engine folder of the site: the WebAssembly module and the editor, as `.ci/web-engine` writes them.
+
+use std::borrow::Cow;
+use std::io;
+use std::path::Path;
+
+/// The name of the folder in the site.
+pub(crate) const FOLDER: &str = "engine";
+
+/// The file that says which program the folder was built for.
+const VERSION: &str = "version.txt";
+
+/// The files of the folder.
+const FILES: [&str; 4] = ["engine.js", "editor.js", "THIRD-PARTY-LICENSES.txt", VERSION];
+
+/// The files by name.
+#[derive(Debug)]
+pub(crate) struct WebEngine(Vec<(&'static str, Cow<'static, [u8]>)>);
+
+impl WebEngine {
+    /// The engine that was embedded when the program was compiled.
+    pub(crate) fn embedded() -> Option<WebEngine> {
+        None
+    }
+
+    /// Reads a folder.
+    ///
+    /// Errors: the file that cannot be read or is empty, and why.
+    pub(crate) fn read(folder: &Path) -> Result<WebEngine, (&'static str, io::Error)> {
+        let read = |name: &'static str| match std::fs::read(folder.join(name)) {
+            Ok(bytes) if bytes.is_empty() => Err((name, io::ErrorKind::UnexpectedEof.into())),
+            Ok(bytes) => Ok((name, Cow::Owned(bytes))),
+            Err(why) => Err((name, why)),
+        };
+        FILES.into_iter().map(read).collect::<Result<_, _>>().map(WebEngine)
+    }
+
+    /// The version and the fingerprint of the program that it was built for, in one line.
+    pub(crate) fn version(&self) -> String {
+        let file = self.0.iter().find(|(name, _)| *name == VERSION);
+        let text = file.map(|(_, bytes)| String::from_utf8_lossy(bytes)).unwrap_or_default();
+        text.split_whitespace().collect::<Vec<_>>().join(" ")
+    }
+
+    /// Writes the folder into a site.
+    ///
+    /// Errors: the system's reason.
+    pub(crate) fn write(&self, site: &Path) -> io::Result<()> {
+        let folder = site.join(FOLDER);
+        std::fs::create_dir_all(&folder)?;
+        self.0.iter().try_for_each(|(name, bytes)| std::fs::write(folder.join(name), bytes))
+    }
+}
