@@ -80,7 +80,7 @@ const PACKAGES: &[&str] = &["engine", "intake", "run"];
 /// Packages outside the table of layers: their manifests say what they import. Each with whether it may
 /// use sockets, threads and clocks.
 const API_PACKAGES: &[(&str, bool)] =
-    &[("protocol", false), ("kubectl", false), ("rest", false), ("http", true)];
+    &[("protocol", false), ("kubectl", false), ("rest", false), ("http", true), ("web", false)];
 
 /// Longest file.
 const LINES_MAX: usize = 500;

@@ -25,6 +25,7 @@
 //! | `html_postprocess` `minify` | headings and language markup for screen readers; minification |
 //! | `directive_expansion` | expands directives to HTML with a text fallback |
 //! | `source_loader` `embedded_sources` | the book's source directory, read once; the built-in book, for use outside a checkout |
+//! | `dashboard_page` | the page with the whole dashboard |
 //! | `search` | the index of the search |
 //! | `build` `serve` | the mdBook build; a localhost server (feature `book`) |
 //! | `browser_links` `web_engine` `site_inventory` | links into the dashboard page; the engine folder; the list of a site's files |
@@ -43,6 +44,8 @@ pub mod build;
 pub mod chapter_ron_schema;
 pub mod chapter_structure_check;
 pub mod claim_verification;
+#[cfg(feature = "book")]
+pub(crate) mod dashboard_page;
 pub mod dashboard_view_tables;
 pub mod directive_expansion;
 pub mod directive_parser;

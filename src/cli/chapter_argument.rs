@@ -1,6 +1,5 @@
 //! Finds the chapter that an argument names: by its number, its id or the beginning of its id.
 
-use crate::course::embedded_assets;
 use crate::scenario::did_you_mean::nearest;
 use crate::texts::cli_help_and_errors::Talk;
 use crate::texts::dashboard::guided_path::Path;
@@ -9,11 +8,7 @@ use crate::texts::{Key, fold};
 use super::exit_codes::Exit;
 use super::output::console::Screen;
 
-/// The ids of all chapters, in their order.
-pub(super) fn chapter_ids() -> Vec<String> {
-    let id = |path: &String| Some(path.strip_prefix("book/src/")?.strip_suffix(".md")?.to_owned());
-    embedded_assets::chapters().iter().filter_map(id).collect()
-}
+pub(super) use crate::dashboard::hosting::{chapter_ids, meant};
 
 /// The id of the chapter that is named.
 ///
@@ -23,16 +18,6 @@ pub(super) fn chapter_named(named: &str, screen: &mut Screen) -> Result<String, 
     meant(named, &ids)
         .map(str::to_owned)
         .ok_or_else(|| unknown(Path::NoChapter, named, &ids, screen))
-}
-
-/// The chapter that is meant: by its number, its id or the beginning of it.
-pub(super) fn meant<'i>(named: &str, ids: &'i [String]) -> Option<&'i str> {
-    let number = |id: &str| id.split('-').next().and_then(|number| number.parse::<u32>().ok());
-    let own = named.parse::<u32>().ok();
-    let mut begun = ids.iter().filter(|id| id.starts_with(named));
-    let only = begun.next().filter(|_| begun.next().is_none());
-    let exact = ids.iter().find(|id| own.is_some() && number(id) == own);
-    exact.or(only).map(String::as_str)
 }
 
 /// Says that `named` is none of `ids`, and which are near it.

@@ -2,13 +2,9 @@
 
 use serde::Serialize;
 
-use crate::course::learner_progress::fingerprint;
+use crate::dashboard::hosting::engine_fingerprint;
 use crate::texts::version_compatibility::Compatibility;
 use crate::texts::{Key as _, Lang};
-
-/// The digest of every built-in scenario. `tests/scenarios/determinism.rs` fails until they are those of this
-/// engine, so a fingerprint that is made of them cannot go stale.
-const DIGESTS: &str = include_str!("../../tests/digests.txt");
 
 /// A build of Prova, as far as it decides how a run goes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -22,9 +18,7 @@ pub(super) struct Build {
 impl Build {
     /// This program.
     pub(super) fn current() -> Build {
-        // By words, since a checkout may have other line endings.
-        let digests = DIGESTS.split_whitespace().collect::<Vec<_>>().join(" ");
-        Build { version: env!("CARGO_PKG_VERSION").to_owned(), engine: Some(fingerprint(&digests)) }
+        Build { version: env!("CARGO_PKG_VERSION").to_owned(), engine: Some(engine_fingerprint()) }
     }
 
     /// What to say about a recording of this build; nothing if it is the current one.

@@ -9,7 +9,7 @@
 //!
 //! This module uses no terminal, thread, clock or file: keys come in as [`key_press::Press`], time as
 //! spans, and what is to be written goes out as an effect. So the same dashboard can run in a
-//! terminal, in a test, in a picture of the book, and later in a browser.
+//! terminal, in a test, in a picture of the book, and in a browser.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -26,6 +26,7 @@
 //! | `key_press` `default_key_bindings` | terminal-independent key presses; the table of default bindings |
 //! | `effective_keymap` `key_bindings_parser` | the effective keymap; the user's key bindings file |
 //! | `app` | the state, and its updates on key presses and elapsed time |
+//! | `hosting` | what the terminal and the browser do alike with effects |
 //! | `screen_model` | the semantic model of a whole screen |
 //! | `theme` `color_palette` | the styles of text roles; the colours of the picture |
 //! | `cells` | renders a screen into terminal cells |
@@ -43,6 +44,8 @@ pub mod default_key_bindings;
 pub mod effective_keymap;
 pub mod exercise_panel;
 pub mod flow_diagram_model;
+#[doc(hidden)]
+pub mod hosting;
 pub mod key_bindings_parser;
 pub mod key_press;
 #[doc(hidden)]

@@ -1,1 +1,100 @@
 //! The host of the dashboard and of the figures in a browser.
+//!
+//! A page sends requests as JSON to a Web Worker, which passes them to [`Engine::call`]. The package
+//! has no clock and no storage: time comes in with requests, and writes go out with responses.
+//!
+//! | file | what lives there |
+//! |---|---|
+//! | `protocol` | the requests and responses of the dashboard's page |
+//! | `host` `effects` | the dashboard's requests; its effects |
+//! | `frame` | a screen as runs of cells, sentences and buttons |
+//! | `store` `progress` | the copy of the browser's files; the progress in them |
+//! | `grader` | grading, one seed at a time |
+//! | `inputs` | files that are dropped, pasted or edited |
+//! | `link` `moments` | the format and the limits of links; making and opening them |
+//! | `texts` | messages |
+
+mod effects;
+mod frame;
+mod grader;
+mod host;
+mod inputs;
+mod link;
+mod moments;
+mod progress;
+mod protocol;
+mod store;
+mod texts;
+
+use prova::course::embedded_assets::Shelf;
+use prova::lab::{Options, Run};
+use prova::scenario::{Overrides, load};
+use serde::Deserialize as _;
+use serde_json::{Value, json};
+#[cfg(target_arch = "wasm32")]
+use wasm_bindgen::prelude::wasm_bindgen;
+
+use host::Host;
+use protocol::Request;
+
+/// The state of one worker.
+#[cfg_attr(target_arch = "wasm32", wasm_bindgen)]
+#[derive(Default)]
+pub struct Engine {
+    dashboard: Option<Host>,
+}
+
+#[cfg_attr(target_arch = "wasm32", wasm_bindgen)]
+impl Engine {
+    /// An engine in which nothing is open.
+    #[cfg_attr(target_arch = "wasm32", wasm_bindgen(constructor))]
+    #[must_use]
+    pub fn new() -> Engine {
+        #[cfg(target_arch = "wasm32")]
+        std::panic::set_hook(Box::new(|info| drop(PANIC.set(info.to_string()))));
+        Engine::default()
+    }
+
+    /// Answers a request. Both are JSON; a failure is `{"error": "…"}`.
+    pub fn call(&mut self, request: &str) -> String {
+        let request = serde_json::from_str(request).map_err(|why| why.to_string());
+        let response = request.and_then(|request| self.answer(&request));
+        response.unwrap_or_else(|why| json!({ "error": why })).to_string()
+    }
+}
+
+impl Engine {
+    fn answer(&mut self, request: &Value) -> Result<Value, String> {
+        if let Some(name) = request["digest"].as_str() {
+            return digest(name);
+        }
+        let draws = request["draw"].as_bool().unwrap_or(true);
+        if let Some(start) = request.get("start") {
+            let start = protocol::Start::deserialize(start).map_err(|why| why.to_string())?;
+            return Ok(self.dashboard.insert(Host::start(start)).respond(draws));
+        }
+        let request = Request::deserialize(&request["dashboard"]).map_err(|why| why.to_string())?;
+        let host = self.dashboard.as_mut().ok_or("the dashboard was not started")?;
+        host.handle(request);
+        Ok(host.respond(draws))
+    }
+}
+
+/// Plays a built-in scenario to its end.
+fn digest(name: &str) -> Result<Value, String> {
+    let loaded = load(&[&format!("scenarios/{name}.ron")], &Overrides::default(), &Shelf);
+    let plan = loaded.value.ok_or_else(|| format!("no scenario is called {name}"))?;
+    let mut run = Run::new(plan.into(), Options::default()).map_err(|why| why.to_string())?;
+    Ok(json!({ "digest": run.finish().digest.to_string() }))
+}
+
+#[cfg(target_arch = "wasm32")]
+static PANIC: std::sync::OnceLock<String> = std::sync::OnceLock::new();
+
+/// The message of the panic that stopped the module. A lack of memory leaves none.
+#[cfg(target_arch = "wasm32")]
+#[wasm_bindgen]
+#[must_use]
+pub fn panic_message() -> Option<String> {
+    PANIC.get().cloned()
+}

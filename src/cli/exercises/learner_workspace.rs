@@ -3,12 +3,13 @@
 use std::io::ErrorKind;
 use std::path::Path;
 
-use crate::course::embedded_assets;
 use crate::course::exercise_schema::Exercise;
-use crate::course::learner_progress::{Progress, Record, State, parse};
+use crate::course::learner_progress::{Progress, parse};
 use crate::dashboard::effective_keymap::Keymap;
+use crate::dashboard::hosting::{self, FileStore};
 use crate::dashboard::key_bindings_parser;
 use crate::scenario::render_diagnostics::in_one_line;
+use crate::scenario::source::Sources;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli_help_and_errors::Talk;
@@ -16,6 +17,7 @@ use crate::texts::course::Course;
 
 use crate::cli::exercises::user_data;
 use crate::cli::exit_codes::Exit;
+use crate::cli::input_sources::Shelf;
 use crate::cli::load_and_start_run::show_errors;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::Screen;
@@ -24,7 +26,7 @@ use crate::cli::output::io_error_messages::reason;
 /// Where a reader writes other keys for the dashboard.
 const KEYS: &str = ".prova/tuslar.ron";
 /// Where the progress is kept.
-pub(in crate::cli) const PROGRESS: &str = ".prova/ilerleme.ron";
+pub(in crate::cli) const PROGRESS: &str = hosting::PROGRESS;
 /// What is put behind its name when it cannot be read.
 const ASIDE: &str = ".bozuk";
 
@@ -66,31 +68,55 @@ pub(in crate::cli) fn unreadable(name: &str, why: std::io::Error) -> Trouble {
     Trouble { name: name.to_owned(), tried: Talk::FileUnreadable, why }
 }
 
-/// Lays out what is not there yet: the start and the task.
-pub(in crate::cli) fn lay_out(exercise: &Exercise) -> Result<(), Trouble> {
-    let task = format!("{}/{}/text.md", embedded_assets::DESK, exercise.id);
-    crate::cli::exercises::started_revision::record(exercise, &exercise.desk_file(), &task);
-    for (name, text) in exercise.handouts().into_iter().chain([(task, exercise.text().to_owned())])
-    {
-        let created = inside(&name).and_then(|path| atomic_write::create(path, text.as_bytes()));
-        if let Some(why) = created.err().filter(|why| why.kind() != ErrorKind::AlreadyExists) {
-            return Err(trouble(&name)(why));
+/// The current folder.
+pub(super) struct Folder(Shelf);
+
+impl Folder {
+    pub(super) fn of(exercise: &Exercise) -> Folder {
+        Folder(Shelf::new(exercise.lang))
+    }
+}
+
+impl FileStore for Folder {
+    type Error = Trouble;
+
+    fn sources(&self) -> &dyn Sources {
+        &self.0
+    }
+
+    fn exists(&self, name: &str) -> bool {
+        Path::new(name).exists()
+    }
+
+    fn create(&mut self, name: &str, text: &str) -> Result<(), Trouble> {
+        match inside(name).and_then(|path| atomic_write::create(path, text.as_bytes())) {
+            Err(why) if why.kind() != ErrorKind::AlreadyExists => Err(trouble(name)(why)),
+            Ok(()) | Err(_) => Ok(()),
         }
     }
-    Ok(())
+
+    fn replace(&mut self, name: &str, text: &str) -> Result<(), Trouble> {
+        put(name, text).map_err(trouble(name))
+    }
+
+    fn put_away(&mut self, name: &str) -> Result<Option<String>, Trouble> {
+        put_away(name)
+    }
+}
+
+/// Lays out what is not there yet: the start and the task.
+pub(in crate::cli) fn lay_out(exercise: &Exercise) -> Result<(), Trouble> {
+    hosting::lay_out(exercise, &mut Folder::of(exercise))
 }
 
 /// The start again; what the learner had is kept under another name, which is returned.
 pub(in crate::cli) fn reset(exercise: &Exercise) -> Result<Option<String>, Trouble> {
-    let mut kept = Vec::new();
     // Another window may be between comparing the journal and writing it.
     let lock = exercise.incident.as_ref().and_then(|_| atomic_write::lock().ok());
-    for file in exercise.watched_files() {
-        kept.extend(put_away(&file)?);
-    }
+    let kept = hosting::put_away_work(exercise, &mut Folder::of(exercise))?;
     drop(lock);
     lay_out(exercise)?;
-    Ok((!kept.is_empty()).then(|| kept.join(", ")))
+    Ok(kept)
 }
 
 /// Gives a file another name, which is returned; nothing where there is none.
@@ -212,7 +238,7 @@ pub(in crate::cli) fn bytes(name: &str) -> Result<Vec<u8>, Trouble> {
 /// Whether the learner has written something into the file of an exercise: it is there, and it is
 /// not the start, whatever an editor does to the ends of its lines.
 pub(in crate::cli) fn is_edited(exercise: &Exercise) -> bool {
-    let text = exercise.learner_text(&crate::cli::input_sources::Shelf::new(exercise.lang));
+    let text = exercise.learner_text(&Shelf::new(exercise.lang));
     !text.is_empty() && !exercise.is_start(&text)
 }
 
@@ -257,32 +283,7 @@ fn update(change: impl FnOnce(&mut Progress)) -> Result<(), Trouble> {
 
 /// Merges the record of one exercise into the progress on the disk.
 pub(in crate::cli) fn save_one(progress: &Progress, id: &str) -> Result<(), Trouble> {
-    update(|known| {
-        // The file was lost or set aside while this program still knew its records.
-        if *known == Progress::default() {
-            known.clone_from(progress);
-        } else if let Some(own) = progress.exercises.get(id) {
-            let other = std::mem::take(known.of(id));
-            *known.of(id) = merged(own.clone(), other);
-        }
-    })
-}
-
-/// This program's record of an exercise with what another program has written meanwhile.
-fn merged(mut own: Record, other: Record) -> Record {
-    if !other.first.is_empty() {
-        own.first.clone_from(&other.first);
-    }
-    // The record with more attempts has seen the later file.
-    if other.attempts > own.attempts {
-        own.prediction.clone_from(&other.prediction);
-        if other.state == State::Done {
-            own.seeds = other.seeds;
-            own.solved_by.clone_from(&other.solved_by);
-        }
-    }
-    own.take_what_it_lacks(other);
-    own
+    update(|known| hosting::merge_record(known, progress, id))
 }
 
 /// Writes these records into the progress as it is on the disk now, wherever they are better.

@@ -3,13 +3,13 @@
 use std::path::Path;
 
 use crate::course::lesson_progress::LessonProgress;
+use crate::dashboard::hosting::LESSONS;
 
 use crate::cli::exercises::learner_workspace::{Trouble, trouble};
 use crate::cli::exercises::user_data;
 use crate::cli::read_text_file;
 
 const NAME: &str = "dersler.ron";
-const LESSONS: &str = ".prova/dersler.ron";
 
 fn of(path: &Path) -> Option<LessonProgress> {
     LessonProgress::parse(&read_text_file::read(path).ok()?)

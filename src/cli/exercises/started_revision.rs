@@ -1,43 +1,18 @@
 //! The revision of an exercise that a learner began with: recorded on disk, and reported.
 
-use std::path::Path;
-
-use crate::course::embedded_assets::Desk;
-use crate::course::exercise_revision::{self, FINGERPRINT_FILE, Revision, TASK_FILE, beside};
-use crate::course::{Exercise, work};
-use crate::scenario::source::Sources as _;
+use crate::course::Exercise;
+use crate::course::exercise_revision::Revision;
+use crate::dashboard::hosting;
 use crate::texts::Key as _;
 use crate::texts::version_compatibility::Compatibility;
 
-use crate::cli::exercises::learner_workspace;
+use crate::cli::exercises::learner_workspace::Folder;
 use crate::cli::input_sources::Shelf;
 use crate::cli::output::console::{Paint, Screen};
 
-/// Records the current revision, just before an exercise is laid out, unless the learner's file
-/// `own` may be of another one. `companion` is a file that every version lays out beside it.
-///
-/// A failed write is not reported here: the writes that follow fail too, and say why.
+/// [`hosting::record_revision`] in the current folder.
 pub(in crate::cli) fn record(exercise: &Exercise, own: &str, companion: &str) {
-    let exists = |name: &str| Path::new(name).exists();
-    let (file, task) = (beside(exercise, FINGERPRINT_FILE), beside(exercise, TASK_FILE));
-    let disk = Shelf::new(exercise.lang);
-    let is_new = !exists(own);
-    if is_new
-        && disk.read(&task).is_ok_and(|text| !exercise_revision::is_current_task(exercise, &text))
-    {
-        let _ = learner_workspace::put_away(&task);
-    }
-    let is_current = || {
-        let folder = Revision::of_folder(exercise, &disk);
-        let own = work(exercise, &exercise.desk_file(), &Desk { disk: &disk }).value;
-        own.is_some() && folder.with_work(exercise, own.as_ref()) == Revision::Current
-    };
-    if is_new || !exists(&file) && (!exists(companion) || is_current()) {
-        let _ = learner_workspace::put(
-            &file,
-            &format!("{}\n", exercise_revision::fingerprint(exercise)),
-        );
-    }
+    hosting::record_revision(exercise, own, companion, &mut Folder::of(exercise));
 }
 
 /// What the learner's folder shows.

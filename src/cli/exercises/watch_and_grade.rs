@@ -18,11 +18,11 @@ use std::time::SystemTime;
 
 use rayon::prelude::*;
 
-use crate::course::embedded_assets::Desk;
-use crate::course::exercise_attempt::{MORE_SEEDS, attempt, on_seed};
+use crate::course::Exercise;
+use crate::course::exercise_attempt::MORE_SEEDS;
 use crate::course::exercise_schema::spoken;
-use crate::course::{Exercise, ron_loader, work};
 use crate::dashboard::app::{App, News};
+use crate::dashboard::hosting;
 use crate::dashboard::page_model::Role;
 
 use crate::texts::Key as _;
@@ -65,7 +65,6 @@ pub(in crate::cli) type Mark = (SystemTime, u64);
 struct Job {
     number: u64,
     exercise: Arc<Exercise>,
-    file: String,
     lang: Lang,
     saved: bool,
 }
@@ -193,13 +192,8 @@ impl Watch {
     fn judge(&mut self, app: &mut App) {
         let Some(open) = &self.open else { return };
         let number = self.newest.fetch_add(1, Ordering::SeqCst) + 1;
-        let job = Job {
-            number,
-            exercise: open.exercise.clone(),
-            file: open.file.clone(),
-            lang: open.lang,
-            saved: open.uncounted,
-        };
+        let job =
+            Job { number, exercise: open.exercise.clone(), lang: open.lang, saved: open.uncounted };
         app.set_revision(crate::cli::exercises::started_revision::of_folder(&open.exercise));
         app.news(News::Judging);
         let (sender, newest) = (self.sender.clone(), self.newest.clone());
@@ -212,34 +206,13 @@ impl Job {
         let (exercise, lang) = (&self.exercise, self.lang);
         // Whoever listened may have left; then nobody misses the news.
         let send = |news: News| drop(sender.send((self.number, news)));
-        let disk = Shelf::new(lang);
-        let loaded = work(exercise, &self.file, &Desk { disk: &disk });
-        let wrong = ron_loader::errors(&loaded, lang);
-        let Some(own) = loaded.value else {
-            send(News::Wrong(wrong));
-            return;
-        };
-        let text = exercise.learner_text(&disk);
-        let tried = match attempt(exercise, own, lang) {
-            Ok(tried) => tried,
-            Err(why) => {
-                send(News::Wrong(Task::Broken.fill(lang, &[("why", why)])));
-                return;
-            }
-        };
-        let (own, more) = (tried.work.clone(), tried.wants_seeds());
-        send(News::Judged { text, attempt: Box::new(tried), saved: self.saved });
-        if !more {
-            return;
-        }
+        let (news, more) = hosting::grade(exercise, &Shelf::new(lang), lang, self.saved);
+        send(news);
+        let Some(own) = more else { return };
         let wanted = || newest.load(Ordering::SeqCst) == self.number;
         let seeds: Vec<u64> = MORE_SEEDS.collect();
-        seeds.into_par_iter().filter(|_| wanted()).for_each(|seed| {
-            match on_seed(exercise, &own, seed, lang) {
-                Ok(lines) => send(News::Seed { seed, lines }),
-                Err(why) => send(News::Wrong(Task::Broken.fill(lang, &[("why", why)]))),
-            }
-        });
+        let seeds = seeds.into_par_iter().filter(|_| wanted());
+        seeds.for_each(|seed| send(hosting::grade_seed(exercise, &own, seed, lang)));
     }
 }
 

@@ -15,8 +15,9 @@ use ratatui::Terminal;
 use ratatui_crossterm::CrosstermBackend;
 
 use crate::dashboard::app::{App, DisplayOptions as Looks, Opened};
-use crate::dashboard::cells::{Hit, What, draw};
+use crate::dashboard::cells::{Hit, draw};
 use crate::dashboard::default_key_bindings::Command;
+use crate::dashboard::hosting::click;
 use crate::dashboard::key_press::{Key, Press};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::theme::{THEMES, Theme};
@@ -321,24 +322,13 @@ impl Loop {
     }
 
     fn mouse(&self, app: &mut App, mouse: MouseEvent) {
-        let hit = self.hits.iter().rev().find(|hit| hit.holds(mouse.column, mouse.row));
-        match (mouse.kind, hit) {
-            (MouseEventKind::ScrollDown, _) => app.command(Command::Down),
-            (MouseEventKind::ScrollUp, _) => app.command(Command::Up),
-            (
-                MouseEventKind::Down(MouseButton::Left) | MouseEventKind::Drag(MouseButton::Left),
-                Some(Hit { area, what: What::Strip }),
-            ) => {
-                let along = u64::from(mouse.column.saturating_sub(area.x));
-                let share = along * 10_000 / u64::from(area.width.saturating_sub(1).max(1));
-                app.scrub(share);
-            }
-            (MouseEventKind::Down(MouseButton::Left), Some(hit)) => match &hit.what {
-                What::Stop(focus, stop) => app.point(*focus, stop),
-                What::Tab(view) => app.command(Command::View(*view)),
-                What::Strip => {}
-            },
-            _ => {}
+        let is_drag = mouse.kind == MouseEventKind::Drag(MouseButton::Left);
+        if mouse.kind == MouseEventKind::ScrollDown {
+            app.command(Command::Down);
+        } else if mouse.kind == MouseEventKind::ScrollUp {
+            app.command(Command::Up);
+        } else if is_drag || mouse.kind == MouseEventKind::Down(MouseButton::Left) {
+            click(app, &self.hits, (mouse.column, mouse.row), is_drag);
         }
     }
 }

@@ -6,8 +6,8 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use crate::dashboard::app::{App, Effect};
+use crate::dashboard::hosting::with_answer;
 use crate::dashboard::page_model::Role;
-use crate::scenario::insert_source_entry::{reads, with_field};
 use crate::texts::Key as _;
 use crate::texts::cli_help_and_errors::Talk;
 use crate::texts::dashboard::exercise_panel::Task;
@@ -192,8 +192,7 @@ impl Host {
     /// An answer goes into the file as it is now: what was saved meanwhile stays.
     fn answer(&mut self, app: &mut App, file: &str, (name, value): (&str, &str)) {
         let text = crate::cli::read_text_file::read(file).ok();
-        let text = text.and_then(|text| with_field(&text, &[app.question_in(name, &text)], value));
-        let text = text.filter(|text| reads(text));
+        let text = text.and_then(|text| with_answer(app, &text, (name, value)));
         let Some(text) = text else {
             app.tell(Role::Bad, app.words().text(Task::AnswerUnwritable));
             return;

@@ -220,7 +220,11 @@ impl App {
             let about = format!(" · {}", Path::ExerciseAbout.fill(lang, &args));
             let state = Text::state(role, state.text(lang), self.look.ascii);
             all.push(Paragraph::of(state.and(Role::Faint, about)).joined());
-            let shell = || Paragraph::of(Text::plain(Path::ExerciseInShell.fill(lang, &args)));
+            let how = match self.is_in_browser {
+                true => crate::texts::dashboard::exercise_panel::Task::NeedsInstalled.pair(),
+                false => Path::ExerciseInShell.pair(),
+            };
+            let shell = || Paragraph::of(Text::plain(how.fill(lang, &args)));
             all.extend(exercise.program.is_some().then(shell));
             all.extend(is_incident.then(|| self.say(Role::Plain, Path::IncidentAbout)));
         }

@@ -96,7 +96,7 @@ impl App {
 }
 
 /// A pace in virtual hundredths of a second per real second: `0,10×`, `30×`.
-fn pace_words(hundredths: u64, lang: Lang) -> String {
+pub(super) fn pace_words(hundredths: u64, lang: Lang) -> String {
     if hundredths < 100 {
         format!("{}×", crate::texts::decimal(lang, &format!("0.{hundredths:02}")))
     } else {

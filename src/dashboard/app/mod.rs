@@ -33,10 +33,12 @@
 //! | `further_seeds` | the further seeds of a repair |
 //! | `open_incident` | an incident: its running cluster and its journal |
 //! | `side_panel_content` | previews in the space that a page leaves |
+//! | `browser_access` | buttons and links of the browser |
 //! | `headline` | the headline of the frame, and what replaces it |
 //! | `build_screen` `header_tabs_timeline` `key_bar` | builds the screen; the header; the key bar |
 
 mod action_menu;
+mod browser_access;
 mod build_screen;
 mod command_dispatch;
 mod command_palette;
@@ -89,6 +91,8 @@ use super::key_press::{Key, Press};
 use super::page_model::{Role, Text};
 use super::selectable_lines::Stop;
 
+#[doc(hidden)]
+pub use browser_access::CurrentBranch;
 pub use display_options::DisplayOptions;
 pub use open_exercise::News;
 pub use open_scenario_state::{Focus, Opened};
@@ -201,6 +205,7 @@ pub struct App {
     /// How many scenarios were opened.
     opened: usize,
     cache: build_screen::Cache,
+    is_in_browser: bool,
 }
 
 impl App {
@@ -224,6 +229,7 @@ impl App {
             effects: Vec::new(),
             opened: 0,
             cache: build_screen::Cache::default(),
+            is_in_browser: false,
         }
     }
 

@@ -88,7 +88,9 @@ impl App {
             spoken(id, lang).ok_or_else(|| Course::NoExercise.fill(lang, &[("id", id)]))?;
         let wrong = crate::course::ron_loader::errors(&loaded, lang);
         let exercise = loaded.value.ok_or(wrong)?;
-        if exercise.program.is_some() {
+        if exercise.program.is_some() && self.is_in_browser {
+            return Err(Say::NeedsInstalled.fill(lang, &[("id", id)]));
+        } else if exercise.program.is_some() {
             return Err(Program::InTerminal.fill(lang, &[("id", id)]));
         }
         self.stage = None;

@@ -88,6 +88,10 @@ crate::texts! {
         AnswerChoice { tr: "Şunlardan birini yazın: {choices}", en: "Type one of these: {choices}" },
         YesOrNo { tr: "evet · hayır", en: "yes · no" },
         Incident { tr: "vaka", en: "incident" },
+        NeedsInstalled {
+            tr: "Bu alıştırmada Rust programı yazarsınız; bunun için Prova'nın kurulu olması gerekir: `prova learn {shell_id}`",
+            en: "In this exercise you write a Rust program, which needs the installed program: `prova learn {shell_id}`",
+        },
         AnswerUnwritable { tr: "Yanıt dosyaya yazılamadı; dosyayı {key_edit} ile açıp kendiniz yazın.", en: "The answer could not be written; open the file with {key_edit} and write it yourself." },
         NoEditor { tr: "Burada düzenleyici bulunamadı. {file} dosyasını başka bir pencerede açıp kaydedin; Prova kaydı görür.", en: "No editor was found here. Open {file} in another window and save it; Prova sees every save." },
         EditorFailed { tr: "Düzenleyici açılamadı ({reason}); {file} dosyasını kendiniz açın.", en: "The editor did not start ({reason}); open {file} yourself." },

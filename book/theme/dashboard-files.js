@@ -1,0 +1,274 @@
+// The dashboard's files in the page: the editor, dropping and pasting, export and import.
+"use strict";
+(globalThis.Prova ??= {}).Files = ({ $, make, words, send, message, storage, frame, focus }) => {
+  const BYTES_MAX = 64 << 20;
+  const EXAMPLE = `apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: web
+spec:
+  replicas: 3
+  selector:
+    matchLabels:
+      app: web
+  template:
+    metadata:
+      labels:
+        app: web
+    spec:
+      containers:
+        - name: web
+          image: nginx:1.27
+`;
+  const shortName = (name) => name.split("/").pop();
+  /** CodeMirror and the zip library, which are loaded on first use. */
+  const tools = () => Prova.load("editor.js").then(() => Prova.editorTools);
+  const failed = (error) => message({ text: `${words.unreadable} ${error.message}`, bad: true });
+
+  const download = (name, content) => {
+    const href = URL.createObjectURL(new Blob([content], { type: "application/octet-stream" }));
+    make("a", { href, download: name }).click();
+    setTimeout(() => URL.revokeObjectURL(href), 60_000);
+  };
+
+  const upload = (name, content) => new Promise((resolve, reject) => {
+    const reader = new FileReader();
+    reader.onload = () => resolve({ name, bytes: reader.result.split(",")[1] ?? "" });
+    reader.onerror = () => reject(new Error(name));
+    reader.readAsDataURL(new Blob([content]));
+  });
+
+  const unzip = async (file) => {
+    let room = BYTES_MAX;
+    const filter = ({ name, originalSize }) => {
+      if ((room -= originalSize) < 0) throw new Error(`${file.name}. ${words.tooLarge}`);
+      return !/\/$|(^|\/)(__MACOSX\/|target\/|lock$)/.test(name);
+    };
+    const entries = (await tools()).unzipSync(new Uint8Array(await file.arrayBuffer()), { filter });
+    return Promise.all(Object.entries(entries).map(([name, bytes]) => upload(name, bytes)));
+  };
+
+  /** Hands files to the engine. An archive is always an import. */
+  const add = async (files, purpose) => {
+    if (files.reduce((sum, file) => sum + file.size, 0) > BYTES_MAX) return message({ text: words.tooLarge, bad: true });
+    const isZip = (file) => /\.zip$/i.test(file.name);
+    try {
+      const plain = await Promise.all(files.filter((file) => !isZip(file)).map((file) => upload(file.name, file)));
+      const imported = (await Promise.all(files.filter(isZip).map(unzip))).flat().concat(purpose === "import" ? plain : []);
+      if (imported.length > 0) await send({ import: imported });
+      if (plain.length > 0 && purpose !== "import") await send({ add: { files: plain, purpose } });
+    } catch (error) {
+      failed(error);
+    }
+  };
+
+  // What the editor holds. `kind` is "exercise", "stored", "own" (not stored) or "object" (kubectl edit).
+  let open = null;
+  let view = null;
+  const current = () => open.files[$("editor-file").selectedIndex];
+  const textOf = (file) => (file === open.shown ? view.state : file.state)?.doc.toString() ?? file.text;
+  const isChanged = (file) => textOf(file) !== file.text.replaceAll("\r\n", "\n");
+  const hasChanges = () => open?.files.some(isChanged) ?? false;
+
+  const label = () => open.files.forEach((file, place) => {
+    const note = file.readonly ? ` (${words.readonly})` : isChanged(file) ? " •" : "";
+    $("editor-file").options[place].textContent = shortName(file.name) + note;
+  });
+
+  const lint = async (file, doc) => {
+    const response = file.readonly ? null : await send({ check: { name: file.name, text: doc.toString() } });
+    /** Prova counts columns in characters, the editor in UTF-16 units. */
+    const offset = (number, column) => {
+      const line = doc.line(Math.min(Math.max(number, 1), doc.lines));
+      return line.from + [...line.text].slice(0, column - 1).join("").length;
+    };
+    const found = (response?.outputs.find((output) => output.do === "diagnostics")?.found ?? []).map((one) => ({
+      from: offset(one.line, one.column),
+      to: offset(one.end_line, one.end_column),
+      severity: one.severity === "note" ? "info" : one.severity,
+      source: one.code,
+      message: [one.message, one.suggestions.length > 0 && `${words.suggestion}: ${one.suggestions.join(", ")}`, one.help].filter(Boolean).join("\n"),
+      place: `${one.line}:${one.column}`,
+    }));
+    const item = (one) => make("li", {}, make("button", {
+      type: "button",
+      className: one.severity,
+      textContent: `${one.place} ${one.message}`,
+      onclick: () => {
+        view.dispatch({ selection: { anchor: Math.min(one.from, view.state.doc.length) }, scrollIntoView: true });
+        view.focus();
+      },
+    }));
+    if (open?.shown === file) $("problems").replaceChildren(...found.map(item));
+    return found;
+  };
+
+  const show = () => {
+    if (open.shown) open.shown.state = view.state;
+    const file = (open.shown = current());
+    $("problems").replaceChildren();
+    view.setState(file.state ?? Prova.editorTools.state({
+      text: file.text,
+      name: shortName(file.name),
+      readonly: file.readonly,
+      lint: (doc) => lint(file, doc),
+      onSave: save,
+      onChange: label,
+    }));
+    label();
+  };
+
+  const hide = () => {
+    open = null;
+    $("editor").hidden = true;
+    focus();
+  };
+
+  /** False if the reader keeps the editor for its unsaved changes. */
+  const close = () => {
+    if (hasChanges() && !confirm(words.discard)) return false;
+    // The text as it was makes kubectl cancel the edit.
+    if (open?.kind === "object") send({ edited: open.files[0].text });
+    if (open) hide();
+    return true;
+  };
+
+  const edit = async (kind, name, files) => {
+    const isOpen = open?.kind === kind && kind === "exercise" && open.files.some((file) => file.name === name);
+    if (!isOpen) {
+      const loaded = await tools().catch(failed);
+      if (!loaded || !close()) return kind === "object" && send({ edited: files[0].text });
+      view ??= loaded.view($("editor-text"));
+      open = { kind, files, shown: null, exercise: frame()?.exercise };
+      $("editor-file").replaceChildren(...files.map(() => make("option")));
+      $("editor-save").textContent = { exercise: words.save, own: words.run }[kind] ?? words.store;
+      $("editor-apply").hidden = kind !== "own" || !frame()?.run || name.endsWith(".ron");
+      $("editor").hidden = false;
+    }
+    $("editor-file").selectedIndex = open.files.findIndex((file) => file.name === name);
+    show();
+    view.focus();
+  };
+
+  const save = (purpose) => {
+    const { kind, files, shown } = open;
+    const saved = files.filter((file) => !file.readonly && (file === shown || isChanged(file)));
+    for (const file of saved) {
+      const text = (file.text = textOf(file));
+      if (kind === "object") send({ edited: text });
+      else if (kind === "own") add([new File([text], file.name)], purpose === "apply" ? purpose : "open");
+      else {
+        // Stored at once: grading it may take long, or stop the engine.
+        storage.write({ [file.name]: text });
+        send({ save: { name: file.name, text } });
+      }
+    }
+    if (kind === "object") hide();
+    else label();
+  };
+
+  /** Opens a text that could not be loaded, unless it comes from the editor. */
+  const repair = (name, text) => open?.shown?.name !== name && edit("own", name, [{ name, text }]);
+
+  /** Follows a file that the dashboard or another tab has written. Unsaved changes stay. */
+  const changed = (name, text, isForeign) => {
+    const file = open?.kind !== "own" && open?.files.find((one) => one.name === name);
+    if (!file || text === null || text === file.text) return;
+    const isEdited = isChanged(file);
+    if (isEdited && isForeign) storage.forget(name);
+    file.text = text;
+    if (!isEdited && file === open.shown) view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: text } });
+    else if (!isEdited) file.state = null;
+    label();
+  };
+
+  /** The editor closes with its exercise, unless it has unsaved changes. */
+  const follow = ({ exercise }) => open?.kind === "exercise" && open.exercise !== exercise && !hasChanges() && hide();
+
+  const exportAll = async () => {
+    const loaded = await tools().catch(failed);
+    const entries = [...storage.files].map(([name, text]) => [name, new TextEncoder().encode(text)]);
+    if (loaded) download(words.archive, loaded.zipSync(Object.fromEntries(entries)));
+  };
+
+  const list = () => {
+    const row = ([name, text]) => {
+      const button = (word, onclick) => make("button", { type: "button", textContent: word, ariaLabel: `${word}: ${name}`, onclick });
+      const isSession = name.startsWith(".prova/oturum");
+      const isProgress = name.startsWith(".prova/") && !isSession;
+      const opens = button(words.open, async () => {
+        $("files-dialog").close();
+        if (!isSession) return edit("stored", name, [{ name, text }]);
+        // A session names its files as seen from its folder.
+        send({ add: { files: [await upload(name.replace(/(\.ron)?(\.\w+(-\d+)?)?$/, ".ron"), text)], purpose: "open" } });
+      });
+      const removes = button(words.remove, () => {
+        if (!confirm(`${words.reallyRemove}\n${name}`)) return;
+        storage.write({ [name]: null });
+        send({ stored: { name, text: null, conflict: false } });
+        list();
+        $("export").focus();
+      });
+      return make("li", {}, make("code", { textContent: name }), ...(isProgress ? [] : [opens]),
+        button(words.download, () => download(shortName(name), text)), ...(isProgress ? [] : [removes]));
+    };
+    const own = [...storage.files].filter(([name]) => !/\/(text\.md|revision\.txt)$/.test(name));
+    const rows = own.sort(([one], [other]) => one.localeCompare(other, "en", { numeric: true })).map(row);
+    $("stored").replaceChildren(...(rows.length > 0 ? rows : [make("li", { textContent: words.nothing })]));
+    $("export").disabled = rows.length === 0;
+  };
+
+  $("editor-file").onchange = show;
+  $("editor-save").onclick = () => save();
+  $("editor-apply").onclick = () => save("apply");
+  $("editor-close").onclick = close;
+  $("export").onclick = exportAll;
+  $("open").onclick = () => $("open-dialog").showModal();
+  $("files").onclick = () => {
+    list();
+    $("files-dialog").showModal();
+  };
+  $("write").onclick = () => {
+    $("open-dialog").close();
+    edit("own", "manifest.yaml", [{ name: "manifest.yaml", text: EXAMPLE }]);
+  };
+  for (const button of document.querySelectorAll("[data-pick]")) {
+    button.onclick = () => {
+      $("picker").value = "";
+      $("picker").onchange = () => {
+        button.closest("dialog").close();
+        add([...$("picker").files], button.dataset.pick);
+      };
+      $("picker").click();
+    };
+  }
+
+  const hasFiles = (event) => event.dataTransfer.types.includes("Files");
+  addEventListener("dragover", (event) => {
+    if (!hasFiles(event)) return;
+    event.preventDefault();
+    document.body.classList.add("dropping");
+  });
+  addEventListener("dragleave", () => document.body.classList.remove("dropping"));
+  addEventListener("drop", (event) => {
+    document.body.classList.remove("dropping");
+    if (!hasFiles(event) || event.target.closest?.("#editor-text")) return;
+    event.preventDefault();
+    document.querySelector("dialog[open]")?.close();
+    add([...event.dataTransfer.files], "drop");
+  });
+  addEventListener("paste", (event) => {
+    if (event.target.closest?.("#editor")) return;
+    const text = event.clipboardData.getData("text/plain");
+    const isScenario = /^\s*(\/\/.*\n\s*)*(#!\[|(Scenario\s*)?\(\s*(\/\/|\w+\s*:))/.test(text.slice(0, 20_000));
+    const isManifest = /^[ \t-]*apiVersion\s*:/m.test(text) || /^\s*\{[^]*"apiVersion"/.test(text);
+    const files = isScenario || isManifest ? [new File([text], `${words.pasted}.${isScenario ? "ron" : "yaml"}`)] : [...event.clipboardData.files];
+    if (files.length > 0) {
+      event.preventDefault();
+      document.querySelector("dialog[open]")?.close();
+      add(files, "drop");
+    } else if (!event.target.closest?.("input, dialog")) send({ input: { paste: text } });
+  });
+
+  return { edit, repair, download, changed, follow, exportAll, hasChanges };
+};

@@ -1,0 +1,336 @@
+// The dashboard in a page: sends input and time to the engine, and shows what comes back.
+"use strict";
+(async () => {
+  const $ = (id) => document.getElementById(id);
+  const all = (selector) => [...document.querySelectorAll(selector)];
+  const make = (tag, properties = {}, ...children) => {
+    const element = Object.assign(document.createElement(tag), properties);
+    element.append(...children);
+    return element;
+  };
+  if (!Prova.hasEngine) {
+    $("no-engine").hidden = false;
+    return;
+  }
+  $("without").hidden = true;
+  for (const element of all(".live")) element.hidden = false;
+
+  const FRAME_MS = 33;
+  /** After so long without input, the engine may do work that nobody waits for. */
+  const IDLE_MS = 1500;
+  /** After so long without an answer, the reader may stop the engine. */
+  const STUCK_MS = 4000;
+  const words = JSON.parse($("words").textContent);
+  const screen = Prova.Screen($("screen"));
+  const prefersDark = matchMedia("(prefers-color-scheme: dark)");
+  const isTouch = matchMedia("(pointer: coarse)");
+  const focus = () => ($("as-text").checked ? $("text") : $("screen")).focus({ preventScroll: true });
+  const times = { input: 0, tick: 0, frame: 0, answer: 0, busy: 0 };
+  let engine = null;
+  let frame = null;
+  /** What the last response said of the work that is left. */
+  let state = {};
+  let waiting = 0;
+  let address = location.hash.slice(1);
+  let [tickTimer, addressTimer] = [0, 0];
+
+  /** Shows a message until it is closed, or replaced by the next one of its `topic`. */
+  const message = ({ text, bad = false, topic = "engine", action = null }) => {
+    dismiss(topic);
+    const box = make("div", { className: bad ? "bad" : "" }, make("p", { textContent: text, className: text.includes("-->") ? "code" : "" }));
+    const button = (textContent, then) => make("button", { type: "button", textContent, onclick: () => {
+      box.remove();
+      focus();
+      then?.();
+    } });
+    box.append(...(action ? [button(...action)] : []), button(words.close));
+    box.dataset.topic = topic;
+    $("messages").append(box);
+  };
+  const dismiss = (topic) => all(`#messages > [data-topic=${topic}]`).forEach((box) => box.remove());
+
+  let hasWarned = false;
+  const storage = Prova.Storage({
+    onChange: (stored) => {
+      files.changed(stored.name, stored.text, true);
+      send({ stored });
+    },
+    onAside: (name) => message({ text: `${words.aside} ${name}`, topic: "aside" }),
+    onFailure: (fails) => {
+      if (!fails) dismiss("storage");
+      else if (!hasWarned) message({ text: words.unstored, bad: true, topic: "storage", action: [words.export, files.exportAll] });
+      hasWarned = fails;
+    },
+  });
+
+  const showKeys = (keys) => {
+    const signature = JSON.stringify(keys);
+    if ($("keys").dataset.signature === signature) return;
+    const hadFocus = [...$("keys").children].indexOf(document.activeElement);
+    const button = (key, label, word) => {
+      const element = make("button", { type: "button" }, make("kbd", { textContent: label }), word && ` ${word}`);
+      element.dataset.key = key;
+      return element;
+    };
+    $("keys").dataset.signature = signature;
+    $("keys").replaceChildren(...keys.flatMap(({ label, word, presses }) => {
+      if (presses.length === 0) return make("span", { textContent: `${label} ${word}` });
+      return presses.map((key, place) => button(key, presses.length > 1 ? key : label, place === presses.length - 1 ? word : ""));
+    }));
+    if (hadFocus >= 0) ($("keys").children[hadFocus] ?? $("keys").firstChild).focus();
+  };
+
+  const setText = (element, text) => element.textContent !== text && (element.textContent = text);
+  const showSentences = (sentences) => {
+    const list = $("sentences");
+    const before = new Set([...list.children].map((item) => item.textContent));
+    sentences.forEach((sentence, place) => setText(list.children[place] ?? list.appendChild(make("li")), sentence));
+    while (list.children.length > sentences.length) list.lastChild.remove();
+    return sentences.filter((sentence) => !before.has(sentence));
+  };
+
+  let hasInput = false;
+  const show = (next) => {
+    const { run, notice, headline, sentences } = (frame = next);
+    screen.draw(frame);
+    showKeys(frame.keys);
+    // A screen reader hears what a key has changed, and the headline while a run plays.
+    const news = sentences ? showSentences(sentences) : [];
+    if (hasInput && news.length > 0) setText($("spoken"), [frame.chosen, ...news.slice(0, 12)].filter(Boolean).join(" "));
+    else if (notice || (hasInput && frame.chosen) || run?.playing) setText($("spoken"), notice || (hasInput && frame.chosen) || headline);
+    hasInput = false;
+    for (const control of all("[data-run]")) control.disabled = !run;
+    $("edit").hidden = !frame.exercise;
+    $("play").classList.toggle("playing", Boolean(run?.playing));
+    $("play").ariaLabel = $("play").title = run?.playing ? words.pause : words.play;
+    $("digest-line").hidden = !run;
+    for (const part of ["time", "pace", "digest"]) setText($(part), run?.[part] ?? "");
+    $("timeline").ariaValueText = run?.time ?? null;
+    if (scrubbed === null && !$("timeline").matches(":active")) $("timeline").value = run?.share ?? 0;
+    files.follow(frame);
+    document.documentElement.dataset.live = "";
+  };
+
+  const showShare = ({ moment, why, place, own_text: hasOwnText }) => {
+    const link = (fragment) => `${location.href.split("#")[0]}#${fragment}`;
+    $("share-moment").hidden = !moment;
+    $("link").value = moment ? link(moment) : "";
+    $("place").value = link(place ?? "home");
+    $("share-place").hidden = Boolean(moment) && !place;
+    $("share-digest").textContent = new URLSearchParams(moment ?? "").get("digest");
+    $("share-own").hidden = !hasOwnText;
+    $("share-why").textContent = frame?.run ? why : "";
+    $("share-local").hidden = location.protocol !== "file:";
+    $("copied").textContent = "";
+    $("share-dialog").showModal();
+  };
+
+  const showAddress = ({ fragment }) => {
+    // A link that could not be opened stays, to be looked at or copied.
+    if (all("#messages > [data-topic=engine]").length > 0 || location.hash.slice(1) !== address) return;
+    if (fragment !== address) history.replaceState(null, "", `${location.href.split("#")[0]}${fragment && `#${fragment}`}`);
+    address = location.hash.slice(1);
+    for (const twin of [$("twin"), $("twin-too")]) twin.hash = address;
+  };
+
+  const OUTPUTS = {
+    message: ({ text, bad, anyway }) => message({ text, bad, action: anyway && [words.anyway, () => send({ link: { fragment: anyway, anyway: true } })] }),
+    edit: ({ name, files: own }) => files.edit("exercise", name, own),
+    repair: ({ name, text }) => files.repair(name, text),
+    edit_object: ({ name, text }) => files.edit("object", name, [{ name, text }]),
+    download: ({ name, text }) => files.download(name, text),
+    address: showAddress,
+    share: showShare,
+  };
+
+  const showBusy = () => {
+    const now = performance.now();
+    const silence = waiting > 0 ? now - times.answer : 0;
+    const grading = state.grading?.awaited && state.grading;
+    const word = !frame ? words.loading : grading ? words.grading : state.seeking ? words.seeking : silence > 500 && words.working;
+    if (!word || (!engine && waiting === 0)) times.busy = now;
+    $("busy").hidden = now - times.busy < 250;
+    setText($("busy-words"), $("busy").hidden ? "" : word);
+    const bar = $("busy").querySelector("progress");
+    if (grading && grading.done > 0) bar.value = grading.done / grading.all;
+    else bar.removeAttribute("value");
+    $("stop").hidden = !frame || silence < STUCK_MS;
+    $("screen").ariaBusy = String(Boolean(word));
+  };
+
+  /** Asks for the next tick when one is due. Nothing is asked while a request is on its way. */
+  const schedule = () => {
+    clearTimeout(tickTimer);
+    if (waiting > 0 || !engine || !(state.busy || state.grading)) return;
+    const now = performance.now();
+    const idleIn = times.input + IDLE_MS - now;
+    const tick = () => {
+      const then = performance.now();
+      const millis = Math.floor(then - times.tick);
+      times.tick += millis;
+      // Playing ahead changes little on the screen.
+      const gap = frame?.run?.playing ? FRAME_MS - 8 : state.seeking || state.grading?.awaited ? 100 : 400;
+      call({ dashboard: { tick: { millis, idle: then - times.input >= IDLE_MS } }, draw: then - times.frame >= gap });
+    };
+    if (state.hurries) tick();
+    else tickTimer = setTimeout(tick, Math.max(0, state.busy ? times.tick + FRAME_MS - now : idleIn));
+  };
+
+  const call = async (request) => {
+    const own = engine;
+    if (!own) return null;
+    if (waiting++ === 0) times.answer = performance.now();
+    let response;
+    try {
+      response = await own.call(request);
+    } catch (error) {
+      if (engine === own) crashed(error, Boolean(request.start));
+      return null;
+    } finally {
+      waiting--;
+      times.answer = performance.now();
+    }
+    if (response.error) {
+      message({ text: response.error, bad: true });
+      return null;
+    }
+    // Time in which nothing played is not made up for.
+    if (!state.busy) times.tick = performance.now();
+    state = response;
+    storage.write(response.writes);
+    for (const [name, text] of Object.entries(response.writes)) files.changed(name, text, false);
+    if (response.frame) {
+      times.frame = performance.now();
+      show(response.frame);
+      clearTimeout(addressTimer);
+      addressTimer = setTimeout(() => !state.seeking && send("address"), 500);
+    }
+    for (const output of response.outputs) OUTPUTS[output.do]?.(output);
+    schedule();
+    return response;
+  };
+
+  const send = (dashboard) => {
+    if (dashboard.link || dashboard.add || dashboard.input?.button === "lessons") dismiss("engine");
+    return call({ dashboard });
+  };
+
+  const input = (pressed, isRepeat = false) => {
+    times.input = performance.now();
+    hasInput = true;
+    // A key that is held does not pile up behind a slow step.
+    return isRepeat && waiting > 2 ? null : send({ input: pressed });
+  };
+
+  /** Only the latest position of a drag is sent. */
+  let scrubbed = null;
+  const scrub = async (share) => {
+    const isFirst = scrubbed === null;
+    scrubbed = share;
+    if (!isFirst) return;
+    for (let sent = null; sent !== scrubbed;) await input({ scrub: (sent = scrubbed) });
+    scrubbed = null;
+  };
+
+  const isDark = () => ($("scheme").value ? $("scheme").value === "dark" : prefersDark.matches);
+  let size = [];
+  const fit = () => {
+    const next = screen.measure(Number($("size").value));
+    if (String(next) !== String(size)) send({ size: (size = next) });
+  };
+
+  const start = async (fragment) => {
+    [frame, state] = [null, {}];
+    waiting++;
+    const loaded = await Prova.engine().catch((error) => {
+      message({ text: `${words.unloadable}\n${error.message}`, bad: true, topic: "crash", action: [words.retry, () => start(fragment)] });
+    });
+    waiting--;
+    if (!loaded) return;
+    // A copy, by which `call` tells this worker from one that has stopped.
+    engine = { ...loaded };
+    const still = matchMedia("(prefers-reduced-motion: reduce)").matches;
+    await call({ start: { lang: document.documentElement.lang, size, dark: isDark(), still, files: Object.fromEntries(storage.files), fragment } });
+  };
+
+  /** Starts anew at the overview, since what was open may stop the engine again. */
+  const crashed = (error, wasStarting) => {
+    engine = null;
+    const text = error.message === words.stopped ? words.stopped : `${words.crashed}\n${error.message}`;
+    const isStuck = wasStarting && address === "home";
+    message({ text, bad: true, topic: "crash", action: isStuck && [words.retry, () => start("home")] });
+    history.replaceState(null, "", `#${(address = "home")}`);
+    if (!isStuck) start("home");
+  };
+
+  const files = Prova.Files({ $, make, words, send, message, storage, frame: () => frame, focus });
+  Prova.Input({ $, screen, input, scrub, frame: () => frame });
+
+  for (const button of all("[data-command]")) {
+    if (button.ariaLabel) button.title = button.ariaLabel;
+    button.onclick = (event) => {
+      input({ button: button.dataset.command });
+      // Who works the transport by keyboard stays on its button; all other commands go on in the screen.
+      if (button.id === "kubectl" && isTouch.matches && !frame?.prompt) $("line").focus();
+      else if (event.detail > 0 || !button.ariaLabel) focus();
+    };
+  }
+  $("timeline").oninput = () => scrub(Number($("timeline").value));
+  $("timeline").onkeydown = (event) => {
+    const by = { ArrowLeft: -100, ArrowDown: -100, ArrowRight: 100, ArrowUp: 100 }[event.key];
+    if (!by) return;
+    event.preventDefault();
+    $("timeline").valueAsNumber += by;
+    $("timeline").oninput();
+  };
+  $("timeline").onpointerup = focus;
+  $("share").onclick = () => send("share");
+  $("download").onclick = $("share-download").onclick = () => send("download").then(focus);
+  $("stop").onclick = () => engine?.stop(words.stopped);
+  $("view").onclick = () => $("view-dialog").showModal();
+  $("sentences").onclick = (event) => {
+    const number = [...$("sentences").children].indexOf(event.target) + 1;
+    if (number > 0 && getSelection().isCollapsed) input({ choose: number });
+  };
+  for (const button of all("[data-close]")) button.addEventListener("click", () => button.closest("dialog").close());
+  for (const dialog of all("dialog")) dialog.onclose = () => $("editor").contains(document.activeElement) || focus();
+  for (const button of all("[data-copy]")) {
+    button.onclick = async () => {
+      const field = $(button.dataset.copy);
+      field.select();
+      // A page that is served without TLS has no clipboard.
+      const isCopied = await navigator.clipboard?.writeText(field.value).then(() => true, () => false);
+      $("copied").textContent = isCopied || document.execCommand("copy") ? words.copied : words.copyByHand;
+    };
+  }
+
+  const restyle = () => {
+    document.documentElement.dataset.scheme = isDark() ? "dark" : "light";
+    send({ dark: isDark() });
+  };
+  const showAsText = () => {
+    const isText = $("as-text").checked;
+    $("text").classList.toggle("unseen", !isText);
+    $("screen").style.visibility = isText ? "hidden" : "";
+    if (isText) $("text").tabIndex = 0;
+    else $("text").removeAttribute("tabindex");
+  };
+  $("size").value = storage.setting("size") ?? (innerWidth < 500 ? 11 : innerWidth < 1500 ? 14 : 16);
+  $("scheme").value = storage.setting("scheme") ?? "";
+  $("as-text").checked = storage.setting("text") === "true";
+  $("size").oninput = () => (storage.setting("size", $("size").value), fit());
+  $("scheme").onchange = () => (storage.setting("scheme", $("scheme").value), restyle());
+  $("as-text").onchange = () => (storage.setting("text", $("as-text").checked), showAsText());
+  prefersDark.onchange = restyle;
+  addEventListener("hashchange", () => send({ link: { fragment: (address = location.hash.slice(1)), anyway: false } }));
+  addEventListener("beforeunload", (event) => (storage.isAtRisk() || files.hasChanges()) && event.preventDefault());
+  addEventListener("resize", fit);
+  new ResizeObserver(fit).observe($("screen"));
+  setInterval(showBusy, 125);
+
+  restyle();
+  showAsText();
+  fit();
+  focus();
+  await start(address);
+})();

@@ -1,0 +1,59 @@
+//! The page that holds the whole dashboard.
+//!
+//! Its template has both languages side by side, as `{{Turkish|English}}`.
+
+use crate::texts::Lang;
+
+/// The files of the theme that the page loads.
+const ASSETS: [&str; 7] = [
+    "dashboard.css",
+    "engine-loader.js",
+    "dashboard-screen.js",
+    "dashboard-storage.js",
+    "dashboard-input.js",
+    "dashboard-files.js",
+    "dashboard.js",
+];
+
+/// The page and what it loads: paths from the folder of an edition, and contents. `engine` is the way
+/// from there to the engine's folder, if the site has one.
+pub(crate) fn files(lang: Lang, engine: Option<&str>) -> Vec<(String, String)> {
+    let attribute = engine.map(|folder| format!(" data-engine=\"{folder}\"")).unwrap_or_default();
+    let page = in_language(theme("dashboard.html"), lang).replace(" data-engine=\"\"", &attribute);
+    let assets = ASSETS.iter().map(|name| (format!("theme/{name}"), theme(name).to_owned()));
+    std::iter::once(("dashboard.html".to_owned(), page)).chain(assets).collect()
+}
+
+fn theme(name: &str) -> &'static str {
+    prova_book::THEME.get_file(name).and_then(|file| file.contents_utf8()).unwrap_or_default()
+}
+
+fn in_language(template: &str, lang: Lang) -> String {
+    let mut parts = template.split("{{");
+    let mut page = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let (pair, rest) = part.split_once("}}").unwrap_or(("", part));
+        let (turkish, english) = pair.split_once('|').unwrap_or((pair, pair));
+        page.push_str(if lang == Lang::En { english } else { turkish });
+        page.push_str(rest);
+    }
+    page
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_page_is_in_one_language_and_has_all_that_it_loads() {
+        let files = files(Lang::En, Some("../engine/"));
+        let page = &files[0].1;
+        assert!(page.contains("<html lang=\"en\" data-engine=\"../engine/\">"));
+        assert!(!page.contains("{{") && !page.contains("Paylaş"));
+        assert_eq!(page.matches("\"theme/").count(), ASSETS.len());
+        for (name, text) in &files[1..] {
+            assert!(page.contains(name) && !text.is_empty(), "{name}");
+        }
+        assert!(super::files(Lang::Tr, None)[0].1.contains("<html lang=\"tr\">"));
+    }
+}

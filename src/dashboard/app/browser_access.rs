@@ -1,0 +1,149 @@
+//! What a host with buttons and links needs of the dashboard besides keys.
+
+use crate::course::Progress;
+use crate::course::lesson_progress::LessonProgress;
+use crate::course::lesson_steps::Step;
+use crate::dashboard::default_key_bindings::Command;
+use crate::dashboard::views::VIEWS;
+use crate::lab::{Goal, Moment, Timeline};
+use crate::texts::Key as _;
+use crate::texts::dashboard::prompts_and_notices::Say;
+
+use super::guided_path::Way;
+use super::header_tabs_timeline::pace_words;
+use super::{App, DisplayOptions};
+
+/// The branch that the reader stands on.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct CurrentBranch<'a> {
+    /// The name of the scenario, from which it names its manifests.
+    pub name: &'a str,
+    /// The text that plays it without the user's actions, if there is one.
+    pub text: Option<&'a str>,
+    /// The run.
+    pub timeline: &'a Timeline,
+    /// The id of the view.
+    pub view: &'static str,
+}
+
+#[doc(hidden)]
+impl App {
+    /// From now on, what needs a terminal says that it needs the installed program.
+    pub fn set_in_browser(&mut self) {
+        self.is_in_browser = true;
+    }
+
+    /// The display options, to be changed.
+    pub fn look_mut(&mut self) -> &mut DisplayOptions {
+        &mut self.look
+    }
+
+    /// The branch that the reader stands on.
+    #[must_use]
+    pub fn current_branch(&self) -> Option<CurrentBranch<'_>> {
+        let stage = self.stage.as_ref()?;
+        let branch = stage.branches.get(stage.current)?;
+        Some(CurrentBranch {
+            name: &stage.name,
+            text: branch.text.as_deref(),
+            timeline: &branch.timeline,
+            view: VIEWS.get(stage.view)?.id,
+        })
+    }
+
+    /// The id of the open exercise.
+    #[must_use]
+    pub fn open_exercise(&self) -> Option<&str> {
+        self.sitting.as_ref().map(|sitting| sitting.exercise.id.as_str())
+    }
+
+    /// The id of the chapter that the guided path is in.
+    #[must_use]
+    pub fn open_chapter_id(&self) -> Option<&str> {
+        self.guide.as_ref().map(|guide| guide.lesson.head.id.as_str())
+    }
+
+    /// The speed of playback, in words.
+    #[must_use]
+    pub fn pace_in_words(&self) -> Option<String> {
+        let (lang, hundredths) = (self.look.lang, self.stage.as_ref()?.pace.hundredths());
+        let facts = || Say::PaceFacts.text(lang).to_owned();
+        Some(hundredths.map_or_else(facts, |hundredths| pace_words(hundredths, lang)))
+    }
+
+    /// Whether letters go into a line of input.
+    #[must_use]
+    pub fn is_typing(&self) -> bool {
+        self.is_in_kubectl() || self.input().is_some_and(|(how, _)| how.is_typed())
+    }
+
+    /// Whether the kubectl prompt has the keys.
+    #[must_use]
+    pub fn is_at_prompt(&self) -> bool {
+        self.is_in_kubectl()
+    }
+
+    /// Carries out the command of a button, which works whatever has the keys.
+    pub fn push_button(&mut self, command: Command) {
+        (self.notice, self.overlay) = (None, None);
+        let closes = command == Command::Kubectl && self.is_in_kubectl();
+        if closes || command == Command::Why && !self.is_sealed() {
+            self.kubectl.close();
+        }
+        if !closes {
+            self.command(command);
+        }
+        self.tell_where_it_stands();
+        self.poll_kubectl();
+        self.follow_path();
+    }
+
+    /// Runs a command line at the kubectl prompt; false if no run is open.
+    pub fn run_at_prompt(&mut self, line: &str) -> bool {
+        self.overlay = None;
+        self.command(Command::Kubectl);
+        if self.is_in_kubectl() {
+            self.run_kubectl(line);
+        }
+        self.is_in_kubectl()
+    }
+
+    /// Closes everything and shows the course overview.
+    pub fn go_home(&mut self) {
+        self.notice = None;
+        self.leave_path();
+    }
+
+    /// Sets out to a state of the run; without a step, to everything that is due by then.
+    pub fn seek(&mut self, at: crate::kernel::SimTime, step: Option<u64>) {
+        let Some(stage) = &mut self.stage else { return };
+        let at = at.min(stage.timeline().end());
+        stage.stop();
+        stage.set_out_to(step.map_or(Goal::Time(at), |step| Goal::Back(Moment { step, at })));
+    }
+
+    /// Opens a chapter at the first question of its quiz. Looking alone stores nothing.
+    pub fn open_quiz(&mut self, chapter: &str) {
+        let before = self.unsaved;
+        self.open_chapter(chapter);
+        let is_question = |step: &Step| matches!(step, Step::Question(_));
+        let first = self.guide.as_ref().and_then(|it| it.lesson.steps.iter().position(is_question));
+        if let Some(step) = first {
+            self.go_to_step(step, Way::Forward);
+        }
+        self.unsaved = before;
+    }
+
+    /// Takes in whatever is better in a progress from elsewhere.
+    pub fn take_progress(&mut self, other: &Progress) {
+        self.progress.take_all_better(other);
+        self.cache = super::build_screen::Cache::default();
+    }
+
+    /// The progress in the lessons.
+    #[must_use]
+    pub fn lessons(&self) -> &LessonProgress {
+        &self.lessons
+    }
+}

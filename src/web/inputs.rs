@@ -1,0 +1,143 @@
+//! Files that the user drops, pastes or edits: opening them, and their diagnostics.
+
+use std::sync::Arc;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use prova::course::embedded_assets::Desk;
+use prova::course::scenario_translations::Texts;
+use prova::course::{ron_loader, work};
+use prova::dashboard::app::Opened;
+use prova::dashboard::page_model::Role;
+use prova::scenario::diagnostic::{Diagnostic, Severity};
+use prova::scenario::limits::FINDINGS_SHOWN;
+use prova::scenario::load::{is_manifest, manifests};
+use prova::scenario::render_diagnostics::to_json;
+use prova::scenario::source::Sources;
+use prova::scenario::source_from_arguments::written;
+use prova::scenario::text_encoding::decode;
+use prova::scenario::{Overrides, load};
+use prova::texts::Key as _;
+use prova::texts::terminal_and_shell_escaping::shell_word;
+
+use crate::effects::EDITED;
+use crate::host::Host;
+use crate::moments::self_contained;
+use crate::progress::kind_of;
+use crate::protocol::{Output, Purpose, Upload};
+use crate::texts::Web;
+
+/// A larger text with errors is not opened in the editor.
+const REPAIR_BYTES_MAX: usize = 2 << 20;
+/// Characters of the errors of a load that are shown in a message.
+const QUOTED_MAX: usize = 4_000;
+
+impl Host {
+    fn decoded(&mut self, files: Vec<Upload>) -> Vec<(String, Vec<u8>)> {
+        let mut all = Vec::new();
+        for Upload { name, bytes } in files {
+            match STANDARD.decode(bytes) {
+                Ok(bytes) => all.push((name, bytes)),
+                Err(_) => self.warn(Web::Unreadable.fill(self.lang(), &[("file", name)])),
+            }
+        }
+        all
+    }
+
+    pub(crate) fn import_uploads(&mut self, files: Vec<Upload>) {
+        let files = self.decoded(files).into_iter();
+        self.import(files.map(|(name, bytes)| (name, decode(bytes).text)).collect());
+    }
+
+    /// Takes files in. Those that hold a progress are merged into the stored one.
+    pub(crate) fn add(&mut self, files: Vec<Upload>, purpose: Purpose) {
+        let (mut names, mut progress) = (Vec::new(), Vec::new());
+        for (name, bytes) in self.decoded(files) {
+            let text = String::from_utf8_lossy(&bytes);
+            if kind_of(&text).is_some() {
+                progress.push((name, text.into_owned()));
+            } else {
+                self.store.dropped.insert(name.clone(), bytes);
+                names.push(name);
+            }
+        }
+        if !progress.is_empty() {
+            self.import(progress);
+        }
+        let Some(first) = names.first() else { return };
+        let lang = self.lang();
+        let has_scenario = names.iter().any(|name| is_manifest(name) == Some(false));
+        let waits = self.app.is_at_prompt() && !has_scenario;
+        match purpose {
+            Purpose::Apply => {
+                let files: String =
+                    names.iter().map(|it| format!(" -f {}", shell_word(it))).collect();
+                if !self.app.run_at_prompt(&format!("apply{files}")) {
+                    self.warn(Web::NoRun.text(lang).to_owned());
+                }
+            }
+            Purpose::Drop if !waits => self.open_files(&names),
+            Purpose::Open => self.open_files(&names),
+            Purpose::Drop | Purpose::Keep => {
+                self.app.tell(Role::Mark, Web::Added.fill(lang, &[("file", shell_word(first))]));
+            }
+        }
+    }
+
+    /// Opens manifests, a dump, a scenario or a session. What has errors goes to the editor.
+    fn open_files(&mut self, names: &[String]) {
+        let (lang, overrides, sources) = (self.lang(), Overrides::default(), self.everything());
+        let names: Vec<&str> = names.iter().map(String::as_str).collect();
+        let loaded = load(&names, &overrides, &sources);
+        let why: String = ron_loader::errors(&loaded, lang).chars().take(QUOTED_MAX).collect();
+        let Some(mut plan) = loaded.value else {
+            let first = loaded.diagnostics.iter().find(|it| it.severity == Severity::Error);
+            let file = first.and_then(|found| loaded.files.get(found.place.file));
+            let file = file.filter(|file| file.text.len() <= REPAIR_BYTES_MAX);
+            if let Some(file) = file.filter(|it| names == [it.name.as_str()]) {
+                let (name, text) = (file.name.clone(), file.text.clone());
+                self.outputs.push(Output::Repair { name, text });
+            }
+            return self.warn(why);
+        };
+        let written = written(&names, &overrides, &plan, &sources);
+        // Now, while the sources know a dump without its secrets.
+        let text = written.as_ref().and_then(|it| self_contained(&it.text, &it.name, &sources));
+        let name = written.map_or_else(|| names.concat(), |it| it.name);
+        let name = crate::store::file_name(&name).to_owned();
+        Texts::of(lang).put_into(&mut plan);
+        self.promised = None;
+        self.app.hush();
+        if let Err(why) = self.app.open(Opened { name, text, plan: Arc::new(plan), lesson: None }) {
+            self.warn(why);
+        }
+    }
+
+    /// The diagnostics of a text as if it were saved.
+    pub(crate) fn check(&mut self, name: &str, text: &str) {
+        let everything = self.everything();
+        let sources =
+            |file: &str| if file == name { Ok(text.to_owned()) } else { everything.read(file) };
+        let exercise = self.grader.exercise.as_ref();
+        let exercise = exercise.filter(|it| it.desk_files().iter().any(|own| own == name));
+        let (mut found, files): (Vec<Diagnostic>, _) = if let Some(exercise) = exercise {
+            let loaded = work(exercise, &exercise.desk_file(), &Desk { disk: &sources });
+            (loaded.diagnostics, loaded.files)
+        } else if name == EDITED {
+            let loaded = manifests(&[name], &sources);
+            (loaded.diagnostics, loaded.files)
+        } else {
+            let loaded = load(&[name], &Overrides::default(), &sources);
+            (loaded.diagnostics, loaded.files)
+        };
+        // A warning would give the answer of an exercise away, and one object of a cluster lacks all others.
+        let is_strict = exercise.is_some() || name == EDITED;
+        found.retain(|it| {
+            files.get(it.place.file).is_some_and(|file| file.name == name)
+                && (it.severity == Severity::Error || !is_strict)
+        });
+        let found = found.iter().take(FINDINGS_SHOWN).map(|it| to_json(it, &files, self.lang()));
+        let found = found.collect();
+        self.outputs.push(Output::Diagnostics { found });
+    }
+}

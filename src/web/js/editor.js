@@ -1,0 +1,62 @@
+// What the dashboard's page needs of CodeMirror and fflate. `.ci/web-engine` bundles it as `editor.js`.
+import { defaultKeymap, history, historyKeymap, indentLess, indentMore } from "@codemirror/commands";
+import { yaml } from "@codemirror/lang-yaml";
+import { HighlightStyle, bracketMatching, indentUnit, syntaxHighlighting } from "@codemirror/language";
+import { lintGutter, lintKeymap, linter } from "@codemirror/lint";
+import { search, searchKeymap } from "@codemirror/search";
+import { EditorState } from "@codemirror/state";
+import { EditorView, highlightActiveLineGutter, highlightSpecialChars, keymap, lineNumbers } from "@codemirror/view";
+import { tags } from "@lezer/highlight";
+import { unzipSync, zipSync } from "fflate";
+
+const TURKISH = {
+  Find: "Bul", Replace: "Yerine", next: "sonraki", previous: "önceki", all: "tümü", "match case": "büyük/küçük harf",
+  regexp: "düzenli ifade", "by word": "tam sözcük", replace: "değiştir", "replace all": "tümünü değiştir", close: "kapat",
+  "Go to line": "Satıra git", go: "git", Diagnostics: "Tanılar", "No diagnostics": "Tanı yok",
+};
+
+const colours = HighlightStyle.define([
+  { tag: [tags.propertyName, tags.definition(tags.propertyName)], color: "var(--link)" },
+  { tag: [tags.string, tags.special(tags.string)], color: "var(--code)" },
+  { tag: [tags.comment, tags.meta], color: "var(--quiet)", fontStyle: "italic" },
+]);
+
+const panel = { background: "var(--box)", color: "var(--text)", borderColor: "var(--line)" };
+const theme = EditorView.theme({
+  ".cm-content": { caretColor: "var(--text)" },
+  ".cm-gutters": { ...panel, color: "var(--quiet)" },
+  ".cm-activeLineGutter": { background: "var(--ground)", color: "var(--text)" },
+  ".cm-tooltip": { ...panel, maxWidth: "min(32rem, 90vw)" },
+  ".cm-panels": panel,
+  ".cm-button": { ...panel, backgroundImage: "none" },
+  ".cm-textfield": panel,
+});
+
+const indent = (view) => {
+  if (view.state.readOnly) return false;
+  if (!view.state.selection.main.empty) return indentMore(view);
+  view.dispatch(view.state.replaceSelection("  "));
+  return true;
+};
+
+const state = ({ text, name, readonly, lint, onSave, onChange }) => EditorState.create({
+  doc: text,
+  extensions: [
+    lineNumbers(), highlightActiveLineGutter(), highlightSpecialChars(), history(), bracketMatching(), search({ top: true }),
+    indentUnit.of("  "), theme, syntaxHighlighting(colours), lintGutter(), EditorView.lineWrapping,
+    /\.(ya?ml|json)(\.|$)/i.test(name) ? yaml() : [],
+    linter((view) => lint(view.state.doc), { delay: 350 }),
+    EditorState.readOnly.of(Boolean(readonly)),
+    EditorState.phrases.of(document.documentElement.lang === "tr" ? TURKISH : {}),
+    EditorView.contentAttributes.of({ "aria-label": name, tabindex: "0" }),
+    EditorView.updateListener.of((update) => update.docChanged && onChange()),
+    // Tab indents. After Esc it leaves the editor, which CodeMirror sees to.
+    keymap.of([
+      { key: "Mod-s", run: () => (onSave(), true), preventDefault: true },
+      { key: "Tab", run: indent, shift: indentLess },
+      ...defaultKeymap, ...historyKeymap, ...searchKeymap, ...lintKeymap,
+    ]),
+  ],
+});
+
+globalThis.Prova.editorTools = { state, view: (parent) => new EditorView({ parent }), unzipSync, zipSync };

@@ -1,0 +1,166 @@
+//! The worker's copy of the files that the browser stores, and the files that were dropped.
+//!
+//! Names are those of the installed program, so that an export is a folder it can work in.
+
+use std::cell::Cell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::convert::Infallible;
+
+use prova::course::embedded_assets::{self, Desk};
+use prova::dashboard::hosting::FileStore;
+use prova::scenario::source::{ReadError, Sources};
+use prova::scenario::text_encoding::decode;
+
+#[derive(Debug, Default)]
+pub(crate) struct Store {
+    files: BTreeMap<String, String>,
+    /// Names whose text the page has yet to store, or to remove.
+    changed: BTreeSet<String>,
+    /// Handouts. They are stored with the first change in their folder, so that looking writes nothing.
+    handouts: BTreeSet<String>,
+    /// They last as long as the tab.
+    pub(crate) dropped: BTreeMap<String, Vec<u8>>,
+}
+
+impl Store {
+    pub(crate) fn new(files: BTreeMap<String, String>) -> Store {
+        Store { files, ..Store::default() }
+    }
+
+    pub(crate) fn text(&self, name: &str) -> Option<&str> {
+        self.files.get(name).map(String::as_str)
+    }
+
+    /// The text of a file, unless it is a handout that nobody has changed.
+    pub(crate) fn work(&self, name: &str) -> Option<&str> {
+        self.text(name).filter(|_| !self.handouts.contains(name))
+    }
+
+    pub(crate) fn names(&self) -> impl Iterator<Item = &String> {
+        self.files.keys().chain(self.dropped.keys())
+    }
+
+    pub(crate) fn bytes(&self, name: &str) -> Option<Vec<u8>> {
+        let text = || self.text(name).or_else(|| embedded_assets::text(name));
+        self.dropped.get(name).cloned().or_else(|| text().map(|text| text.as_bytes().to_vec()))
+    }
+
+    /// Stores a file without the handouts beside it.
+    pub(crate) fn put_alone(&mut self, name: &str, text: &str) {
+        if self.work(name) != Some(text) {
+            self.mirror(name, Some(text.to_owned()));
+            self.changed.insert(name.to_owned());
+        }
+    }
+
+    pub(crate) fn put(&mut self, name: &str, text: &str) {
+        self.put_alone(name, text);
+        let beside = |other: &String| folder(other) == folder(name);
+        self.changed.extend(self.handouts.iter().filter(|other| beside(other)).cloned());
+        self.handouts.retain(|other| !beside(other));
+    }
+
+    /// Takes note of what the browser has stored already.
+    pub(crate) fn mirror(&mut self, name: &str, text: Option<String>) {
+        self.handouts.remove(name);
+        match text {
+            Some(text) => self.files.insert(name.to_owned(), text),
+            None => self.files.remove(name),
+        };
+    }
+
+    /// The first of `wanted`, `wanted-2` … that no file has.
+    pub(crate) fn unused(&self, wanted: &str, ending: &str) -> String {
+        let numbered = (2_u64..).map(|number| format!("{wanted}-{number}{ending}"));
+        let mut names = std::iter::once(format!("{wanted}{ending}")).chain(numbered);
+        names.find(|name| !self.files.contains_key(name)).unwrap_or_default()
+    }
+
+    /// Renames a file by adding `suffix`; returns the new name.
+    pub(crate) fn set_aside(&mut self, name: &str, suffix: &str) -> Option<String> {
+        let (text, aside) = (self.files.remove(name)?, self.unused(&format!("{name}{suffix}"), ""));
+        self.changed.insert(name.to_owned());
+        self.put(&aside, &text);
+        Some(aside)
+    }
+
+    /// What the page must store, once each; none removes a file.
+    pub(crate) fn take_writes(&mut self) -> BTreeMap<String, Option<String>> {
+        let changed = std::mem::take(&mut self.changed).into_iter();
+        changed.map(|name| (name.clone(), self.files.get(&name).cloned())).collect()
+    }
+}
+
+fn folder(name: &str) -> &str {
+    name.rsplit_once('/').map_or("", |(folder, _)| folder)
+}
+
+/// The last part of a path.
+pub(crate) fn file_name(name: &str) -> &str {
+    name.rsplit('/').next().unwrap_or(name)
+}
+
+impl Sources for Store {
+    fn read(&self, name: &str) -> Result<String, ReadError> {
+        let text = self.text(name).or_else(|| embedded_assets::text(name));
+        text.map(str::to_owned).ok_or(ReadError::NotFound)
+    }
+}
+
+impl FileStore for Store {
+    type Error = Infallible;
+
+    fn sources(&self) -> &dyn Sources {
+        self
+    }
+
+    fn exists(&self, name: &str) -> bool {
+        self.files.contains_key(name)
+    }
+
+    fn create(&mut self, name: &str, text: &str) -> Result<(), Infallible> {
+        if self.work(name).is_some() { Ok(()) } else { self.replace(name, text) }
+    }
+
+    fn replace(&mut self, name: &str, text: &str) -> Result<(), Infallible> {
+        self.files.insert(name.to_owned(), text.to_owned());
+        self.handouts.insert(name.to_owned());
+        Ok(())
+    }
+
+    fn put_away(&mut self, name: &str) -> Result<Option<String>, Infallible> {
+        Ok(self.set_aside(name, ".eski"))
+    }
+}
+
+/// Every text that the user's own scenario may name: dropped, stored or built in.
+pub(crate) struct Everything<'s> {
+    store: &'s Store,
+    /// Dumps without their secrets, in place of the originals.
+    redacted: Cell<BTreeMap<String, String>>,
+}
+
+impl<'s> Everything<'s> {
+    pub(crate) fn of(store: &'s Store) -> Everything<'s> {
+        Everything { store, redacted: Cell::default() }
+    }
+}
+
+impl Sources for Everything<'_> {
+    fn read(&self, name: &str) -> Result<String, ReadError> {
+        let redacted = self.redacted.take();
+        let text = redacted.get(name).cloned();
+        self.redacted.set(redacted);
+        let dropped = |name: &str| Some(decode(self.store.dropped.get(name)?.clone()).text);
+        let stored = || Desk { disk: self.store }.read(name).ok();
+        // A browser tells the names of dropped files without their folders.
+        let found = text.or_else(|| dropped(name)).or_else(stored);
+        found.or_else(|| dropped(file_name(name))).ok_or(ReadError::NotFound)
+    }
+
+    fn keep_instead(&self, name: &str, text: &str) {
+        let mut redacted = self.redacted.take();
+        redacted.insert(name.to_owned(), text.to_owned());
+        self.redacted.set(redacted);
+    }
+}

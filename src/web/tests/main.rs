@@ -1,0 +1,5 @@
+//! The browser's host, driven natively through the requests that a page sends.
+
+mod links;
+mod page;
+mod work;

@@ -1,0 +1,110 @@
+//! A page without a browser: it keeps the stored files, the last frame and the outputs.
+
+use std::collections::BTreeMap;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use prova_web::Engine;
+use serde_json::{Value, json};
+
+pub(crate) type Files = BTreeMap<String, String>;
+
+pub(crate) const MANIFEST: &str = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: mine\nspec:\n  \
+    containers:\n    - name: web\n      image: nginx:1.27\n";
+
+pub(crate) struct Page {
+    engine: Engine,
+    pub(crate) files: Files,
+    pub(crate) frame: Value,
+    outputs: Vec<Value>,
+}
+
+impl Page {
+    pub(crate) fn open(fragment: &str) -> Page {
+        Page::with(Files::new(), fragment)
+    }
+
+    pub(crate) fn with(files: Files, fragment: &str) -> Page {
+        let start = json!({"lang": "en", "size": [120, 40], "files": files, "fragment": fragment});
+        let mut page = Page { engine: Engine::new(), files, frame: Value::Null, outputs: vec![] };
+        page.settle(&json!({ "start": start }));
+        page
+    }
+
+    pub(crate) fn send(&mut self, request: Value) {
+        self.settle(&json!({ "dashboard": request }));
+    }
+
+    /// Sends a request, then lets time pass until no seek or grading is waited for.
+    fn settle(&mut self, request: &Value) {
+        let tick = json!({"dashboard": {"tick": {"millis": 0, "idle": false}}});
+        let mut response = self.call(request);
+        while response["seeking"] == true || response["grading"]["awaited"] == true {
+            response = self.call(&tick);
+        }
+    }
+
+    fn call(&mut self, request: &Value) -> Value {
+        let response: Value =
+            serde_json::from_str(&self.engine.call(&request.to_string())).expect("JSON");
+        for (name, text) in response["writes"].as_object().unwrap_or_else(|| panic!("{response}")) {
+            match text.as_str() {
+                Some(text) => self.files.insert(name.clone(), text.to_owned()),
+                None => self.files.remove(name),
+            };
+        }
+        self.outputs.extend(response["outputs"].as_array().cloned().unwrap_or_default());
+        if !response["frame"].is_null() {
+            self.frame = response["frame"].clone();
+        }
+        response
+    }
+
+    pub(crate) fn button(&mut self, name: &str) {
+        self.send(json!({"input": {"button": name}}));
+    }
+
+    pub(crate) fn key(&mut self, name: &str) {
+        self.send(json!({"input": {"key": name}}));
+    }
+
+    /// Types a line and presses Enter.
+    pub(crate) fn enter(&mut self, line: &str) {
+        self.send(json!({"input": {"type": line}}));
+        self.key("Enter");
+    }
+
+    /// Takes the latest output of this kind.
+    pub(crate) fn output(&mut self, kind: &str) -> Value {
+        let place = self.outputs.iter().rposition(|output| output["do"] == kind);
+        self.outputs.remove(place.unwrap_or_else(|| panic!("no {kind} in {:?}", self.outputs)))
+    }
+
+    pub(crate) fn message(&mut self) -> String {
+        text(&self.output("message")["text"])
+    }
+
+    pub(crate) fn link(&mut self) -> String {
+        self.send(json!("share"));
+        let shared = self.output("share");
+        shared["moment"].as_str().unwrap_or_else(|| panic!("{shared}")).to_owned()
+    }
+
+    pub(crate) fn digest(&self) -> String {
+        text(&self.frame["run"]["digest"])
+    }
+
+    pub(crate) fn screen(&self) -> String {
+        let all = |list: &Value| list.as_array().cloned().unwrap_or_default().into_iter();
+        let row = |row: Value| all(&row).map(|run| text(&run[0])).collect::<String>() + "\n";
+        all(&self.frame["rows"]).map(row).collect()
+    }
+}
+
+pub(crate) fn text(value: &Value) -> String {
+    value.as_str().unwrap_or_else(|| panic!("{value} is no text")).to_owned()
+}
+
+pub(crate) fn upload(name: &str, text: &str) -> Value {
+    json!({"name": name, "bytes": STANDARD.encode(text)})
+}

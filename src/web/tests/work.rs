@@ -1,0 +1,117 @@
+//! The learner's work: exercises, kubectl's files, and the stored progress.
+
+use prova::course::learner_progress::parse;
+use prova::course::{Progress, State, embedded_assets};
+use prova::dashboard::hosting::{LESSONS, PROGRESS};
+use serde_json::json;
+
+use crate::page::{Files, MANIFEST, Page, text, upload};
+
+const EXERCISE: &str = "09-a-bos-rehber";
+const FILE: &str = "alistirmalar/09-a-bos-rehber/servis.yaml";
+
+fn asset(id: &str, file: &str) -> &'static str {
+    embedded_assets::text(&embedded_assets::path_of(id, file)).expect("a file of the exercise")
+}
+
+fn stored(page: &Page) -> Progress {
+    parse(PROGRESS, &page.files[PROGRESS]).value.expect("the program reads it")
+}
+
+fn solved(id: &str) -> String {
+    let mut progress = Progress::default();
+    progress.solved(id, "", 20);
+    progress.to_text()
+}
+
+#[test]
+fn an_exercise_is_solved_in_the_editor_and_stays_solved() {
+    let mut page = Page::open("exercise=09-a");
+    page.button("edit");
+    let edit = page.output("edit");
+    assert_eq!((text(&edit["name"]).as_str(), &edit["files"][1]["readonly"]), (FILE, &json!(true)));
+    let solution = asset(EXERCISE, "solution/servis.yaml");
+    page.send(json!({"check": {"name": FILE, "text": solution.replace("port: 80", "port: x")}}));
+    assert_eq!(page.output("diagnostics")["found"][0]["line"], 9);
+    page.send(json!({"save": {"name": FILE, "text": solution.replace("app: vitrin", "app: x")}}));
+    assert_eq!(stored(&page).state(EXERCISE), State::Tried);
+    page.send(json!({"save": {"name": FILE, "text": solution}}));
+    let record = stored(&page).of(EXERCISE).clone();
+    assert_eq!((record.state, record.attempts, record.seeds), (State::Done, 2, 20));
+
+    let mut again = Page::with(page.files.clone(), "exercise=09-a");
+    assert_eq!(again.files, page.files);
+    again.button("again");
+    again.key("down");
+    again.key("Enter");
+    assert_eq!(again.files[&format!("{FILE}.eski")], solution, "a reset keeps the old file");
+}
+
+#[test]
+fn an_incident_is_solved_at_the_prompt() {
+    let id = "05-x-geri-gelen-pod";
+    let mut page = Page::open("exercise=05-x");
+    for line in asset(id, "solution.sh").lines().filter(|line| line.starts_with(['k', 's'])) {
+        page.enter(line);
+    }
+    page.enter("check");
+    assert_eq!(stored(&page).state(id), State::Done, "{}", page.screen());
+}
+
+#[test]
+fn kubectl_applies_a_dropped_file_and_edits_an_object() {
+    let mut page = Page::open("scenario=first-pod&at=20s");
+    page.button("kubectl");
+    page.enter("apply -f mine.yaml");
+    assert!(page.screen().contains("does not exist"), "{}", page.screen());
+    page.send(json!({"add": {"files": [upload("mine.yaml", MANIFEST)], "purpose": "drop"}}));
+    page.enter("apply -f .");
+    assert!(page.screen().contains("pod/mine created"), "{}", page.screen());
+    page.enter("edit pod mine");
+    let object = text(&page.output("edit_object")["text"]);
+    page.send(json!({"check": {"name": "kubectl-edit.yaml", "text": object}}));
+    assert_eq!(page.output("diagnostics")["found"], json!([]));
+    page.send(json!({"edited": object.replace("image: nginx:1.27", "image: nginx:1.28")}));
+    assert!(page.screen().contains("pod/mine edited"), "{}", page.screen());
+    page.enter(":serve");
+    assert!(text(&page.frame["notice"]).contains("installed program"));
+}
+
+#[test]
+fn the_place_in_a_lesson_survives_a_reload() {
+    let mut page = Page::open("lesson=2");
+    page.key("x");
+    assert!(page.files[LESSONS].contains("step: 1"), "{:?}", page.files);
+    assert_eq!(Page::with(page.files.clone(), "").screen(), page.screen());
+}
+
+#[test]
+fn progress_from_another_tab_and_from_an_import_is_merged() {
+    let mut page = Page::with(Files::from([(PROGRESS.to_owned(), solved("01-a"))]), "home");
+    page.send(json!({"stored": {"name": PROGRESS, "text": solved("02-a"), "conflict": true}}));
+    page.send(json!({"import": [upload("ilerleme (1).ron", &solved("03-a"))]}));
+    assert_eq!(["01-a", "02-a", "03-a"].map(|id| stored(&page).state(id)), [State::Done; 3]);
+}
+
+#[test]
+fn an_import_overwrites_nothing() {
+    let mut page = Page::with(Files::from([(FILE.to_owned(), "mine".to_owned())]), "home");
+    page.send(json!({"import": [upload(&format!("work/{FILE}"), "theirs"), upload("a.txt", "")]}));
+    assert_eq!([&page.files[FILE], &page.files[&format!("{FILE}.gelen")]], ["mine", "theirs"]);
+    let message = page.message();
+    assert!(message.contains("was kept") && message.contains("a.txt is neither"), "{message}");
+}
+
+#[test]
+fn a_damaged_progress_is_set_aside_and_a_later_one_is_left_alone() {
+    let damaged = solved("01-a") + "(";
+    let page = Page::with(Files::from([(PROGRESS.to_owned(), damaged.clone())]), "home");
+    assert_eq!(page.files[&format!("{PROGRESS}.bozuk")], damaged);
+    assert_eq!(stored(&page).state("01-a"), State::Done);
+
+    let later = Files::from([(PROGRESS.to_owned(), "(version: 99, exercises: {})".to_owned())]);
+    let mut page = Page::with(later.clone(), "home");
+    assert!(page.message().contains("later version"));
+    page.send(json!({"import": [upload("ilerleme.ron", &solved("03-a"))]}));
+    assert_eq!(page.files, later);
+}

@@ -1,0 +1,67 @@
+//! The messages of the browser's host, in Turkish and English.
+
+prova::texts! {
+    /// What the host tells the reader.
+    pub(crate) enum Web {
+        Damaged {
+            tr: "Bu bağlantı bozuk ya da eksik kopyalanmış (`{part}` okunamıyor). Bağlantıyı yeniden isteyin.",
+            en: "This link is damaged or was not copied whole (`{part}` cannot be read). Ask for the link again.",
+        },
+        TooLong {
+            tr: "Bu bağlantı açılamayacak kadar büyük. Oturumu dosya olarak isteyip bu sayfaya bırakın.",
+            en: "This link is too large to be opened. Ask for the session as a file and drop it on this page.",
+        },
+        TooLarge {
+            tr: "Bir bağlantı en çok {nodes} makine ve {hours} saat sanal zaman içerebilir. Daha büyük oturumlar dosya olarak paylaşılır.",
+            en: "A link may hold at most {nodes} machines and {hours} hours of virtual time. Larger sessions are shared as files.",
+        },
+        Unknown {
+            tr: "Bağlantıdaki `{name}` bu Prova sürümünde yok. Dersler ve senaryolar ana sayfada listelenir.",
+            en: "The link names `{name}`, which this version of Prova does not have. The home page lists the lessons and scenarios.",
+        },
+        Invalid { tr: "Bağlantıdaki senaryo yüklenemiyor:\n{why}", en: "The scenario in the link cannot be loaded:\n{why}" },
+        OtherVersion {
+            tr: "Bu bağlantı Prova {theirs} ile oluşturulmuş; bu sayfadaki sürüm {ours}. Koşu farklı ilerleyebilir.",
+            en: "This link was made with Prova {theirs}; this page has {ours}. The run may go differently.",
+        },
+        SameDigest { tr: "Bağlantıdaki an yeniden oynatıldı; özet aynı: {digest}", en: "The moment of the link was replayed, with the same digest: {digest}" },
+        OtherDigest {
+            tr: "Bu koşu paylaşılandan farklı: özeti {ours}, bağlantıdaki ise {theirs}.",
+            en: "This run differs from the one that was shared: its digest is {ours}, the link says {theirs}.",
+        },
+        NoRun { tr: "Açık bir koşu yok.", en: "No run is open." },
+        NoText {
+            tr: "Bu koşunun paylaşılabilecek bir senaryo metni yok.",
+            en: "This run has no scenario text that could be shared.",
+        },
+        DoesNotFit {
+            tr: "Bu oturum bir bağlantıya sığmıyor. İndirip dosya olarak paylaşın.",
+            en: "This session does not fit into a link. Download it and share the file.",
+        },
+        Serve {
+            tr: "Tarayıcı port açamaz; gerçek kubectl için Prova'yı kurup `prova serve` çalıştırın. Yerleşik kubectl için: K",
+            en: "A page cannot open a port: a real kubectl needs the installed program (`prova serve`). For the built-in kubectl: K",
+        },
+        Added { tr: "Dosya eklendi. Kullanmak için: kubectl apply -f {file}", en: "The file was added. To use it: kubectl apply -f {file}" },
+        Downloaded { tr: "{file} indirildi. Açmak için: prova dashboard {file}", en: "{file} was downloaded. To open it: prova dashboard {file}" },
+        Unreadable { tr: "{file} okunamıyor.", en: "{file} cannot be read." },
+        Later {
+            tr: "{file} daha yeni bir Prova sürümüyle yazılmış; okunmuyor ve değiştirilmiyor.",
+            en: "{file} was written by a later version of Prova; it is neither read nor changed.",
+        },
+        SetAside {
+            tr: "{file} bozuktu. Okunabilen kayıtlar korundu; dosyanın eski hâli: {aside}",
+            en: "{file} was damaged. Its readable records were kept; the file as it was: {aside}",
+        },
+        Merged { tr: "{file} buradaki ilerlemeyle birleştirildi.", en: "{file} was merged with the progress here." },
+        Taken { tr: "İçe aktarılan dosya sayısı: {count}", en: "Files imported: {count}" },
+        Beside {
+            tr: "Buradaki {file} farklı olduğu için korundu; içe aktarılan dosyanın adı: {aside}",
+            en: "{file} differs here and was kept; the imported file is {aside}",
+        },
+        NotImported {
+            tr: "{file} bir ilerleme ya da alıştırma dosyası değil; içe aktarılmadı.",
+            en: "{file} is neither a progress file nor a file of an exercise; it was not imported.",
+        },
+    }
+}
