@@ -1,6 +1,6 @@
 // The dashboard in a page: sends input and time to the engine, and shows what comes back.
 "use strict";
-(async () => {
+(() => {
   const $ = (id) => document.getElementById(id);
   const all = (selector) => [...document.querySelectorAll(selector)];
   const make = (tag, properties = {}, ...children) => {
@@ -27,6 +27,7 @@
   const focus = () => ($("as-text").checked ? $("text") : $("screen")).focus({ preventScroll: true });
   const times = { input: 0, tick: 0, frame: 0, answer: 0, busy: 0 };
   let engine = null;
+  let started = null;
   let frame = null;
   /** What the last response said of the work that is left. */
   let state = {};
@@ -212,7 +213,8 @@
 
   const send = (dashboard) => {
     if (dashboard.link || dashboard.add || dashboard.input?.button === "lessons") dismiss("engine");
-    return call({ dashboard });
+    // A file or a link that comes while the engine loads waits for it.
+    return !engine && (dashboard.add || dashboard.import || dashboard.link) ? started.then(() => call({ dashboard })) : call({ dashboard });
   };
 
   const input = (pressed, isRepeat = false) => {
@@ -322,7 +324,15 @@
   $("scheme").onchange = () => (storage.setting("scheme", $("scheme").value), restyle());
   $("as-text").onchange = () => (storage.setting("text", $("as-text").checked), showAsText());
   prefersDark.onchange = restyle;
-  addEventListener("hashchange", () => send({ link: { fragment: (address = location.hash.slice(1)), anyway: false } }));
+  /** The fragment for the engine. `#manifest` is the page's own: it asks for the reader's files. */
+  const arrive = () => {
+    address = location.hash.slice(1);
+    document.querySelector("dialog[open]")?.close();
+    if (address !== "manifest") return address;
+    $("open-dialog").showModal();
+    return "home";
+  };
+  addEventListener("hashchange", () => send({ link: { fragment: arrive(), anyway: false } }));
   addEventListener("beforeunload", (event) => (storage.isAtRisk() || files.hasChanges()) && event.preventDefault());
   addEventListener("resize", fit);
   new ResizeObserver(fit).observe($("screen"));
@@ -332,5 +342,5 @@
   showAsText();
   fit();
   focus();
-  await start(address);
+  started = start(arrive());
 })();

@@ -37,6 +37,8 @@ pub(crate) struct Moment {
     /// A built-in scenario; beside `text`, the one that it was made from.
     pub(crate) scenario: Option<String>,
     pub(crate) seed: Option<u64>,
+    /// The chapter to read beside the run.
+    pub(crate) lesson: Option<String>,
     /// A scenario that names only built-in files.
     pub(crate) text: Option<String>,
     /// The user's actions, as steps of a scenario.
@@ -83,7 +85,7 @@ pub(crate) fn parse(fragment: &str, is_lenient: bool) -> Result<Link, Refusal> {
         let number = || value.parse::<u64>().map_err(|_| damaged());
         match name {
             "home" => return Ok(Link::Home),
-            "lesson" => return word().map(Link::Lesson),
+            "lesson" => moment.lesson = Some(word()?),
             "quiz" => return word().map(Link::Quiz),
             "exercise" => return word().map(Link::Exercise),
             "v" => moment.version = Some(word()?),
@@ -105,7 +107,7 @@ pub(crate) fn parse(fragment: &str, is_lenient: bool) -> Result<Link, Refusal> {
         }
     }
     if moment.scenario.is_none() && moment.text.is_none() {
-        return Err(Refusal::Damaged("scenario".to_owned()));
+        return moment.lesson.map(Link::Lesson).ok_or(Refusal::Damaged("scenario".to_owned()));
     }
     // The digest comes last, so a link that was cut off lacks it.
     if moment.version.is_some() && moment.digest.is_none() && !is_lenient {

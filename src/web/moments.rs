@@ -58,7 +58,7 @@ pub(crate) fn self_contained(text: &str, name: &str, sources: &dyn Sources) -> O
 /// The text of a built-in scenario, as it reads in any folder.
 fn built_in(scenario: &str) -> Option<String> {
     let name = format!("scenarios/{scenario}.ron");
-    let text = embedded_assets::text(&name).filter(|_| !scenario.contains('/'))?;
+    let text = embedded_assets::text(&name)?;
     self_contained(text, &name, &Shelf)
 }
 
@@ -96,13 +96,16 @@ fn opened(moment: &Moment, lang: Lang) -> Result<Opened, String> {
     let loaded = load(&[&name], &Overrides::default(), &sources);
     let why: String = ron_loader::errors(&loaded, lang).chars().take(QUOTED_MAX).collect();
     let mut plan = loaded.value.ok_or_else(|| Web::Invalid.fill(lang, &[("why", why)]))?;
-    let is_built_in = moment.text.is_none() && moment.steps.is_empty();
-    if !is_built_in && !is_bounded(&plan) {
+    let is_listed = moment.text.is_none() && moment.steps.is_empty() && !scenario.contains('/');
+    if !is_listed && !is_bounded(&plan) {
         let args = [("nodes", MACHINES_MAX.to_string()), ("hours", HOURS_MAX.to_string())];
         return Err(Web::TooLarge.fill(lang, &args));
     }
     Texts::of(lang).put_into(&mut plan);
-    Ok(Opened { name, text: Some(text), plan: Arc::new(plan), lesson: None })
+    let chapters = chapter_ids();
+    let chapter = |name: &String| meant(name, &chapters).ok_or_else(|| unknown(name, lang));
+    let lesson = moment.lesson.as_ref().map(chapter).transpose()?.map(str::to_owned);
+    Ok(Opened { name, text: Some(text), plan: Arc::new(plan), lesson })
 }
 
 impl Host {
@@ -203,6 +206,7 @@ impl Host {
             version: Some(link::version()),
             scenario: original.map(|_| stem.to_owned()),
             seed: Some(seed),
+            lesson: None,
             text: (!is_built_in).then_some(text),
             steps,
             at: Some(link::seconds(cursor.at)),

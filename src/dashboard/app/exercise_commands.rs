@@ -130,14 +130,15 @@ impl App {
         let files = sitting.exercise.desk_files();
         if self.is_in_incident() && self.stage.is_some() {
             self.open_kubectl();
-        } else if files.len() > 1 {
+        } else if files.len() > 1 && !self.is_in_browser {
             let item = |file: String| {
                 Item::new(Text::plain(file.as_str()), Text::default(), Doing::Edit(file))
             };
             let items = files.into_iter().map(item).collect();
             self.ask_titled(Ask::Menu, Incidents::WhichFile.text(self.look.lang), None, items);
         } else {
-            self.effects.extend(files.into_iter().map(Effect::Edit));
+            // The browser's editor has all of the files.
+            self.effects.extend(files.into_iter().take(1).map(Effect::Edit));
         }
     }
 }

@@ -85,7 +85,8 @@ fn a_link_that_is_cut_off_or_changed_says_so() {
     for fragment in ["nonsense", "scenario=%zz", "seed=1", "scenario=first-pod&seed=-1"] {
         assert!(Page::open(fragment).message().contains("damaged"), "{fragment}");
     }
-    for fragment in ["scenario=no-such", "scenario=scale/nodes-5000", "lesson=99", "exercise=0"] {
+    for fragment in ["scenario=no-such", "scenario=first-pod&lesson=99", "lesson=99", "exercise=0"]
+    {
         assert!(Page::open(fragment).message().contains("does not have"), "{fragment}");
     }
 }

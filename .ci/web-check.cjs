@@ -1,0 +1,184 @@
+// Called by .ci/web-check: a learner's way through the site.
+"use strict";
+const assert = require("node:assert/strict");
+const { execFileSync, spawnSync } = require("node:child_process");
+const fs = require("node:fs");
+const http = require("node:http");
+const os = require("node:os");
+const path = require("node:path");
+const { pathToFileURL } = require("node:url");
+const { unzipSync } = require("fflate");
+const { chromium } = require("playwright-core");
+
+const site = path.resolve(process.argv[2]);
+const program = process.argv[3] && path.resolve(process.argv[3]);
+const SUB_PATH = "/school/prova/";
+const KINDS = { ".html": "text/html; charset=utf-8", ".css": "text/css", ".js": "text/javascript", ".svg": "image/svg+xml" };
+const EXERCISE = "09-a-bos-rehber";
+const SOLUTION = fs.readFileSync(path.join(__dirname, "../scenarios/exercises", EXERCISE, "solution/servis.yaml"), "utf8");
+
+const server = http.createServer((request, response) => {
+  const name = decodeURIComponent(new URL(request.url, "http://site").pathname);
+  const file = path.join(site, path.normalize(`/${name.slice(SUB_PATH.length)}`));
+  if (!name.startsWith(SUB_PATH) || !fs.statSync(file, { throwIfNoEntry: false })?.isFile()) return response.writeHead(404).end();
+  response.writeHead(200, { "content-type": KINDS[path.extname(file)] ?? "application/octet-stream" });
+  fs.createReadStream(file).pipe(response);
+});
+
+/** A page with a storage of its own. What goes wrong in it is added to `faults`. */
+const visitor = async (browser, base, faults) => {
+  const context = await browser.newContext({ viewport: { width: 1300, height: 800 } });
+  const isOwn = (address) => address.startsWith(base) || /^(blob|data):/.test(address);
+  context.setDefaultTimeout(Number(process.env.PROVA_TIMEOUT_SECONDS ?? 120) * 1000);
+  context.on("request", (request) => isOwn(request.url()) || faults.push(`request: ${request.url()}`));
+  context.on("console", (line) => line.type() === "error" && faults.push(`console: ${line.text()}`));
+  context.on("weberror", (error) => faults.push(`uncaught: ${error.error().stack}`));
+  return context.newPage();
+};
+
+const shows = (page, text) => page.locator("#rows").filter({ hasText: text }).waitFor().catch(async (error) => {
+  throw new Error(`the screen lacks ${text}:\n${await page.innerText("#messages")}\n${await page.innerText("#rows")}`, { cause: error });
+});
+const isLive = (page) => page.locator("html[data-live]").waitFor({ state: "attached" });
+const isSettled = (page) => page.locator("#screen[aria-busy=false]").waitFor();
+const enter = async (page, line) => {
+  await page.keyboard.type(line);
+  await page.keyboard.press("Enter");
+};
+const download = async (page, button) => {
+  const [file] = await Promise.all([page.waitForEvent("download"), page.click(button)]);
+  return fs.readFileSync(await file.path());
+};
+const share = async (page) => {
+  await page.click("#share");
+  await page.locator("#share-dialog[open]").waitFor();
+  const shared = { link: await page.inputValue("#link"), digest: await page.textContent("#digest") };
+  await page.keyboard.press("Escape");
+  return shared;
+};
+
+/** The native program plays the session to the digest of the page, and reads the exported work. */
+const checkNatively = (session, digest, archive) => {
+  const folder = fs.mkdtempSync(path.join(os.tmpdir(), "prova-web-"));
+  const options = { cwd: folder, encoding: "utf8", maxBuffer: 1 << 28, env: { ...process.env, XDG_DATA_HOME: path.join(folder, "data") } };
+  try {
+    for (const [name, bytes] of Object.entries({ ...unzipSync(archive), "session.ron": session })) {
+      fs.mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
+      fs.writeFileSync(path.join(folder, name), bytes);
+    }
+    // The verdict may fail: the run was changed.
+    const played = spawnSync(program, ["run", "session.ron", "--json"], options);
+    assert.equal(/"digest":"(\w+)"/.exec(played.stdout.trim().split("\n").pop())?.[1], digest, played.stderr);
+    execFileSync(program, ["frame", "session.ron"], options);
+    const list = execFileSync(program, ["learn", "--list", "--lang", "en"], options);
+    assert.match(list.split("\n").find((line) => line.includes(EXERCISE)), /done|solved/, list);
+  } finally {
+    fs.rmSync(folder, { recursive: true });
+  }
+};
+
+const journey = async (browser, base) => {
+  const faults = [];
+  const step = (what) => console.log(`  ${what}`);
+  const page = await visitor(browser, base, faults);
+  await page.goto(`${base}index.html`);
+  const began = performance.now();
+  await page.locator('a[href^="dashboard.html"]:visible').first().click();
+  await isLive(page);
+  step(`first live frame after ${Math.round(performance.now() - began)} ms`);
+
+  await page.click("#home");
+  await shows(page, "access");
+  const row = page.locator("#rows > div", { hasText: /^\s*node-failure\s/ });
+  await page.hover("#screen");
+  for (let turns = 0; (await row.count()) === 0; turns++) {
+    assert.ok(turns < 400, "node-failure is in the list");
+    await page.mouse.wheel(0, 150);
+    await page.waitForTimeout(50);
+  }
+  await page.waitForTimeout(1000);
+  await row.click();
+  await page.keyboard.press("Enter");
+  await page.click("#play");
+  await page.waitForFunction(() => document.getElementById("timeline").valueAsNumber > 0);
+  await page.locator("#timeline").fill("2500");
+  await page.locator("#time", { hasText: /135|2 dk 15|2:15/ }).waitFor();
+  await isSettled(page);
+  const plain = await page.textContent("#digest");
+  step(`played node-failure to ${await page.textContent("#time")}`);
+
+  await page.click("#fork");
+  await page.keyboard.press("ArrowDown");
+  await page.keyboard.press("Enter");
+  await enter(page, 'crash(node("n3"))');
+  await page.locator("#digest", { hasNotText: plain }).waitFor();
+  step("forked it");
+
+  await page.click("#kubectl");
+  await enter(page, "kubectl get pods");
+  await shows(page, /NAME\s+READY\s+STATUS/);
+  await shows(page, /frontend-\w+-\w+\s+\d\/1/);
+  await enter(page, "kubectl scale deployment frontend --replicas 5");
+  await shows(page, "frontend scaled");
+  step("ran kubectl get pods, and a write");
+  const shared = await share(page);
+  await page.locator("#timeline").fill("10000");
+  await page.locator("#time", { hasText: /540|9 dk|9:00/ }).waitFor();
+  await isSettled(page);
+  const [lastDigest, session] = [await page.textContent("#digest"), await download(page, "#download")];
+
+  await page.goto(`${base}dashboard.html#exercise=${EXERCISE}`);
+  await page.click("#edit");
+  const write = async (text) => {
+    await page.click(".cm-content");
+    await page.keyboard.press("ControlOrMeta+a");
+    await page.keyboard.insertText(text);
+  };
+  await write(SOLUTION.replace("port: 80", "port: x"));
+  await page.locator("#problems .error", { hasText: /^9:/ }).waitFor();
+  await page.locator(".cm-lint-marker-error").waitFor();
+  await write(SOLUTION);
+  await page.click("#editor-save");
+  await page.waitForFunction(() => /state: done/.test(localStorage.getItem("prova:file:.prova/ilerleme.ron")));
+  step(`solved ${EXERCISE}, after an error was shown in its line`);
+
+  await page.reload();
+  await isLive(page);
+  await page.click("#home");
+  await page.keyboard.press("l");
+  await page.keyboard.type(EXERCISE);
+  await shows(page, new RegExp(`${EXERCISE}\\s+\\S+ çözüldü`));
+  await page.click("#files");
+  const archive = await download(page, "#export");
+  step("reloaded, and found the progress");
+
+  const other = await visitor(browser, base, faults);
+  await other.goto(shared.link);
+  await shows(other, `özet aynı: ${shared.digest}`);
+  assert.equal(await other.textContent("#digest"), shared.digest);
+  assert.equal(await other.evaluate(() => localStorage.length), 0, "a link stores nothing");
+  step(`opened the link (${shared.link.length} characters) elsewhere: ${shared.digest}`);
+
+  if (program) checkNatively(session, lastDigest, archive);
+  step(program ? `the native program plays the session to ${lastDigest}, and reads the progress` : "no native program was named");
+  await Promise.all([page, other].map((own) => own.context().close()));
+  assert.deepEqual(faults, []);
+};
+
+server.listen(0, "127.0.0.1", async () => {
+  const args = ["--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"];
+  const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args, chromiumSandbox: process.getuid?.() !== 0 });
+  try {
+    for (const base of [`http://127.0.0.1:${server.address().port}${SUB_PATH}`, `${pathToFileURL(site)}/`]) {
+      console.log(base);
+      await journey(browser, base);
+    }
+    console.log("no error in the console, and no request outside the site");
+  } catch (error) {
+    console.error(error);
+    process.exitCode = 1;
+  } finally {
+    await browser.close();
+    server.close();
+  }
+});
