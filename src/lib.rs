@@ -40,6 +40,8 @@ pub mod cli;
 #[doc(hidden)]
 pub mod dashboard;
 #[doc(hidden)]
+pub mod figures;
+#[doc(hidden)]
 pub mod texts;
 
 pub use prova_run::{api, kernel, lab, observe, raft, scenario};

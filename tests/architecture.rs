@@ -38,6 +38,7 @@ const LAYERS: &[(&str, u32)] = &[
     ("course", 6),
     ("cli", 7),
     ("dashboard", 7),
+    ("figures", 7),
     ("book", 7),
 ];
 
@@ -54,6 +55,8 @@ const NEIGHBOURS: &[(&str, &str)] = &[
     ("cli", "dashboard"),
     ("cli", "book"),
     ("book", "dashboard"),
+    ("book", "figures"),
+    ("figures", "dashboard"),
 ];
 
 /// Words that must not stand below layer 5.

@@ -81,7 +81,7 @@ fn words(text: &str) -> usize {
             text.split_whitespace().filter(|word| word.contains(char::is_alphanumeric)).count()
         }
         Part::Directive(one) if one.word == "terim" => one.args.split_whitespace().count(),
-        Part::Directive(one) if one.is_literal() => 0,
+        Part::Directive(one) if one.is_literal() || one.word == "sekil" => 0,
         Part::Directive(one) => one.body.map_or(0, words),
     };
     parts(text).into_iter().map(of).sum()

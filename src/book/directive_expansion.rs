@@ -16,7 +16,7 @@ use super::quiz_html::question_in;
 use super::source_loader::{Chapter, Shelf, page_name};
 use super::static_cluster_picture::bookmark_name;
 use super::worksheet::sheets;
-use super::{interactive_widgets, listing_html, listings};
+use super::{figure_html, interactive_widgets, listing_html, listings};
 
 /// A chapter as Markdown that mdBook understands.
 #[must_use]
@@ -141,6 +141,9 @@ fn directive_html(directive: &Directive<'_>, file: &str, shelf: &Shelf) -> Strin
         "cizim" => {
             let place = || format!("<span id=\"cizim-{}\"></span>", escape(first));
             shelf.played.drawings.get(first).cloned().unwrap_or_else(place)
+        }
+        "sekil" => {
+            figure_html::framed(first, &expand(body, file, shelf), shelf.played.figures.get(first))
         }
         "duzeltmeler" => corrections(&args, shelf),
         "kagitlar" => sheets(shelf),

@@ -23,7 +23,8 @@ pub enum Part<'t> {
 }
 
 /// Directives that enclose a text.
-const WITH_BODY: &[&str] = &["iddia", "tahmin", "sayi", "elle", "yanit", "manifest", "kubectl"];
+const WITH_BODY: &[&str] =
+    &["iddia", "tahmin", "sayi", "elle", "yanit", "manifest", "kubectl", "sekil"];
 
 impl Directive<'_> {
     /// Whether its text is a listing, which holds no directives and is no prose.

@@ -158,7 +158,7 @@ impl Shelf {
 
 /// Renders the figures of a translated stage file from what the runs recorded.
 fn render(file: &Stages, table: &BTreeMap<String, String>, played: &mut Played) {
-    let Played { stages, dials, drawings, recorded, numbers, .. } = played;
+    let Played { stages, dials, drawings, figures, recorded, numbers, .. } = played;
     for stage in &file.stages {
         if let Some(scene) = recorded.scenes.get(&stage.id) {
             let scene = translated(scene, table);
@@ -169,6 +169,11 @@ fn render(file: &Stages, table: &BTreeMap<String, String>, played: &mut Played) 
     for dial in &file.dials {
         if let Some(rows) = recorded.dials.get(&dial.id) {
             dials.insert(dial.id.clone(), interactive_widgets::dial_in(Lang::En, dial, rows));
+        }
+    }
+    for figure in &file.figures {
+        if let Some(stills) = recorded.stills.get(&figure.id) {
+            figures.insert(figure.id.clone(), super::figure_html::body(Lang::En, figure, stills));
         }
     }
     for drawing in &file.drawings {

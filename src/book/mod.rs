@@ -17,6 +17,7 @@
 //! | `turkish_numbers` `interactive_widgets` | number formatting; animations, predictions and sliders as HTML |
 //! | `static_cluster_picture` `sequence_diagram` `dashboard_view_tables` | static pictures; sequence diagrams; dashboard tables |
 //! | `listings` `manifest_check` `kubectl_transcripts` `listing_html` | manifests and kubectl blocks: parsing, checking, running, HTML |
+//! | `figure_stills` `figure_html` | live figures: their stills; their HTML |
 //! | `glossary` | terms, and the English term at first use |
 //! | `page_selection` | checking only some pages; counting runs |
 //! | `english_edition` `translation_overlay` `translation_check` `english_numbers` | the English edition: assembly, its overlay files, its checks, its numbers |
@@ -33,7 +34,7 @@
 //! Proving needs no mdBook: `tests/course/book.rs` and `prova book check` do it in any build.
 //!
 //! Layer: 7
-//! Imports: api, cluster, course, dashboard, kernel, lab, observe, raft, scenario, tell, texts, wire
+//! Imports: api, cluster, course, dashboard, figures, kernel, lab, observe, raft, scenario, tell, texts, wire
 
 mod animation_lane_state;
 pub mod animation_model;
@@ -52,6 +53,9 @@ pub mod directive_parser;
 pub(crate) mod embedded_sources;
 mod english_edition;
 mod english_numbers;
+mod figure_html;
+#[doc(hidden)]
+pub mod figure_stills;
 mod glossary;
 pub mod hardcoded_number_check;
 pub mod html_postprocess;

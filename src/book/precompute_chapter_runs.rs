@@ -30,6 +30,8 @@ pub struct Played {
     pub dials: BTreeMap<String, String>,
     /// Drawings as HTML.
     pub drawings: BTreeMap<String, String>,
+    /// Live figures as HTML, without their captions.
+    pub figures: BTreeMap<String, String>,
     /// Where a scenario's bookmark is to be seen: stage and look.
     pub moments: BTreeMap<(String, String), (String, usize)>,
     /// What the kubectl blocks printed.
@@ -46,6 +48,7 @@ pub struct Recorded {
     pub(super) scenes: BTreeMap<String, Scene>,
     pub(super) dials: BTreeMap<String, Vec<Vec<Option<u64>>>>,
     pub(super) pictures: BTreeMap<String, Picture>,
+    pub(super) stills: BTreeMap<String, super::figure_stills::Stills>,
 }
 
 impl Played {
@@ -83,6 +86,7 @@ impl Shelf {
         self.turn(&all, &mut played, &mut faults);
         self.stage(&all, &mut played, &mut faults);
         self.draw(&all, &mut played, &mut faults);
+        self.draw_figures(&all, &mut played, &mut faults);
         let pages = self.pages().filter(|(file, _)| self.is_selected(file));
         let pages: Vec<_> =
             pages.map(|(file, text)| (file, Listings::of(text, self.lang))).collect();

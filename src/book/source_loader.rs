@@ -12,6 +12,7 @@ use crate::scenario::diagnostic::Severity;
 use crate::scenario::render_diagnostics;
 use crate::scenario::source::{ReadError, Sources};
 use crate::texts::book_pages::Check;
+use crate::texts::figures::FigureError;
 use crate::texts::{Key as _, Lang};
 
 use super::Fault;
@@ -280,7 +281,7 @@ impl Shelf {
     }
 
     /// A fault at the entry of a list that has this id.
-    fn fault_at(&self, file: &str, id: &str, what: String) -> Fault {
+    pub(super) fn fault_at(&self, file: &str, id: &str, what: String) -> Fault {
         let text = std::fs::read_to_string(self.root.join(file)).unwrap_or_default();
         let named = format!("id: \"{id}\"");
         let line = text.lines().position(|line| line.contains(&named)).map_or(1, |line| line + 1);
@@ -390,6 +391,11 @@ impl Shelf {
                 let mut all = self.stages.iter().flat_map(|(_, one)| &one.drawings);
                 (!all.any(|one| one.id == first))
                     .then(|| format!("{first} çizimi book/stages içinde yok"))
+            }
+            "sekil" => {
+                let mut all = self.stages.iter().flat_map(|(_, one)| &one.figures);
+                (!all.any(|one| one.id == first))
+                    .then(|| FigureError::Unknown.fill(self.lang, &[("name", first)]))
             }
             "an" => self.no_moment(first, args.get(1).map_or("", String::as_str)),
             "duzeltme" | "duzeltmeler" => {

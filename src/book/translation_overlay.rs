@@ -63,6 +63,9 @@ pub(super) fn sentences(file: &mut Stages) -> Vec<&mut String> {
             all.extend(talk.arrows.iter_mut().map(|arrow| &mut arrow.say));
         }
     }
+    for switch in file.figures.iter_mut().flat_map(|figure| &mut figure.switches) {
+        all.extend([&mut switch.say, &mut switch.undo]);
+    }
     all.retain(|text| !text.is_empty());
     all
 }

@@ -11,6 +11,7 @@ pub(crate) mod book_listings;
 pub(crate) mod book_pages;
 pub mod cli_help_and_errors;
 pub mod dashboard;
+pub(crate) mod figures;
 pub(crate) mod grade_command;
 #[doc(hidden)]
 pub mod incidents;

@@ -27,6 +27,7 @@ mod store;
 mod texts;
 
 use prova::course::embedded_assets::Shelf;
+use prova::figures::Figures;
 use prova::lab::{Options, Run};
 use prova::scenario::{Overrides, load};
 use serde::Deserialize as _;
@@ -42,6 +43,7 @@ use protocol::Request;
 #[derive(Default)]
 pub struct Engine {
     dashboard: Option<Host>,
+    figures: Figures,
 }
 
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen)]
@@ -67,6 +69,9 @@ impl Engine {
     fn answer(&mut self, request: &Value) -> Result<Value, String> {
         if let Some(name) = request["digest"].as_str() {
             return digest(name);
+        }
+        if let Some(figure) = request.get("figure") {
+            return Ok(self.figures.handle(figure));
         }
         let draws = request["draw"].as_bool().unwrap_or(true);
         if let Some(start) = request.get("start") {

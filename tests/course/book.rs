@@ -42,7 +42,7 @@ fn attribute<'t>(html: &'t str, name: &str) -> Option<&'t str> {
 fn every_stage_dial_and_drawing_is_a_figure_with_a_name() {
     let played = &PLAYED.played;
     let counts = [played.stages.len(), played.dials.len(), played.drawings.len()];
-    assert!(counts[0] >= 21 && counts[1] >= 2 && counts[2] >= 25, "{counts:?}");
+    assert!(counts[0] >= 21 && counts[1] >= 2 && counts[2] >= 15, "{counts:?}");
     for (id, html) in played.stages.iter().chain(&played.dials).chain(&played.drawings) {
         let (opening, inside) = html.trim().split_once('>').expect(id);
         assert!(opening.starts_with("<figure ") && !opening.contains("role="), "{id}: {opening}");
@@ -114,8 +114,8 @@ fn the_stages_of_a_page_stay_under_ten_kilobytes() {
 fn a_drawing_that_does_not_show_what_it_is_said_to_is_refused() {
     let shelf = Shelf::read(root());
     let all = || shelf.stages.iter().flat_map(|(_, one)| &one.drawings);
-    // A moment too early: the pods are not deleted yet, the scheduler has not spoken yet.
-    for (id, early) in [("alti-pod", "59s"), ("dogum", "5s")] {
+    // A moment too early: the node is not dead yet, the scheduler has not spoken yet.
+    for (id, early) in [("not-24", "59s"), ("dogum", "5s")] {
         let mut drawing = all().find(|one| one.id == id).expect(id).clone();
         let plan = plan(&scenario_file(&drawing.run), (None, &[]), &Disk(root())).expect(id);
         assert!(draw(plan.clone(), &drawing).is_ok(), "{id}");

@@ -3,6 +3,7 @@
 mod book;
 mod class;
 mod exercises;
+mod figures;
 mod language;
 mod learn;
 mod manifests_and_incidents;

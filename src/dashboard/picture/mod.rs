@@ -11,6 +11,7 @@
 //! | `chart_model` | plots over time, and an autoscaler's formula |
 //! | `administrator_model` | the administrator of machines without Kubernetes |
 //! | `pod_model` | pods, missing pods, and their controllers |
+//! | `process_model` | processes and their last messages; etcd's keys |
 //! | `zone_model` | groups of machines at fixed positions |
 //! | `layer_model` | the layers: components, Services, configuration and volumes |
 //! | `countdown_and_route_model` | waits whose end is known, and the routes of requests |
@@ -25,6 +26,7 @@ mod countdown_and_route_model;
 mod layer_description;
 mod layer_model;
 mod pod_model;
+mod process_model;
 mod raft_election_model;
 pub mod text_description;
 mod zone_model;
@@ -51,6 +53,7 @@ pub use layer_model::{
     Birth, BirthStep, Card, Chain, Chains, Components, Layer, Link, State, Tile, Topic,
 };
 pub use pod_model::{Ailing, Held, Lack, Pod, PodLook, Rollout, Scaler, Short, Waiting};
+pub(crate) use process_model::{Process, StoredKey};
 pub use raft_election_model::{Ballot, Seat, Ticket, Word};
 pub use zone_model::Zone;
 

@@ -34,6 +34,7 @@
 //! | `compare` | Fark: field differences between two points in time or branches |
 //! | `branch_outcomes` | the outcomes of two branches |
 //! | `headline` | the headline of a page: its view's, or one made from what it shows |
+//! | `figure_models` | the views' models for the book's figures |
 //! | `shared_helpers` | helpers shared by views |
 //! | `format_fact_fields` | formats the named fields of a fact |
 
@@ -47,6 +48,7 @@ mod compare;
 mod controllers;
 mod etcd;
 mod events;
+pub(crate) mod figure_models;
 mod format_fact_fields;
 pub(super) mod headline;
 mod kubectl_columns;

@@ -41,12 +41,12 @@ pub(super) fn is_under_way(scene: &Scene<'_>) -> bool {
 }
 
 /// The members' processes, in their order.
-fn slots(scene: &Scene<'_>) -> Vec<Slot> {
+pub(super) fn slots(scene: &Scene<'_>) -> Vec<Slot> {
     let count = scene.seen.directory.counts().etcd_members;
     (0..count).map(|number| scene.seen.directory.slot(Seating::Etcd(number))).collect()
 }
 
-fn ballot(scene: &Scene<'_>) -> Ballot {
+pub(super) fn ballot(scene: &Scene<'_>) -> Ballot {
     let world = scene.run.sim().world();
     let slots = slots(scene);
     let last = world.etcd().map(|member| member.node().last().index).max().unwrap_or(0);
@@ -159,7 +159,7 @@ fn part(now: SimTime, sent: SimTime, arrives: SimTime) -> u64 {
     now.since(sent).as_nanos().saturating_mul(1_000) / whole
 }
 
-fn ticket(delivery: &Delivery, slots: &[Slot], way: u64) -> Option<Ticket> {
+pub(super) fn ticket(delivery: &Delivery, slots: &[Slot], way: u64) -> Option<Ticket> {
     let place = |slot: Slot| slots.iter().position(|one| *one == slot);
     let (from, to) = (place(delivery.from)?, place(delivery.to)?);
     let word = match delivery.word {

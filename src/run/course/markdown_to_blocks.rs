@@ -75,6 +75,10 @@ fn without_directives(text: &str) -> String {
             out.push_str(term.trim());
         }
         rest = &tail[close + 2..];
+        // A caption speaks of a figure that only the book's pages have.
+        if tail.starts_with("#sekil ") {
+            rest = rest.split_once("{{/sekil}}").map_or(rest, |(_, behind)| behind);
+        }
     }
     out.push_str(rest);
     out

@@ -73,16 +73,19 @@ fn page(scene: &Scene<'_>) -> Page {
 
 /// The map with the layer that was chosen by hand, or else with its own choice.
 fn page_about(scene: &Scene<'_>, subject: Option<Topic>) -> Page {
-    let mut cluster = match &scene.run.plan().by_hand {
-        None => cluster(scene, subject),
-        Some(plan) if scene.run.plan().cluster.nodes.len() <= CARDS_MAX => {
-            without_kubernetes::shop(scene, plan)
-        }
-        Some(_) => return tables_without_kubernetes::page(scene),
+    let Some(mut cluster) = model(scene, subject) else {
+        return tables_without_kubernetes::page(scene);
     };
     super::verdict::show_in(&mut cluster.head, scene);
     let title = Text::plain(cluster.head.says.as_str());
     Page { title, blocks: vec![Block::Picture(Picture::Cluster(Box::new(cluster)))] }
+}
+
+/// The picture; none where machines without Kubernetes are too many for one.
+pub(super) fn model(scene: &Scene<'_>, subject: Option<Topic>) -> Option<Cluster> {
+    let Some(plan) = &scene.run.plan().by_hand else { return Some(cluster(scene, subject)) };
+    (scene.run.plan().cluster.nodes.len() <= CARDS_MAX)
+        .then(|| without_kubernetes::shop(scene, plan))
 }
 
 /// Everything that the picture shows.

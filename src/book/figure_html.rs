@@ -1,0 +1,88 @@
+//! Renders a live figure as HTML that is complete without scripts; `theme/figures.js` plays it.
+
+use std::fmt::Write as _;
+
+use serde_json::json;
+
+use crate::texts::figures::FigureControl as W;
+use crate::texts::{Key as _, Lang};
+
+use super::directive_expansion::escape;
+use super::figure_stills::{Figure, Still, Stills};
+
+/// A figure with its caption, which is HTML; `body` is none where nothing was played.
+pub(super) fn framed(id: &str, caption: &str, body: Option<&String>) -> String {
+    let (id, caption) = (escape(id), caption.replace('\n', " "));
+    let Some(body) = body else { return format!("<span id=\"sekil-{id}\"></span>") };
+    format!(
+        "\n\n<figure class=\"sekil\" id=\"sekil-{id}\" aria-labelledby=\"ad-sekil-{id}\">{body}\
+         <figcaption id=\"ad-sekil-{id}\">{caption}</figcaption></figure>\n\n"
+    )
+}
+
+/// The stills of a figure and its controls, which are hidden until the script finds an engine.
+pub(super) fn body(lang: Lang, figure: &Figure, stills: &Stills) -> String {
+    let stills = &stills[usize::from(lang == Lang::En)];
+    let at = figure.still.0.as_millis();
+    let words =
+        [("play", W::Play), ("pause", W::Pause), ("loading", W::Loading), ("failed", W::Failed)];
+    let words: serde_json::Map<_, _> =
+        words.into_iter().map(|(key, own)| (key.to_owned(), json!(own.text(lang)))).collect();
+    let state =
+        json!({ "spec": figure.spec(), "at": at, "actions": figure.actions(), "words": words });
+    let mut out = String::new();
+    if stills.len() > 1 {
+        let pause = W::Pause.text(lang);
+        // Writing to a String cannot fail.
+        let _ = write!(out, "<label class=\"hold\"><input type=\"checkbox\"> {pause}</label>");
+    }
+    let class = if stills.len() > 1 { "stills loop" } else { "stills" };
+    let _ = write!(out, "<div class=\"{class}\" data-figure=\"{}\">", escape(&state.to_string()));
+    out.extend(stills.iter().map(|own| still(own, own.at == at)));
+    out.push_str("</div>");
+    out.extend(stills.iter().find(|own| own.at == at).map(|own| controls(lang, figure, own)));
+    out
+}
+
+/// Only the main still is read aloud and printed.
+fn still(Still { at, wide, narrow }: &Still, is_main: bool) -> String {
+    let class = if is_main { "still main\"" } else { "still\" aria-hidden=\"true\"" };
+    let [says, more, clock, text] =
+        [&wide.says, &wide.more, &wide.clock, &wide.text].map(|it| escape(it));
+    format!(
+        "<div class=\"{class} data-at=\"{at}\"><p class=\"head\"><span class=\"clock\">{clock}</span> \
+         <b>{says}</b> <span class=\"more\">{more}</span></p>\
+         <div class=\"picture\" role=\"img\" aria-label=\"{text}\">{}{}</div></div>",
+        wide.svg, narrow.svg
+    )
+}
+
+fn controls(lang: Lang, figure: &Figure, Still { at, wide, .. }: &Still) -> String {
+    let [play, time, reset, undo, open, no_engine] =
+        [W::Play, W::Time, W::Reset, W::Undo, W::Open, W::NoEngine].map(|own| own.text(lang));
+    let spec = figure.spec();
+    let mut out = format!(
+        "<div class=\"controls\" hidden><div class=\"transport\"><button class=\"play\">{play}</button>\
+         <input type=\"range\" aria-label=\"{time}\" min=\"{}\" max=\"{}\" value=\"{at}\">\
+         <button class=\"reset\">{reset}</button></div><div class=\"breaks\">",
+        spec.from, spec.until
+    );
+    for key in &figure.buttons {
+        // The stills were drawn before the labels of the switches were translated.
+        let own = figure.switches.iter().find(|own| own.id == *key).map(|own| &own.say);
+        let offered = wide.breaks.iter().find(|own| own.key == *key);
+        let label = own.or(offered.map(|own| &own.label)).map_or("", String::as_str);
+        let class = if offered.is_some_and(|own| own.repairs) { " class=\"repair\"" } else { "" };
+        let _ = write!(out, "<button{class} data-b=\"{}\">{}</button>", escape(key), escape(label));
+    }
+    let _ = write!(
+        out,
+        "</div><p class=\"foot\"><button class=\"undo\" aria-disabled=\"true\">{undo}</button>\
+         <a href=\"dashboard.html#{}\">{open}</a></p></div>\
+         <p class=\"offline\">{no_engine} <code>prova dashboard {} --at {}</code></p>",
+        escape(&wide.link),
+        escape(&figure.run),
+        figure.still.0
+    );
+    out
+}

@@ -1,0 +1,29 @@
+//! The model of the cluster's processes: where each runs, whether it does, and when it last talked.
+
+use crate::api::Str;
+use crate::cluster::Role;
+use crate::kernel::SimTime;
+
+/// A process of Kubernetes, or kubectl.
+#[derive(Clone, Debug)]
+pub(crate) struct Process {
+    pub(crate) role: Role,
+    /// `scheduler-1`, `kubelet@n2`.
+    pub(crate) name: Str,
+    /// Empty for what runs outside the cluster.
+    pub(crate) machine: Str,
+    pub(crate) runs: bool,
+    /// When its last recent message reached the API server; for a runtime, its kubelet.
+    pub(crate) sent: Option<SimTime>,
+    /// When the last recent message from there reached it.
+    pub(crate) received: Option<SimTime>,
+}
+
+/// A key of etcd.
+#[derive(Clone, Debug)]
+pub(crate) struct StoredKey {
+    pub(crate) key: String,
+    /// The object's kind and the most telling columns of `kubectl get`.
+    pub(crate) value: String,
+    pub(crate) revision: i64,
+}

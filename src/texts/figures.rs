@@ -1,0 +1,88 @@
+//! Texts of the book's live figures: their labels, their buttons and their errors.
+//!
+//! Names stand in holes and are never inflected; the suffix hangs on the noun behind them.
+
+crate::texts! {
+    /// What stands in a figure.
+    pub(crate) enum FigureLabel {
+        ControlPlane { tr: "kontrol düzlemi", en: "control plane" },
+        ControlNode { tr: "{name}: kontrol düzlemi düğümü", en: "{name}: control plane node" },
+        Worker { tr: "işçi düğüm", en: "worker node" },
+        Also { tr: "burada da var: {names}", en: "also here: {names}" },
+        Cluster { tr: "küme", en: "cluster" },
+        Places { tr: "düğüm seçer", en: "picks nodes" },
+        Repairs { tr: "eksiği tamamlar", en: "keep the count" },
+        Stores { tr: "kaydı tutar", en: "keeps state" },
+        Hub { tr: "herkes yalnızca onunla konuşur", en: "everyone talks to it alone" },
+        Runs { tr: "çalışıyor", en: "running" },
+        Stopped { tr: "durdu", en: "stopped" },
+        Silent { tr: "sinyal yok", en: "no signal" },
+        Unplaced { tr: "düğümü olmayan podlar", en: "pods without a node" },
+        Starting { tr: "başlıyor", en: "starting" },
+        Reserved { tr: "ayrılmış CPU", en: "CPU booked" },
+        Refused { tr: "yanıt yok", en: "no answer" },
+        Committed { tr: "kesinleşti", en: "committed" },
+        Uncommitted { tr: "kesinleşmedi", en: "not committed" },
+        Conflicts { tr: "çelişiyor", en: "conflicts" },
+        Logs { tr: "günlükler (sayı: girdinin dönemi)", en: "logs (number: the entry's term)" },
+        Ring { tr: "halka: kalan sabır", en: "ring: patience left" },
+        Key { tr: "anahtar → değer", en: "key → value" },
+        Revision { tr: "sürüm", en: "revision" },
+        Majority { tr: "ayakta {up}/{all}; çoğunluk için {need} gerekir", en: "{up} of {all} up; a majority is {need}" },
+        Authentication { tr: "Kimsin?", en: "Who are you?" },
+        Authorization { tr: "İznin var mı?", en: "May you?" },
+        Admission { tr: "Kurala uyar mı?", en: "Within the rules?" },
+        NoRequest { tr: "Henüz kimse bir istek göndermedi.", en: "Nobody has sent a request yet." },
+    }
+}
+
+crate::texts! {
+    /// The controls of a figure.
+    pub(crate) enum FigureControl {
+        Kill { tr: "{name} makinesini öldür", en: "Kill {name}" },
+        Revive { tr: "{name} makinesini aç", en: "Power {name} on" },
+        Stop { tr: "Durdur: {name}", en: "Stop {name}" },
+        Start { tr: "Başlat: {name}", en: "Start {name}" },
+        Cut { tr: "{name} bağlantısını kes", en: "Cut the link of {name}" },
+        Heal { tr: "{name} bağlantısını onar", en: "Heal the link of {name}" },
+        KillLeader { tr: "Lideri öldür", en: "Kill the leader" },
+        CutLeader { tr: "Lideri yalnız bırak", en: "Isolate the leader" },
+        DeletePod { tr: "{name} podunu sil", en: "Delete the pod {name}" },
+        DeleteAnyPod { tr: "Bir podu sil", en: "Delete a pod" },
+        Play { tr: "Oynat", en: "Play" },
+        Pause { tr: "Duraklat", en: "Pause" },
+        Reset { tr: "Baştan", en: "Reset" },
+        Undo { tr: "Geri al", en: "Undo" },
+        Time { tr: "Sanal zaman", en: "Virtual time" },
+        Open { tr: "Bu anı panelde açın", en: "Open this moment in the dashboard" },
+        Loading { tr: "Benzetim yükleniyor…", en: "Loading the simulator…" },
+        Failed { tr: "Şekil oynatılamadı:", en: "The figure could not be played:" },
+        NoEngine {
+            tr: "Bu kopyada şekiller durağan. Oynatmak için:",
+            en: "In this copy the figures are stills. To play it:",
+        },
+    }
+}
+
+crate::texts! {
+    /// What is wrong with a figure, or with a request for one.
+    pub(crate) enum FigureError {
+        Request { tr: "şekil isteği okunamadı: {why}", en: "the request for a figure is malformed: {why}" },
+        NoScenario { tr: "{name} diye bir senaryo yok", en: "there is no scenario {name}" },
+        NoKind { tr: "`{name}` diye bir şekil türü yok; olanlar: {all}", en: "there is no kind of figure `{name}`; there are: {all}" },
+        NoLayer { tr: "`{name}` diye bir katman yok; olanlar: {all}", en: "there is no layer `{name}`; there are: {all}" },
+        Time {
+            tr: "anlar `from` ile `until` arasında, `until` de senaryonun bitiminden ({end}) önce olmalı",
+            en: "times must lie between `from` and `until`, and `until` before the scenario's end ({end})",
+        },
+        TooLarge { tr: "bu küme bu şekle sığmaz", en: "this cluster does not fit into this figure" },
+        TooMany { tr: "çok fazla değişiklik var; baştan başlayın", en: "there are too many changes; reset the figure" },
+        TooLong { tr: "bu koşu bir şekil için çok uzun; baştan başlayın", en: "this run is too long for a figure; reset it" },
+        Step { tr: "bir şekilde `{name}` adımı kullanılamaz", en: "a figure cannot use the step `{name}`" },
+        NoButton { tr: "şekilde `{name}` diye bir düğme yok; olanlar: {all}", en: "the figure has no button `{name}`; it has: {all}" },
+        NoBreak { tr: "şeklin en az bir düğmesi (`buttons`) olmalı", en: "a figure needs at least one button (`buttons`)" },
+        Frames { tr: "`frames` dört an içermeli; biri de `still` olmalı", en: "`frames` must hold four times, and `still` must be one of them" },
+        Unknown { tr: "{name} şekli book/stages içinde yok", en: "book/stages has no figure {name}" },
+        Twice { tr: "{name} şekli iki kez var", en: "there are two figures {name}" },
+    }
+}
