@@ -35,7 +35,7 @@ fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
     for (node, column) in workers() {
         worker(canvas, scene, (node, &all), (column.row(column.y, end - column.y), hub));
         parts::pods(canvas, scene, (&cluster, node), area(column));
-        machines::strike(canvas, node, column.row(column.y, end - column.y));
+        machines::strike(canvas, node, column.row(column.y + 72, 64));
     }
     let height = story(canvas, &cluster, end + 8);
     let mut drawn = parts::described(Picture::Cluster(Box::new(cluster)), height, lang);

@@ -65,7 +65,7 @@ pub(super) fn belief(canvas: &mut Canvas, cluster: &Cluster, node: &Node, place:
         canvas.bar(bar, wait.left.as_millis(), wait.whole.as_millis());
     } else if let Some(beat) = node.beat {
         let text = format!("{} s", beat.as_secs());
-        let text = if is_well || canvas.narrow {
+        let text = if !node.is_late() || canvas.narrow {
             text
         } else {
             format!("{}: {text}", W::Silent.text(lang))
@@ -118,20 +118,19 @@ pub(super) fn machine(canvas: &mut Canvas, node: &Node, place: Rect, note: &str)
     };
     canvas.open(tone, Some(breaks::node(canvas, node)));
     canvas.rect(if tone == Tone::Lost { "box" } else { "card" }, place);
-    canvas.text("s", (place.x + 8, place.y + 19), place.w - 34, &node.name);
+    canvas.text("s", (place.x + 8, place.y + 19), place.w - 38, &node.name);
     // The power symbol says that the machine can be switched.
-    let (x, y) = (place.right() - 15, place.y + 15);
+    let (x, y) = (place.right() - 19, place.y + 15);
     canvas.path("pen", &format!("M{} {}a6 6 0 1 0 8 0m-4-3v7", x - 4, y - 4));
     canvas.text("m s c", (place.middle(), place.bottom() - 8), place.w - 8, note);
     canvas.close();
 }
 
-/// The cross over a machine that is down, drawn after what is on it.
+/// The cross on a machine that is down; it fills the height of `place`, which is free of text.
 pub(super) fn strike(canvas: &mut Canvas, node: &Node, place: Rect) {
     if is_down(node) {
         canvas.open(Tone::Lost, None);
-        let arm = (place.w.min(place.h - 50) / 2 - 4).clamp(10, 30);
-        canvas.cross("strike", (place.middle(), place.y + place.h / 2 + 2), arm);
+        canvas.cross("strike", (place.middle(), place.y + place.h / 2), place.h / 2 - 3);
         canvas.close();
     }
 }

@@ -16,6 +16,9 @@ use super::{Drawn, Kind, Spec, map_chains, parts};
 
 pub(super) const KIND: Kind = Kind { name: "map", view: "map", fits: machines::fits, draw };
 
+/// The height of the cross below the pods of a dead machine.
+const CROSS: i32 = 42;
+
 fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
     let topic = spec.topic(scene.lang).unwrap_or_default();
     let Some(cluster) = figure_models::cluster(scene, topic) else { return Drawn::default() };
@@ -44,8 +47,11 @@ fn nodes(canvas: &mut Canvas, scene: &Scene<'_>, cluster: &Cluster, processes: &
     let head = if components.is_some() { 84 } else { 28 };
     let area = |column: &Rect| column.inset(5).row(top + head, 0);
     let all = || cluster.nodes().zip(&columns);
-    let ends = all().map(|(node, own)| parts::pod_places(cluster, node, area(own), canvas.lang).1);
-    let h = canvas.reserve((ends.max().unwrap_or(top) - top + 22).max(112));
+    let cross = |node| if machines::is_down(node) { CROSS } else { 0 };
+    let ends = all().map(|(node, own)| {
+        parts::pod_places(cluster, node, area(own), canvas.lang).1 + cross(node)
+    });
+    let h = canvas.reserve((ends.max().unwrap_or(top) - top + 22).max(128));
     for (node, column) in all() {
         let place = column.row(top, h);
         machines::machine(canvas, node, place, &machines::trouble(canvas, node));
@@ -53,7 +59,7 @@ fn nodes(canvas: &mut Canvas, scene: &Scene<'_>, cluster: &Cluster, processes: &
             booking(canvas, node, birth, place.inset(7));
         }
         parts::pods(canvas, scene, (cluster, node), area(column));
-        machines::strike(canvas, node, place);
+        machines::strike(canvas, node, place.row(place.bottom() - 24 - CROSS, CROSS));
     }
     let end = parts::requests(canvas, cluster, &columns, top + h);
     parts::waiting(canvas, cluster, end)

@@ -73,7 +73,7 @@ pub(super) fn draw(
         if let Some(process) = processes.iter().find(is_it).filter(|_| !machines::is_down(node)) {
             parts::process(canvas, place.inset(5).row(top + 29, 38), process, "");
         }
-        machines::strike(canvas, node, place);
+        machines::strike(canvas, node, place.row(top + 26, 42));
     }
     top + 92
 }

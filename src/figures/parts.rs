@@ -146,15 +146,15 @@ pub(super) fn pods(
         let offered = (pod.look != PodLook::Gone).then(|| breaks::pod(canvas, scene, &pod.target));
         canvas.open(tone, offered.flatten());
         let name = match &pod.version {
-            Some(version) => format!("{version} {}", pod.name),
-            None => pod.name.clone(),
+            Some(version) if cluster.person.is_none() => format!("{version} {}", pod.name),
+            Some(_) | None => pod.name.clone(),
         };
         tile(canvas, place, tone, [&name, &note]);
         if pod.new {
             canvas.rect("pen", place);
         }
         if let PodLook::Starts(part) = pod.look {
-            canvas.bar(place.inset(5).row(place.bottom() - 5, 3), part, 1_000);
+            canvas.bar(place.inset(5).row(place.bottom() - 4, 3), part, 1_000);
         }
         canvas.close();
     }

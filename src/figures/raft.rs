@@ -248,7 +248,7 @@ fn entry(canvas: &mut Canvas, tone: Tone, place: Rect, term: &str) {
     canvas.open(tone, None);
     canvas.rect("box", place);
     if tone == Tone::Lost {
-        canvas.line("pen", (place.x + 2, place.bottom() - 2), (place.right() - 2, place.y + 2));
+        canvas.path("ink", &format!("M{} {}h-10l10 10z", place.right(), place.y));
     }
     canvas.text("m", (place.middle(), place.y + 18), place.w, term);
     canvas.close();

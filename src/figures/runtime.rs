@@ -43,7 +43,7 @@ fn draw(canvas: &mut Canvas, scene: &Scene<'_>, spec: &Spec) -> Drawn {
             stack(canvas, node, &all, place.inset(5));
         }
         parts::pods(canvas, scene, (&cluster, node), area(column));
-        machines::strike(canvas, node, place);
+        machines::strike(canvas, node, place.row(top + 80, 64));
     }
     let end = parts::requests(canvas, &cluster, &columns, top + h);
     let height = parts::waiting(canvas, &cluster, end);

@@ -45,8 +45,10 @@ pub(super) fn wrapped(text: &str, most: i32) -> Vec<String> {
     for letter in text.chars() {
         let begins =
             matches!(last, ' ' | '/' | '-') || last.is_lowercase() && letter.is_uppercase();
+        // A number keeps its unit.
+        let is_unit = |piece: &str| letter == 's' && piece.trim_end().parse::<u64>().is_ok();
         match pieces.last_mut() {
-            Some(piece) if !begins => piece.push(letter),
+            Some(piece) if !begins || is_unit(piece) => piece.push(letter),
             Some(_) | None => pieces.push(letter.to_string()),
         }
         last = letter;

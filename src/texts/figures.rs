@@ -11,7 +11,7 @@ crate::texts! {
         Also { tr: "burada da var: {names}", en: "also here: {names}" },
         Cluster { tr: "küme", en: "cluster" },
         Places { tr: "düğüm seçer", en: "picks nodes" },
-        Repairs { tr: "eksiği tamamlar", en: "keep the count" },
+        Repairs { tr: "onarır", en: "repair" },
         Stores { tr: "kaydı tutar", en: "keeps state" },
         Hub { tr: "herkes yalnızca onunla konuşur", en: "everyone talks to it alone" },
         Runs { tr: "çalışıyor", en: "running" },
