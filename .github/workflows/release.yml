@@ -14,7 +14,11 @@ defaults:
     shell: bash
 
 jobs:
+  engine:
+    uses: ./.github/workflows/engine.yml
+
   dist:
+    needs: engine
     strategy:
       fail-fast: false
       matrix:
@@ -26,7 +30,11 @@ jobs:
         with:
           python-version: "3.12"
       - run: rustup update --no-self-update stable && rustup default stable
-      - run: python .ci/dist
+      - uses: actions/download-artifact@v5
+        with:
+          name: web-engine
+          path: target/web-engine
+      - run: python .ci/dist --engine target/web-engine
       - run: python .ci/install-check archive wheel
       - uses: actions/upload-artifact@v4
         with:

@@ -86,8 +86,8 @@ crate::texts! {
             en: "--{option} goes with `book build` and `book serve` only",
         },
         ForeignFile {
-            tr: "örneğin `{file}`; --out ile yeni bir klasör de seçebilirsiniz",
-            en: "for example `{file}`; you can also name a new folder with --out",
+            tr: "`{folder}` klasöründe kitaba ait olmayan bir şey var (`{file}`); üstüne yazılmaz, --out ile yeni bir klasör seçin",
+            en: "`{folder}` holds something other than a built book (`{file}`) and is not overwritten; name a new folder with --out",
         },
         CurrentFolder {
             tr: "şu an `{folder}` klasörünün içindesiniz, yerine yenisi konamaz; yeni bir klasör seçin: --out site",

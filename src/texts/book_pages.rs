@@ -71,7 +71,7 @@ crate::texts! {
             tr: "Prova, Kubernetes {version} davranışıyla sınanmıştır.",
             en: "Prova is tested against the behaviour of Kubernetes {version}.",
         },
-        Dashboard { tr: "Paneli aç", en: "Open the dashboard" },
+        Dashboard { tr: "Panel", en: "Dashboard" },
         InBrowser { tr: "Tarayıcıda aç", en: "Open in the browser" },
         OpenLesson { tr: "Dersi panelde açın", en: "Open this lesson in the dashboard" },
         OpenQuiz { tr: "Kendinizi sınayın", en: "Take the quiz" },

@@ -192,8 +192,8 @@ mod links {
 
     use prova::book::build::build;
 
-    /// What no page may weigh \[bytes\].
-    const PAGE_MAX: usize = 75_000;
+    /// What no page may weigh with all that it loads before the engine.
+    const PAGE_BYTES_MAX: u64 = 150_000;
 
     fn built() -> PathBuf {
         let out = Path::new(env!("CARGO_TARGET_TMPDIR")).join("book-links");
@@ -230,6 +230,18 @@ mod links {
         parts.filter_map(value).collect()
     }
 
+    /// The bytes of a page, and of the style sheets, scripts and images that it names.
+    fn weight(page: &Path, text: &str) -> u64 {
+        let sheets = text.split("<link").skip(1).filter_map(|rest| rest.split('>').next());
+        let loaded = sheets.flat_map(|tag| values(tag, "href")).chain(values(text, "src"));
+        let files = loaded.filter(|it| !it.starts_with("data:")).map(|it| page.with_file_name(it));
+        let bytes = |file: PathBuf| match std::fs::metadata(&file) {
+            Ok(found) => found.len(),
+            Err(why) => panic!("{} loads {}: {why}", page.display(), file.display()),
+        };
+        files.chain([page.to_owned()]).map(bytes).sum()
+    }
+
     /// `%C4%9F` becomes `ğ`.
     fn plain(address: &str) -> String {
         let bytes = address.as_bytes();
@@ -262,23 +274,29 @@ mod links {
         let (mut seen, mut dead) = (0, Vec::new());
         for (page, text) in &all {
             let links = values(text, "href").into_iter().chain(values(text, "src"));
-            for link in links.filter(|link| !link.contains("://") && !link.starts_with("mailto:")) {
+            let is_outside = |link: &str| {
+                link.contains("://") || link.starts_with("mailto:") || link.starts_with("data:")
+            };
+            for link in links.filter(|link| !is_outside(link)) {
                 seen += 1;
                 let link = plain(link);
                 let (path, id) = link.split_once('#').unwrap_or((&link, ""));
                 let target = match path {
                     "" => page.clone(),
-                    path if path.starts_with('/') => out.join(path.trim_start_matches('/')),
+                    path if path.starts_with('/') => panic!("{path} is dead under a sub-path"),
                     path => page.parent().expect("a folder").join(path),
                 };
                 let target = target.canonicalize().unwrap_or(target);
                 let there = target.is_file();
-                if !there || !id.is_empty() && !ids(&target).contains(id) {
+                // The dashboard's fragment names a session, not an element.
+                let names_element = !id.is_empty() && !path.ends_with("dashboard.html");
+                if !there || names_element && !ids(&target).contains(id) {
                     let name = page.strip_prefix(&out).unwrap_or(page).display();
                     dead.push(format!("{name}: {link}"));
                 }
             }
-            assert!(text.len() < PAGE_MAX, "{}: {} bytes", page.display(), text.len());
+            let bytes = weight(page, text);
+            assert!(bytes < PAGE_BYTES_MAX, "{}: {bytes} bytes", page.display());
             assert_eq!(text.contains("sahne.js"), text.contains("class=sahne"), "{page:?}");
             assert!(!text.contains("{{#"), "{}: a directive stands open", page.display());
             let own = values(text, "id");

@@ -64,13 +64,12 @@ impl Site {
         if here.is_ok_and(|here| here.starts_with(folder)) {
             return Err(SiteTalk::CurrentFolder.fill(lang, &[("folder", name)]));
         }
-        let no_book = Output::NoBook.fill(lang, &[("folder", name)]);
         match site_inventory::foreign_file(folder) {
             Ok(None) => Ok(()),
             Ok(Some(file)) => {
-                Err(format!("{no_book}\n{}", SiteTalk::ForeignFile.fill(lang, &[("file", file)])))
+                Err(SiteTalk::ForeignFile.fill(lang, &[("folder", name), ("file", &file)]))
             }
-            Err(_) => Err(no_book),
+            Err(_) => Err(Output::NoBook.fill(lang, &[("folder", name)])),
         }
     }
 

@@ -8,6 +8,8 @@ use super::{BREAKS, HOLDS, MANIFEST, code, err, out, scenario};
 
 mod files;
 mod sharing;
+#[cfg(feature = "book")]
+mod site;
 mod text;
 
 /// An empty folder with a scenario that passes, one that fails, and a manifest.

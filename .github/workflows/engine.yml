@@ -1,0 +1,29 @@
+# Builds the engine for the browser, as the artifact web-engine. It is the same for every system.
+name: engine
+
+on:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  build:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "22"
+          package-manager-cache: false
+      - run: rustup update --no-self-update stable && rustup default stable && rustup target add wasm32-unknown-unknown
+      - name: Install wasm-bindgen, at the version of the library
+        run: cargo install --locked wasm-bindgen-cli --version "$(cargo pkgid wasm-bindgen | sed 's/.*@//')"
+      - run: .ci/web-engine --out target/web-engine
+      - uses: actions/upload-artifact@v4
+        with:
+          name: web-engine
+          path: target/web-engine
+          if-no-files-found: error

@@ -1,0 +1,49 @@
+# Publishes the site to GitHub Pages. book/manual/publishing.md has the one setting that it needs.
+name: pages
+
+on:
+  push:
+    branches: [main]
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: pages
+  cancel-in-progress: false
+
+jobs:
+  engine:
+    uses: ./.github/workflows/engine.yml
+
+  site:
+    needs: engine
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v5
+        with:
+          name: web-engine
+          path: target/web-engine
+      - run: rustup update --no-self-update stable && rustup default stable
+      - run: cargo run --locked --release --features book -- book build --engine target/web-engine --out target/site --lang en
+      - uses: actions/upload-pages-artifact@v4
+        with:
+          path: target/site
+
+  # Only this job can publish, and it runs no code of the repository.
+  deploy:
+    needs: site
+    runs-on: ubuntu-latest
+    permissions:
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ steps.deployment.outputs.page_url }}
+    steps:
+      - id: deployment
+        uses: actions/deploy-pages@v4
