@@ -19,8 +19,6 @@ jobs:
           node-version: "22"
           package-manager-cache: false
       - run: rustup update --no-self-update stable && rustup default stable && rustup target add wasm32-unknown-unknown
-      - name: Install wasm-bindgen, at the version of the library
-        run: cargo install --locked wasm-bindgen-cli --version "$(cargo pkgid wasm-bindgen | sed 's/.*@//')"
       - run: .ci/web-engine --out target/web-engine
       - uses: actions/upload-artifact@v4
         with:

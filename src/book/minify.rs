@@ -16,6 +16,12 @@ const PLAYER: &str = "<script defer src=\"theme/sahne.js\"></script>\n";
 /// How it loads the copy buttons of manifests.
 const COPIER: &str = "<script defer src=\"theme/kopyala.js\"></script>\n";
 
+/// How it loads what draws and plays live figures.
+const FIGURES: [&str; 2] = [
+    "<link rel=\"stylesheet\" href=\"theme/figures.css\">\n",
+    "<script defer src=\"theme/figures.js\"></script>\n",
+];
+
 /// What mdBook puts into a heading: a link to itself. The list of chapters has these links.
 const SELF_LINK: &str = "<a class=\"header\" href=";
 
@@ -32,6 +38,9 @@ pub fn lean(page: &str) -> String {
     }
     if !page.contains("<div class=\"dosya\"") {
         page = page.replace(COPIER, "");
+    }
+    if !page.contains("<figure class=\"sekil\"") {
+        page = FIGURES.iter().fold(page, |page, line| page.replace(line, ""));
     }
     let mut out = String::with_capacity(page.len());
     // In code a `<` is escaped, so its line breaks stay.
