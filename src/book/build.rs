@@ -13,6 +13,7 @@ use crate::texts::book_pages::{Frame, Page};
 use crate::texts::{Key as _, Lang};
 
 use super::browser_links::Targets;
+use super::dashboard_page;
 use super::directive_expansion::{escape, expand, page, with_places};
 use super::html_postprocess;
 use super::minify::lean;
@@ -123,6 +124,10 @@ pub(crate) fn build_edition(
     let top = if lang == Lang::En { "../" } else { "" };
     let engine = has_engine.then(|| format!("{top}{}/", web_engine::FOLDER));
     let sections = finish_pages(out, shelf, engine.as_deref()).map_err(|why| why.to_string())?;
+    // It has a frame of its own, so it comes after the pages that are finished.
+    for (name, text) in dashboard_page::files(lang, engine.as_deref()) {
+        std::fs::write(out.join(name), text).map_err(|why| why.to_string())?;
+    }
     let sections = serde_json::to_string(&sections).map_err(|why| why.to_string())?;
     // A script and no data: a page that was opened as a file may load it too.
     let index =
