@@ -139,12 +139,14 @@ const visit = async (browser, origin, name) => {
   await page.evaluate(axe.source);
   let opened = false;
   for (const { scheme, width, state, rules } of LOOKS) {
-    await page.emulateMediaFeatures([{ name: "prefers-color-scheme", value: scheme }]);
+    // In the middle of a fade, no text has its contrast.
+    await page.emulateMediaFeatures([{ name: "prefers-color-scheme", value: scheme }, { name: "prefers-reduced-motion", value: "reduce" }]);
     await page.setViewport({ width, height: 900 });
     if (state === "open" && !opened) await open(page, name);
     opened = state === "open";
     note(`${scheme}, ${width} px, ${state}`, [...await violations(page, rules), ...await overflow(page)]);
   }
+  await page.emulateMediaFeatures([]);
   await page.setJavaScriptEnabled(false);
   await page.goto("about:blank");
   await page.goto(address);
