@@ -91,14 +91,15 @@ fn references(manifests: &[&Manifest], found: &mut Diagnostics) {
     let objects = || manifests.iter().flat_map(|manifest| &manifest.objects);
     let made =
         simulated_operator_outputs::made(&objects().map(|item| &item.object).collect::<Vec<_>>());
-    let all = || objects().map(|item| &item.object).chain(&made);
+    let pods = PodsByLabel::of(objects().map(|item| &item.object).chain(&made));
+    let names: OrderedSet<(Kind, &str, &str)> = objects()
+        .map(|item| (item.object.kind(), item.object.meta()))
+        .map(|(kind, meta)| (kind, meta.namespace.as_str(), meta.name.as_str()))
+        .collect();
     for item in objects() {
         let namespace = &item.object.meta().namespace;
         match &item.object {
-            Object::Service(service)
-                if !service.spec.selector.is_empty()
-                    && !all().any(|other| selects(service, other)) =>
-            {
+            Object::Service(service) if pods.has_none_for(service) => {
                 let selector = item.node.at(&["spec", "selector"]);
                 let span = selector.map_or(item.place.span, |node| node.span);
                 let place = Place { span, ..item.place };
@@ -107,13 +108,7 @@ fn references(manifests: &[&Manifest], found: &mut Diagnostics) {
             }
             Object::HorizontalPodAutoscaler(scaler) => {
                 let target = &scaler.spec.scale_target_ref;
-                let hit = objects().any(|other| {
-                    let meta = other.object.meta();
-                    other.object.kind() == target.kind
-                        && meta.name == target.name
-                        && meta.namespace == *namespace
-                });
-                if !hit {
+                if !names.contains(&(target.kind, namespace.as_str(), target.name.as_str())) {
                     let path = ["spec", "scaleTargetRef", "name"];
                     let span = item.node.at(&path).map_or(item.place.span, |node| node.span);
                     let place = Place { span, ..item.place };
@@ -123,6 +118,32 @@ fn references(manifests: &[&Manifest], found: &mut Diagnostics) {
             }
             _ => {}
         }
+    }
+}
+
+/// The objects that are or make pods, by namespace, label key and label value.
+struct PodsByLabel<'a>(OrderedMap<(&'a str, &'a str, &'a str), Vec<&'a Object>>);
+
+impl<'a> PodsByLabel<'a> {
+    fn of(objects: impl Iterator<Item = &'a Object>) -> Self {
+        let mut index: OrderedMap<_, Vec<_>> = OrderedMap::new();
+        for object in objects {
+            let Some((namespace, labels)) = template_labels(object) else { continue };
+            for (key, value) in labels.iter() {
+                index.entry((namespace, key.as_str(), value.as_str())).or_default().push(object);
+            }
+        }
+        PodsByLabel(index)
+    }
+
+    /// Whether the Service has a selector, and it selects none of them.
+    fn has_none_for(&self, service: &'a Service) -> bool {
+        let namespace = service.metadata.namespace.as_str();
+        let with_label = service.spec.selector.iter().map(|(key, value)| {
+            self.0.get(&(namespace, key.as_str(), value.as_str())).map_or(&[][..], Vec::as_slice)
+        });
+        let fewest = with_label.min_by_key(|objects| objects.len());
+        fewest.is_some_and(|objects| !objects.iter().any(|object| selects(service, object)))
     }
 }
 

@@ -2,7 +2,7 @@
 //! touches.
 
 use crate::api::service::SERVICE_NAME_LABEL;
-use crate::api::{Kind, Object, ObjectKey};
+use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::lab::cluster_spec::service_key;
 use crate::lab::predicate_evaluation::incremental_counts::Tally;
 use crate::observe::{Change, Model};
@@ -131,12 +131,12 @@ fn controller_of(object: &Object) -> Option<(Kind, ObjectKey)> {
     Some((owner.kind, key_in(owner.kind, &object.meta().namespace, &owner.name)))
 }
 
-fn key_in(kind: Kind, namespace: &str, name: &str) -> ObjectKey {
-    ObjectKey::new(if kind.is_namespaced() { namespace } else { "" }, name)
+fn key_in(kind: Kind, namespace: &Str, name: &Str) -> ObjectKey {
+    ObjectKey::new(if kind.is_namespaced() { namespace.clone() } else { Str::new() }, name.clone())
 }
 
 fn key_of(of: &ObjectRef) -> ObjectKey {
-    key_in(of.kind, &of.namespace, &of.name)
+    key_in(of.kind, &of.namespace.as_str().into(), &of.name.as_str().into())
 }
 
 fn named(of: &ObjectRef) -> Topic {
