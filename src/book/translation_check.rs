@@ -97,7 +97,7 @@ fn is_turkish(word: &str) -> bool {
 /// The prose of Markdown with HTML: no tags, code, addresses or what is marked as Turkish. Of a
 /// manifest its annotations count.
 fn visible(markdown: &str) -> String {
-    const HIDDEN: [(&str, &str); 8] = [
+    const HIDDEN: [(&str, &str); 10] = [
         ("```", "```"),
         ("`", "`"),
         ("](", ")"),
@@ -105,6 +105,9 @@ fn visible(markdown: &str) -> String {
         ("<code", "</code>"),
         ("<pre", "</pre>"),
         ("<span lang=\"tr\"", "</span>"),
+        // What a live figure shows comes from the English texts, with the names of its scenario.
+        ("<p class=\"head\"", "</p>"),
+        ("<svg", "</svg>"),
         ("<", ">"),
     ];
     let (mut out, mut rest) = (String::new(), markdown);
