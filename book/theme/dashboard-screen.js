@@ -3,6 +3,8 @@
 "use strict";
 (globalThis.Prova ??= {}).Screen = (element) => {
   const [BOLD, UNDERLINED, DRAWN, SIGN] = [1, 2, 4, 8];
+  /** In narrower cells, in device pixels, letters cannot be read. */
+  const CELL_PIXELS_MIN = 6;
   const canvas = element.querySelector("canvas");
   const lines = element.querySelector("#rows");
   const pen = canvas.getContext("2d", { alpha: false });
@@ -128,15 +130,21 @@
     shown.length = frame.rows.length;
   };
 
-  /** Fits the grid to the element; returns its columns and rows. */
-  const measure = (fontSize) => {
+  /** Fits the grid to the element; returns its columns and rows. Letters shrink to make room for `columns`. */
+  const measure = (wanted, columns) => {
     const ratio = devicePixelRatio;
     const family = getComputedStyle(lines).fontFamily;
-    pen.font = `${fontSize}px ${family}`;
-    const advance = pen.measureText("0".repeat(100)).width / 100;
-    const [width, height] = [Math.round(advance * ratio), Math.round(fontSize * 1.25 * ratio)];
+    const advanceAt = (fontSize) => {
+      pen.font = `${fontSize}px ${family}`;
+      return pen.measureText("0".repeat(100)).width / 100;
+    };
+    const room = [element.clientWidth - 4, element.clientHeight - 6].map((length) => length * ratio);
+    const [natural, fitted] = [Math.round(advanceAt(wanted) * ratio), Math.floor(room[0] / columns)];
+    const shrinks = fitted < natural && fitted >= Math.max(CELL_PIXELS_MIN, 4 * ratio);
+    const width = shrinks ? fitted : natural;
+    const fontSize = shrinks ? (wanted * width) / ratio / advanceAt(wanted) : wanted;
+    const [advance, height] = [advanceAt(fontSize), Math.round(fontSize * 1.25 * ratio)];
     cell = { width, height, ratio, line: Math.max(1, Math.round((fontSize * ratio) / 14)) };
-    const room = [element.clientWidth - 8, element.clientHeight - 6].map((length) => length * ratio);
     size = [Math.min(400, Math.floor(room[0] / width)), Math.min(200, Math.floor(room[1] / height))].map((count) => Math.max(1, count));
     [canvas.width, canvas.height] = [size[0] * width, size[1] * height];
     Object.assign(canvas.style, { width: `${canvas.width / ratio}px`, height: `${canvas.height / ratio}px` });

@@ -20,6 +20,8 @@
   const IDLE_MS = 1500;
   /** After so long without an answer, the reader may stop the engine. */
   const STUCK_MS = 4000;
+  /** With fewer columns, the dashboard shows a list in place of a picture. */
+  const PICTURE_COLUMNS = 72;
   const words = JSON.parse($("words").textContent);
   const screen = Prova.Screen($("screen"));
   const prefersDark = matchMedia("(prefers-color-scheme: dark)");
@@ -33,6 +35,7 @@
   let state = {};
   let waiting = 0;
   let address = location.hash.slice(1);
+  let isFromLink = false;
   let [tickTimer, addressTimer] = [0, 0];
 
   /** Shows a message until it is closed, or replaced by the next one of its `topic`. */
@@ -92,7 +95,9 @@
 
   let hasInput = false;
   const show = (next) => {
+    const hadPicture = frame?.picture;
     const { run, notice, headline, sentences } = (frame = next);
+    if (hadPicture !== frame.picture) fit();
     screen.draw(frame);
     showKeys(frame.keys);
     // A screen reader hears what a key has changed, and the headline while a run plays.
@@ -129,6 +134,9 @@
   const showAddress = ({ fragment }) => {
     // A link that could not be opened stays, to be looked at or copied.
     if (all("#messages > [data-topic=engine]").length > 0 || location.hash.slice(1) !== address) return;
+    // So does one to a run that has no address of its own.
+    if (fragment === "home" && frame?.run && isFromLink) return;
+    isFromLink &&= Boolean(frame?.run);
     if (fragment !== address) history.replaceState(null, "", `${location.href.split("#")[0]}${fragment && `#${fragment}`}`);
     address = location.hash.slice(1);
     for (const twin of [$("twin"), $("twin-too")]) twin.hash = address;
@@ -213,6 +221,7 @@
 
   const send = (dashboard) => {
     if (dashboard.link || dashboard.add || dashboard.input?.button === "lessons") dismiss("engine");
+    if (dashboard.add) isFromLink = false;
     // A file or a link that comes while the engine loads waits for it.
     return !engine && (dashboard.add || dashboard.import || dashboard.link) ? started.then(() => call({ dashboard })) : call({ dashboard });
   };
@@ -237,7 +246,7 @@
   const isDark = () => ($("scheme").value ? $("scheme").value === "dark" : prefersDark.matches);
   let size = [];
   const fit = () => {
-    const next = screen.measure(Number($("size").value));
+    const next = screen.measure(Number($("size").value), frame?.picture && !storage.setting("size") ? PICTURE_COLUMNS : 1);
     if (String(next) !== String(size)) send({ size: (size = next) });
   };
 
@@ -327,6 +336,7 @@
   /** The fragment for the engine. `#manifest` is the page's own: it asks for the reader's files. */
   const arrive = () => {
     address = location.hash.slice(1);
+    isFromLink = address.startsWith("v=");
     document.querySelector("dialog[open]")?.close();
     if (address !== "manifest") return address;
     $("open-dialog").showModal();

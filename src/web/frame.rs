@@ -52,6 +52,7 @@ pub(crate) fn of(app: &mut App, hits: &mut Vec<Hit>) -> Value {
         "notice": screen.notice.as_ref().map(|notice| notice.letters()),
         "sentences": (!app.is_chasing()).then(|| sentences(&screen, app.is_playing())).flatten(),
         "chosen": chosen(&screen).filter(|_| !app.is_playing()),
+        "picture": shows_picture(&screen),
         "typing": is_typing,
         "prompt": app.is_at_prompt(),
         "exercise": app.open_exercise(),
@@ -64,6 +65,12 @@ fn sentences(screen: &Screen, is_playing: bool) -> Option<Vec<String>> {
     let is_read = !is_playing || screen.console.is_some() || screen.overlay.is_some();
     let all = is_read.then(|| plain_text_renderer::sentences(screen))?;
     Some(all.into_iter().take(SENTENCES_MAX).collect())
+}
+
+/// Whether a picture is what the reader looks at. A phone then uses smaller cells, to fit it in.
+fn shows_picture(screen: &Screen) -> bool {
+    let has_picture = screen.panels.iter().any(|panel| panel.page.picture().is_some());
+    has_picture && screen.strip.is_some() && screen.overlay.is_none() && screen.console.is_none()
 }
 
 /// The sentence of the line that the reader stands on.

@@ -233,7 +233,9 @@ impl Host {
                     built_in(file_name(branch.name).trim_end_matches(".ron")).is_some()
                 });
                 let moment = is_built_in.then(|| self.moment().ok()).flatten();
-                let is_public = |it: &Moment| !it.steps.iter().any(|it| it.contains("request("));
+                let is_public = |it: &Moment| {
+                    it.text.is_none() && !it.steps.iter().any(|step| step.contains("request("))
+                };
                 let fragment = moment.filter(is_public).map(|moment| moment.fragment());
                 let fragment = fragment.filter(|it| it.len() <= link::CHARACTERS_MAX);
                 fragment.unwrap_or_else(|| "home".to_owned())
