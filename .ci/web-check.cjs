@@ -147,7 +147,7 @@ const journey = async (browser, base) => {
   await page.click("#home");
   await page.keyboard.press("l");
   await page.keyboard.type(EXERCISE);
-  await shows(page, new RegExp(`${EXERCISE}\\s+\\S+ çözüldü`));
+  await shows(page, new RegExp(`${EXERCISE}\\s+\\S+ bitti`));
   await page.click("#files");
   const archive = await download(page, "#export");
   step("reloaded, and found the progress");

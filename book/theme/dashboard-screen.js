@@ -138,7 +138,7 @@
       pen.font = `${fontSize}px ${family}`;
       return pen.measureText("0".repeat(100)).width / 100;
     };
-    const room = [element.clientWidth - 4, element.clientHeight - 6].map((length) => length * ratio);
+    const room = [element.clientWidth - (element.clientWidth > 640 ? 20 : 6), element.clientHeight - 6].map((length) => length * ratio);
     const [natural, fitted] = [Math.round(advanceAt(wanted) * ratio), Math.floor(room[0] / columns)];
     const shrinks = fitted < natural && fitted >= Math.max(CELL_PIXELS_MIN, 4 * ratio);
     const width = shrinks ? fitted : natural;

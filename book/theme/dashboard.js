@@ -99,7 +99,8 @@
     const { run, notice, headline, sentences } = (frame = next);
     if (hadPicture !== frame.picture) fit();
     screen.draw(frame);
-    showKeys(frame.keys);
+    // The last key opens the help, which a line of input would take for a letter.
+    showKeys(frame.typing ? frame.keys.slice(0, -1) : frame.keys);
     // A screen reader hears what a key has changed, and the headline while a run plays.
     const news = sentences ? showSentences(sentences) : [];
     if (hasInput && news.length > 0) setText($("spoken"), [frame.chosen, ...news.slice(0, 12)].filter(Boolean).join(" "));
@@ -156,7 +157,7 @@
     const now = performance.now();
     const silence = waiting > 0 ? now - times.answer : 0;
     const grading = state.grading?.awaited && state.grading;
-    const word = !frame ? words.loading : grading ? words.grading : state.seeking ? words.seeking : silence > 500 && words.working;
+    const word = !frame ? words.loading : grading ? words.grading : state.seeking ? words.seeking : silence > (state.grading && waiting === 1 ? STUCK_MS : 500) && words.working;
     if (!word || (!engine && waiting === 0)) times.busy = now;
     $("busy").hidden = now - times.busy < 250;
     setText($("busy-words"), $("busy").hidden ? "" : word);

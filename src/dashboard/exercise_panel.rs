@@ -140,9 +140,10 @@ impl Task<'_> {
             ("id", exercise.id.split('-').take(2).collect::<Vec<_>>().join("-")),
             ("title", exercise.title.clone()),
         ];
+        let how = if cfg!(target_arch = "wasm32") { Say::FileInBrowser } else { Say::File };
         let file = match exercise.incident {
             Some(_) => Incidents::InPanel.text(lang).to_owned(),
-            None => self.words.fill(Say::File, &[("file", exercise.desk_files().join(", "))]),
+            None => self.words.fill(how, &[("file", exercise.desk_files().join(", "))]),
         };
         let attempts = self.record.attempts.to_string();
         let (role, state) = word(self.record.state);

@@ -87,7 +87,13 @@ impl Host {
     /// Opens manifests, a dump, a scenario or a session. What has errors goes to the editor.
     fn open_files(&mut self, names: &[String]) {
         let (lang, overrides, sources) = (self.lang(), Overrides::default(), self.everything());
-        let names: Vec<&str> = names.iter().map(String::as_str).collect();
+        let mut names: Vec<&str> = names.iter().map(String::as_str).collect();
+        // A manifest that the scenario names is not applied a second time.
+        let scenario = names.iter().find(|name| is_manifest(name) == Some(false));
+        let scenario = scenario.and_then(|name| sources.read(name).ok()).unwrap_or_default();
+        let is_named =
+            |name: &str| ["\"", "/"].iter().any(|it| scenario.contains(&format!("{it}{name}\"")));
+        names.retain(|name| is_manifest(name) == Some(false) || !is_named(name));
         let loaded = load(&names, &overrides, &sources);
         let why: String = ron_loader::errors(&loaded, lang).chars().take(QUOTED_MAX).collect();
         let Some(mut plan) = loaded.value else {

@@ -36,12 +36,14 @@ const MARK: &str = "@prova-mention@";
 /// The text of the scenario `name` as it reads in any folder: it has the text of each file that it
 /// names in place of the name, unless the file is built in.
 pub(crate) fn self_contained(text: &str, name: &str, sources: &dyn Sources) -> Option<String> {
-    let marked = moved(text, &format!("{MARK}/{name}"), "session.ron")?;
+    // Twice, so that one is left where a name begins with `..`.
+    let marked = moved(text, &format!("{MARK}/{MARK}/{name}"), "session.ron")?;
     let opening = format!("\"{MARK}/");
     let mut parts = marked.split(&opening);
     let mut whole = parts.next()?.to_owned();
     for part in parts {
         let (file, rest) = part.split_once('"')?;
+        let file = file.strip_prefix(&opening[1..]).unwrap_or(file);
         let own = sources.read(file).ok()?;
         if embedded_assets::text(file) == Some(&own) {
             whole += &format!("{file:?}");

@@ -152,7 +152,8 @@ impl Sources for Everything<'_> {
         let text = redacted.get(name).cloned();
         self.redacted.set(redacted);
         let dropped = |name: &str| Some(decode(self.store.dropped.get(name)?.clone()).text);
-        let stored = || Desk { disk: self.store }.read(name).ok();
+        // A session of the installed program names its files as seen from `.prova`.
+        let stored = || Desk { disk: self.store }.read(name.trim_start_matches("../")).ok();
         // A browser tells the names of dropped files without their folders.
         let found = text.or_else(|| dropped(name)).or_else(stored);
         found.or_else(|| dropped(file_name(name))).ok_or(ReadError::NotFound)

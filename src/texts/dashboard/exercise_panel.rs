@@ -6,6 +6,7 @@ crate::texts! {
         Name { tr: "Görev", en: "Task" },
         Head { tr: "{id} · {title}", en: "{id} · {title}" },
         File { tr: "dosyanız: {file} — {key_edit} ile düzenleyin ya da kendi düzenleyicinizde açın; her kayıtta denetlenir", en: "your file: {file} — edit it with {key_edit} or open it in your own editor; every save is judged" },
+        FileInBrowser { tr: "dosyanız: {file} — {key_edit} ile düzenleyin; her kayıtta denetlenir", en: "your file: {file} — edit it with {key_edit}; every save is judged" },
         Progress { tr: "{state} · {attempts} deneme · yaklaşık {minutes} dk", en: "{state} · attempts: {attempts} · about {minutes} min" },
         Result { tr: "Sonuç", en: "Verdict" },
         Judging { tr: "denetleniyor …", en: "being judged …" },

@@ -63,6 +63,27 @@ fn the_downloaded_and_the_stored_session_play_to_the_same_end() {
 }
 
 #[test]
+fn a_session_of_the_installed_program_opens_with_the_files_that_it_names() {
+    let session = r#"(title: "t", until: "30s", apply: ["../mine.yaml", "../scenarios/manifests/shop/cache.yaml"])"#;
+    let files = [upload("oturum.ron", session)];
+    let mut page = Page::open("home");
+    page.send(json!({"add": {"files": [upload("mine.yaml", MANIFEST)], "purpose": "keep"}}));
+    page.send(json!({"add": {"files": files, "purpose": "drop"}}));
+    page.enter(":goto 20s");
+    assert_eq!(Page::open(&page.link()).digest(), page.digest());
+}
+
+#[test]
+fn a_dropped_scenario_with_its_manifests_applies_each_once() {
+    let scenario = r#"(title: "t", until: "30s", apply: ["manifests/mine.yaml"])"#;
+    let files = [upload("s.ron", scenario), upload("mine.yaml", MANIFEST)];
+    let mut page = Page::open("home");
+    page.send(json!({"add": {"files": files, "purpose": "drop"}}));
+    page.send(json!("download"));
+    assert_eq!(text(&page.output("download")["text"]).matches("name: mine").count(), 1);
+}
+
+#[test]
 fn a_pasted_manifest_travels_in_the_link() {
     let mut page = Page::open("home");
     page.send(json!({"add": {"files": [upload("pasted.yaml", MANIFEST)], "purpose": "drop"}}));
