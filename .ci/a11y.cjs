@@ -134,6 +134,7 @@ const visit = async (browser, origin, name) => {
   const page = await watchedTab(browser, origin, faults, loaded);
   const address = `${origin}${BASE}${encodeURI(name)}`;
   await page.goto(address, { waitUntil: "networkidle0" });
+  if (path.basename(name) === DASHBOARD) await page.waitForSelector("html[data-live], html:not([data-engine])");
   const weight = weigh(name, loaded);
   faults.push(...weight.faults, ...await deadLinks(page, origin));
   await page.evaluate(axe.source);
