@@ -13,6 +13,18 @@ const VERSION: &str = "version.txt";
 /// The files of the folder.
 const FILES: [&str; 4] = ["engine.js", "editor.js", "THIRD-PARTY-LICENSES.txt", VERSION];
 
+/// Their contents, in that order, from the folder that `build.rs` found.
+#[cfg(embeds_web_engine)]
+static EMBEDDED: Option<[&[u8]; 4]> = Some([
+    include_bytes!(concat!(env!("PROVA_WEB_ENGINE_FOLDER"), "/engine.js")),
+    include_bytes!(concat!(env!("PROVA_WEB_ENGINE_FOLDER"), "/editor.js")),
+    include_bytes!(concat!(env!("PROVA_WEB_ENGINE_FOLDER"), "/THIRD-PARTY-LICENSES.txt")),
+    include_bytes!(concat!(env!("PROVA_WEB_ENGINE_FOLDER"), "/version.txt")),
+]);
+
+#[cfg(not(embeds_web_engine))]
+static EMBEDDED: Option<[&[u8]; 4]> = None;
+
 /// The files by name.
 #[derive(Debug)]
 pub(crate) struct WebEngine(Vec<(&'static str, Cow<'static, [u8]>)>);
@@ -20,7 +32,8 @@ pub(crate) struct WebEngine(Vec<(&'static str, Cow<'static, [u8]>)>);
 impl WebEngine {
     /// The engine that was embedded when the program was compiled.
     pub(crate) fn embedded() -> Option<WebEngine> {
-        None
+        let embedded = |(name, bytes)| (name, Cow::Borrowed(bytes));
+        EMBEDDED.map(|files| WebEngine(FILES.into_iter().zip(files).map(embedded).collect()))
     }
 
     /// Reads a folder.
