@@ -202,7 +202,9 @@ fn every_module_is_listed_and_says_what_it_imports() {
         modules.remove(source.module.as_str());
     }
     for (module, uses) in used {
-        if ["lib", "main", "aliases", "unit-tests"].contains(&module) || does_io(module).is_some() {
+        if ["lib", "main", "aliases", "build_script", "unit-tests"].contains(&module)
+            || does_io(module).is_some()
+        {
             continue;
         }
         let Some(layer) = layer_of(module) else {

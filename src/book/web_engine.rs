@@ -13,7 +13,7 @@ const VERSION: &str = "version.txt";
 /// The files of the folder.
 const FILES: [&str; 4] = ["engine.js", "editor.js", "THIRD-PARTY-LICENSES.txt", VERSION];
 
-/// Their contents, in that order, from the folder that `build.rs` found.
+/// Their contents, in that order, from the folder that `build_script.rs` found.
 #[cfg(embeds_web_engine)]
 static EMBEDDED: Option<[&[u8]; 4]> = Some([
     include_bytes!(concat!(env!("PROVA_WEB_ENGINE_FOLDER"), "/engine.js")),

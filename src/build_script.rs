@@ -6,7 +6,7 @@ use std::env::var_os;
 
 fn main() {
     println!("cargo::rustc-check-cfg=cfg(embeds_web_engine)");
-    println!("cargo::rerun-if-changed=build.rs");
+    println!("cargo::rerun-if-changed=src/build_script.rs");
     // Only `prova book build` has a use for it, and the engine itself is built without that feature.
     if var_os("CARGO_FEATURE_BOOK").is_none() {
         return;
