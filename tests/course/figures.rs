@@ -71,7 +71,7 @@ fn in_every_kind_of_figure_a_break_shows_and_its_repair_ends_it() {
     let shelf = shelf();
     // The figure, the button, how long each takes to show, and what the picture then says.
     let cases = [
-        ("node-dies", "link:n3", 1_000, "Heal the link of n3", ">network cut<"),
+        ("node-dies", "link:n3", 1_000, "Reconnect n3", ">network cut<"),
         ("kume", "apiserver-1", 1_000, "Start API server", ">stopped<"),
         ("yigin", "containerd@n1", 1_000, "Start containerd (n1)", ">runtime dead<"),
         ("anahtarlar", "etcd-1", 3_000, "Start etcd-1", ">4 of 5 up"),

@@ -4,7 +4,7 @@
 
 use crate::texts::Lang;
 
-const NAMES: [(&str, &str); 7] = [
+const NAMES: [(&str, &str); 9] = [
     ("müşteriler", "customers"),
     ("müşteri", "customer"),
     ("siparişler", "orders"),
@@ -12,6 +12,8 @@ const NAMES: [(&str, &str); 7] = [
     ("yöneticiler", "managers"),
     ("muhasebe", "accounting"),
     ("kalabalık", "crowd"),
+    ("n1'den", "from n1"),
+    ("n2'den", "from n2"),
 ];
 
 /// A client's name as a reader of this language sees it.
