@@ -46,7 +46,7 @@ crate::texts! {
         Cut { tr: "{name} bağlantısını kes", en: "Cut off {name}" },
         Heal { tr: "{name} bağlantısını onar", en: "Reconnect {name}" },
         KillLeader { tr: "Lideri öldür", en: "Kill the leader" },
-        CutLeader { tr: "Lideri yalnız bırak", en: "Isolate the leader" },
+        CutLeader { tr: "Lideri ağdan ayır", en: "Isolate the leader" },
         DeletePod { tr: "{name} podunu sil", en: "Delete the pod {name}" },
         DeleteAnyPod { tr: "Bir podu sil", en: "Delete a pod" },
         Play { tr: "Oynat", en: "Play" },
@@ -59,7 +59,7 @@ crate::texts! {
         Failed { tr: "Şekil oynatılamadı:", en: "The figure could not be played:" },
         NoEngine {
             tr: "Bu kopyada şekiller durağan. Oynatmak için:",
-            en: "In this copy the figures are stills. To play it:",
+            en: "In this copy the figures are stills. To play them:",
         },
     }
 }

@@ -1,7 +1,7 @@
 //! Where `prova book build` takes the engine from, and how it replaces the site's folder.
 
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 
 use crate::book::build::build_edition;
 use crate::book::site_inventory;
@@ -42,7 +42,7 @@ impl Site {
         screen: &mut Screen,
     ) -> Result<Site, Exit> {
         let name = out.unwrap_or(DEFAULT_OUT).to_owned();
-        let folder = std::fs::canonicalize(&name).or_else(|_| std::path::absolute(&name));
+        let folder = std::path::absolute(&name).map(|path| normalized(&path));
         let folder = folder.map_err(|why| trouble(&name)(why).told(screen))?;
         let mut site = Site { name, folder: atomic_write::resolved(&folder), engine: None };
         let found = site.check_folder(screen.lang).and_then(|()| find_engine(engine, screen.lang));
@@ -127,6 +127,20 @@ impl Site {
             }
         }
     }
+}
+
+/// An absolute path without `..` and symbolic links, even if parts of it do not exist yet.
+/// Otherwise `new/../docs` would pass for a new folder, and be `docs` once `new` is created.
+fn normalized(path: &Path) -> PathBuf {
+    path.components().fold(PathBuf::new(), |mut whole, part| {
+        if part == Component::ParentDir {
+            whole.pop();
+        } else {
+            whole.push(part);
+        }
+        // On Windows, a drive without a root means its current directory.
+        if whole.has_root() { std::fs::canonicalize(&whole).unwrap_or(whole) } else { whole }
+    })
 }
 
 fn refuse(why: &str, screen: &mut Screen) -> Exit {

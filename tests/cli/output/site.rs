@@ -57,6 +57,7 @@ fn a_wrong_folder_is_refused_and_stays_as_it_was() {
     let before = names(&here);
     for (code, line, why) in [
         (6, "build --out sources", "other than a built book"),
+        (6, "build --out new/../sources", "other than a built book"),
         (6, "build --out web.yaml", "other than a built book"),
         (6, "build --out .", "--out site"),
         (6, "serve --out sources/..", "--out site"),
