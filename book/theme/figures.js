@@ -3,7 +3,7 @@
   "use strict";
   // The container width from which figures.css shows the wide layout, and the shortest time between two frames.
   const WIDE = 620, FRAME_MS = 60;
-  const calm = matchMedia("(prefers-reduced-motion: reduce)");
+  const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
   const keyOf = (node) => node.dataset?.k ?? node.dataset?.b;
   const make = (tag, attributes) => Object.assign(document.createElement(tag), attributes);
   const say = (node, text) => { if (node.textContent !== text) node.textContent = text; };
@@ -54,7 +54,7 @@
     let state = { ...start, until: spec.until }, history = [], room = 0, narrow;
     let live = false, playing = false, busy = false, lastFrame = 0, timer, speech, steps = "[]", packedSteps = "";
     // What the reader asked for while a frame was being drawn, in order.
-    const wishes = [];
+    const queuedInputs = [];
     const isNarrow = () => stills.clientWidth < WIDE;
 
     function setPlaying(on) {
@@ -64,14 +64,14 @@
       say(play, on ? words.pause : words.play);
     }
 
-    // A wish changes the state, and may return the key of a break to press.
-    function wish(change) {
+    // An input changes the state, and may return the key of a break to press.
+    function enqueue(change) {
       if (!live && !busy) {
         // A loop goes live at the moment that it shows.
-        const opacity = (still) => still.offsetParent ? +getComputedStyle(still).opacity : 0;
-        state.at = +[...stills.children].sort((a, b) => opacity(b) - opacity(a))[0].dataset.at;
+        const covers = (still) => still !== main && still.offsetParent && getComputedStyle(still).opacity > 0.5;
+        state.at = +([...stills.children].findLast(covers) ?? main).dataset.at;
       }
-      wishes.push(change);
+      queuedInputs.push(change);
       draw();
     }
 
@@ -80,12 +80,12 @@
       clearTimeout(timer);
       busy = true;
       const began = performance.now();
-      if (playing && live && !wishes.length) {
+      if (playing && live && !queuedInputs.length) {
         state.at = Math.min(state.until, state.at + Math.ceil(spec.pace * Math.min(began - lastFrame, 250) / 1000));
       }
       lastFrame = began;
       let press;
-      while (wishes.length && !press) press = wishes.shift()();
+      while (queuedInputs.length && !press) press = queuedInputs.shift()();
       if (narrow !== isNarrow()) [narrow, room, head.style.minHeight] = [isNarrow(), 0, ""];
       if (!live) { say(status, words.loading); figure.classList.add("busy"); }
       try {
@@ -99,13 +99,13 @@
         await show(frame);
         if (state.at >= state.until) setPlaying(false);
       } catch (error) {
-        wishes.length = 0;
+        queuedInputs.length = 0;
         setPlaying(false);
         say(status, `${words.failed} ${error.message ?? error}`);
       }
       figure.classList.remove("busy");
       busy = false;
-      if (wishes.length) draw();
+      if (queuedInputs.length) draw();
       else if (playing) timer = setTimeout(draw, Math.max(0, FRAME_MS - (performance.now() - began)));
     }
 
@@ -136,7 +136,7 @@
       say(status, "");
       head.style.minHeight = `${head.offsetHeight}px`;
       slider.max = state.until;
-      if (!wishes.length) slider.value = state.at;
+      if (!queuedInputs.length) slider.value = state.at;
       slider.setAttribute("aria-valuetext", frame.clock);
       undo.setAttribute("aria-disabled", !history.length);
       showButtons(offered);
@@ -171,8 +171,8 @@
     }
 
     function press(key) {
-      setPlaying(playing || !calm.matches);
-      wish(() => key);
+      setPlaying(playing || !reducedMotion.matches);
+      enqueue(() => key);
     }
 
     figure.addEventListener("click", ({ target }) => {
@@ -188,11 +188,11 @@
     });
     play.onclick = () => {
       setPlaying(!playing);
-      wish(() => { if (playing && state.at >= state.until) state.at = spec.from; });
+      enqueue(() => { if (playing && state.at >= state.until) state.at = spec.from; });
     };
     const seek = (at) => {
       setPlaying(false);
-      wish(() => { state.at = Math.max(spec.from, Math.min(state.until, at(state.at))); });
+      enqueue(() => { state.at = Math.max(spec.from, Math.min(state.until, at(state.at))); });
     };
     slider.oninput = () => { const to = +slider.value; seek(() => to); };
     // The slider counts milliseconds; an arrow key moves by half a second of playing.
@@ -204,14 +204,14 @@
     };
     find(".reset").onclick = () => {
       setPlaying(false);
-      wish(() => { [state, history, room] = [{ ...start, until: spec.until }, [], 0]; });
+      enqueue(() => { [state, history, room] = [{ ...start, until: spec.until }, [], 0]; });
     };
     undo.onclick = () => {
       if (!history.length) return;
       setPlaying(false);
-      wish(() => { state = history.pop() ?? state; });
+      enqueue(() => { state = history.pop() ?? state; });
     };
-    new ResizeObserver(() => { if (live && narrow !== isNarrow()) requestAnimationFrame(() => wish(() => {})); }).observe(stills);
+    new ResizeObserver(() => { if (live && narrow !== isNarrow()) requestAnimationFrame(() => enqueue(() => {})); }).observe(stills);
     new IntersectionObserver((seen) => { if (!seen.at(-1).isIntersecting) setPlaying(false); }).observe(figure);
     document.addEventListener("visibilitychange", () => { if (document.hidden) setPlaying(false); });
   }

@@ -12,7 +12,7 @@ use super::canvas::{Canvas, Rect, Tone};
 use super::text_fit::width;
 
 /// The height of what Kubernetes believes of a node.
-pub(super) const BELIEF: i32 = 44;
+pub(super) const BELIEF: i32 = 58;
 /// The height of the link between a node and the control plane.
 pub(super) const UPLINK: i32 = 46;
 
@@ -58,21 +58,25 @@ pub(super) fn belief(canvas: &mut Canvas, cluster: &Cluster, node: &Node, place:
         place.w,
         &title,
     );
-    let (line, bar) = ((place.middle(), place.y + 30), place.row(place.y + 35, 4));
+    let (line, bar) = ((place.middle(), place.y + 30), place.row(place.y + 50, 4));
+    // What the bar counts down to stands directly above it.
+    let (caption, most) = ((place.middle(), place.y + 45), place.w + 12);
     if let Some(wait) = cluster.countdowns.iter().find(|own| own.at == node.target) {
         let text = format!("{} {} s", wait.timeout.label().text(lang), wait.secs());
-        canvas.text("m c", line, place.w, &text);
+        canvas.text("m c", caption, most, &text);
         canvas.bar(bar, wait.left.as_millis(), wait.whole.as_millis());
     } else if let Some(beat) = node.beat {
         let text = format!("{} s", beat.as_secs());
         let text = if !node.is_late() || canvas.narrow {
             text
         } else {
-            format!("{}: {text}", W::Silent.text(lang))
+            format!("{}: {text}", W::NoHeartbeat.text(lang))
         };
         canvas.heart((line.0 - width(&text, false) / 2 - 3, line.1 - 5));
         canvas.text(if is_well { "m q" } else { "m c" }, (line.0 + 7, line.1), place.w - 14, &text);
-        if node.is_late() || is_down(node) {
+        if (node.is_late() || is_down(node)) && node.belief != Belief::Unknown {
+            let secs = node.grace.as_secs().saturating_sub(beat.as_secs()).to_string();
+            canvas.text("m c", caption, most, &W::UnknownIn.fill(lang, &[("secs", secs)]));
             canvas.bar(bar, node.left(), 1_000);
         }
     }
@@ -109,7 +113,8 @@ pub(super) fn trouble(canvas: &Canvas, node: &Node) -> String {
     word.unwrap_or_default().to_owned()
 }
 
-/// A machine with its name; a click kills it or powers it on. `note` stands at its foot.
+/// A machine with its name; a click kills it or powers it on. `note` stands beside the name, or
+/// at its foot where that is too narrow.
 pub(super) fn machine(canvas: &mut Canvas, node: &Node, place: Rect, note: &str) {
     let tone = match node.fault {
         _ if is_down(node) => Tone::Lost,
@@ -122,7 +127,15 @@ pub(super) fn machine(canvas: &mut Canvas, node: &Node, place: Rect, note: &str)
     // The power symbol says that the machine can be switched.
     let (x, y) = (place.right() - 19, place.y + 15);
     canvas.path("pen", &format!("M{} {}a6 6 0 1 0 8 0m-4-3v7", x - 4, y - 4));
-    canvas.text("m s c", (place.middle(), place.bottom() - 8), place.w - 8, note);
+    let beside = place.x + 16 + width(&node.name, true);
+    if beside + width(note, true) <= x - 10 {
+        canvas.text("s c", (beside, place.y + 19), place.w, note);
+    } else if !note.is_empty() {
+        // The line keeps the note from reading as the label of the pod above it.
+        let top = place.bottom() - 21;
+        canvas.line("wire", (place.x, top), (place.right(), top));
+        canvas.text("m s c", (place.middle(), place.bottom() - 6), place.w - 8, note);
+    }
     canvas.close();
 }
 

@@ -4,6 +4,9 @@
 use crate::cluster::Role;
 use crate::dashboard::picture::{Card, Chain, Chains, Cluster, Link, Process, State, Tile, Topic};
 use crate::dashboard::view_context::Scene;
+use crate::texts::Key as _;
+use crate::texts::dashboard::views::map_layers::LayerLabel;
+use crate::texts::figures::FigureLabel as W;
 
 use super::canvas::{Canvas, Point, Rect, Tone, int};
 use super::text_fit::{LINE, wrapped};
@@ -54,11 +57,16 @@ pub(super) fn draw(
         y = chain(canvas, scene, (own, chains.subject), y) + 18;
     }
     let top = canvas.reserve(y);
+    let stale = LayerLabel::RulesStale.text(canvas.lang);
     let is_services = chains.subject == Topic::Services;
     let columns = machines::columns(canvas, cluster, canvas.page.row(top, 92));
     for (node, place) in cluster.nodes().zip(columns) {
         let rules = chains.nodes.iter().find(|own| own.name == node.name.as_str());
         let note = match rules.filter(|own| own.state >= State::Degraded) {
+            // The box of kube-proxy is in the picture, so the note names what is stale.
+            Some(rules) if !machines::is_down(node) && rules.note == stale => {
+                W::StaleRules.text(canvas.lang).to_owned()
+            }
             Some(rules) if !machines::is_down(node) => rules.note.clone(),
             Some(_) | None if machines::is_down(node) => machines::trouble(canvas, node),
             Some(_) | None => String::new(),

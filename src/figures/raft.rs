@@ -192,6 +192,7 @@ fn messages(canvas: &mut Canvas, all: &[(SimTime, Ticket)], centres: &[Point]) {
         match word.map(|own| own.text(canvas.lang)) {
             _ if own.lost => canvas.cross("pen", (0, 0), 5),
             Some(word) => {
+                let word = &with_arrow(word, *from, *to);
                 let w = width(word, false) + 10;
                 canvas.rect("box", Rect::new(-w / 2, -10, w, 20));
                 canvas.text("m", (0, 4), w, word);
@@ -201,6 +202,16 @@ fn messages(canvas: &mut Canvas, all: &[(SimTime, Ticket)], centres: &[Point]) {
         }
         canvas.close();
     }
+}
+
+/// A message's word with an arrow towards its receiver, so that a still shows the direction too.
+fn with_arrow(word: &str, from: Point, to: Point) -> String {
+    let (dx, dy) = (to.0 - from.0, to.1 - from.1);
+    let [level, up, down] = if dx < 0 { ['←', '↖', '↙'] } else { ['→', '↗', '↘'] };
+    let slanted = if dy < 0 { up } else { down };
+    let arrow = if 3 * dy.abs() < dx.abs() { level } else { slanted };
+    // The selector keeps a phone from drawing the arrow as an emoji.
+    if dx < 0 { format!("{arrow}\u{fe0e} {word}") } else { format!("{word} {arrow}\u{fe0e}") }
 }
 
 /// The end of each member's log; gives where the table ends.
@@ -213,6 +224,7 @@ fn logs(canvas: &mut Canvas, ballot: &Ballot, area: Rect) -> i32 {
     for (column, index) in (0..int(count)).zip(ballot.first..).step_by(2) {
         canvas.text("m q", (left + column * CELL + 14, area.y + 36), 44, &index.to_string());
     }
+    canvas.text("q", (area.x, area.y + 36), 46, W::Index.text(lang));
     let mut y = area.y + 42;
     for seat in &ballot.seats {
         canvas.text("", (area.x, y + 18), 50, &seat.name);

@@ -33,6 +33,10 @@ crate::texts! {
         Authorization { tr: "İznin var mı?", en: "May you?" },
         Admission { tr: "Kurala uyar mı?", en: "Within the rules?" },
         NoRequest { tr: "Henüz kimse bir istek göndermedi.", en: "Nobody has sent a request yet." },
+        NoHeartbeat { tr: "yaşam sinyali yok", en: "no heartbeat" },
+        UnknownIn { tr: "Unknown'a {secs} s", en: "Unknown in {secs} s" },
+        Index { tr: "indeks", en: "index" },
+        StaleRules { tr: "kurallar eski", en: "stale rules" },
     }
 }
 
