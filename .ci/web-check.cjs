@@ -7,7 +7,7 @@ const http = require("node:http");
 const os = require("node:os");
 const path = require("node:path");
 const { pathToFileURL } = require("node:url");
-const { unzipSync } = require("fflate");
+const { unzipSync, zipSync } = require("fflate");
 const { chromium } = require("playwright-core");
 
 const site = path.resolve(process.argv[2]);
@@ -26,8 +26,8 @@ const server = http.createServer((request, response) => {
 });
 
 /** A page with a storage of its own. What goes wrong in it is added to `faults`. */
-const visitor = async (browser, base, faults) => {
-  const context = await browser.newContext({ viewport: { width: 1300, height: 800 } });
+const visitor = async (browser, base, faults, options = {}) => {
+  const context = await browser.newContext({ viewport: { width: 1300, height: 800 }, ...options });
   const isOwn = (address) => address.startsWith(base) || /^(blob|data):/.test(address);
   context.setDefaultTimeout(Number(process.env.PROVA_TIMEOUT_SECONDS ?? 120) * 1000);
   context.on("request", (request) => isOwn(request.url()) || faults.push(`request: ${request.url()}`));
@@ -77,9 +77,90 @@ const checkNatively = (session, digest, archive) => {
   }
 };
 
+/** The front page's figure: its loop, its controls, a break by keyboard, and its link. */
+const playFigure = async (browser, base, faults, step) => {
+  const running = () => document.getAnimations().filter((own) => own.playState === "running").length;
+  const still = await visitor(browser, base, faults, { reducedMotion: "reduce" });
+  await still.goto(`${base}index.html`);
+  assert.equal(await still.evaluate(running), 0, "nothing moves under reduced motion");
+  assert.equal(await still.locator(".sekil .still:visible").count(), 1);
+  await still.context().close();
+
+  const page = await visitor(browser, base, faults);
+  await page.goto(`${base}index.html`);
+  assert.ok((await page.evaluate(running)) > 0, "the front page's figure loops");
+  const faintest = await page.evaluate(() => Math.min(...Array.from({ length: 280 }, (_, place) => {
+    for (const own of document.getAnimations()) own.currentTime = place * 50;
+    const stills = [...document.querySelectorAll(".sekil .still")].filter((own) => own.checkVisibility({ visibilityProperty: true }));
+    return Math.max(...stills.map((own) => getComputedStyle(own).opacity));
+  })));
+  assert.equal(faintest, 1, "a frame is visible at every instant of the loop");
+
+  const figure = page.locator("figure.sekil").first();
+  const [slider, picture] = [figure.locator("[type=range]"), figure.locator(".main .picture")];
+  const showsTime = (text) => figure.locator(".main .clock", { hasText: new RegExp(`^${text}$`) }).waitFor();
+  await figure.locator(".play").click();
+  await page.locator("figure.sekil.live").waitFor();
+  const began = await slider.inputValue();
+  await page.waitForFunction((at) => document.querySelector(".sekil [type=range]").valueAsNumber > at, Number(began));
+  await slider.fill("55000");
+  await showsTime("55 s");
+  const [machine, whole] = [picture.locator('[data-b="node:n1"]'), await picture.textContent()];
+  await machine.focus();
+  await page.keyboard.press("Enter");
+  await picture.locator('.lo[data-b="node:n1"]').waitFor();
+  assert.notEqual(await picture.textContent(), whole, "a break changes the picture");
+  assert.ok(await machine.evaluate((own) => own === document.activeElement), "the focus stays on the machine");
+  await slider.fill("58000");
+  await showsTime("58 s");
+  const link = await figure.locator('.foot a[href*="at=58s"][href*="&do="]').evaluate((own) => own.href);
+  await figure.locator(".undo").click();
+  await showsTime("55 s");
+  assert.equal(await picture.textContent(), whole, "undo brings the picture back");
+
+  await page.goto(link);
+  await page.locator("#time", { hasText: /58/ }).waitFor();
+  await shows(page, /n1 öldü/);
+  // The address follows half a second after the last frame, and playing ahead draws frames.
+  await page.keyboard.press("ArrowDown");
+  await page.waitForTimeout(3000);
+  assert.equal(page.url(), link, "the link stays in the address bar");
+  assert.equal(await page.innerText("#messages"), "");
+  await page.context().close();
+  step("played, scrubbed, broke and restored the front page's figure, and followed its link");
+};
+
+/** A typed manifest outlasts a reload, and an archive's skipped entries do not count towards its size. */
+const keepOwnFiles = async (browser, base, faults, step) => {
+  const page = await visitor(browser, base, faults);
+  await page.goto(`${base}dashboard.html#manifest`);
+  await isLive(page);
+  await page.click("#write");
+  await page.click(".cm-content");
+  await page.keyboard.press("ControlOrMeta+End");
+  await page.keyboard.insertText("# my own line");
+  await page.click("#editor-save");
+  await page.locator("#digest-line").waitFor();
+  await page.reload();
+  await isLive(page);
+  await page.click("#open");
+  await page.click("#write");
+  await page.locator(".cm-content", { hasText: "# my own line" }).waitFor();
+
+  const entries = { "work/target/large": new Uint8Array(65 << 20), [`work/alistirmalar/${EXERCISE}/servis.yaml`]: Buffer.from(SOLUTION) };
+  await page.click("#files");
+  const [chooser] = await Promise.all([page.waitForEvent("filechooser"), page.click("#import")]);
+  await chooser.setFiles({ name: "work.zip", mimeType: "application/zip", buffer: Buffer.from(zipSync(entries, { level: 1 })) });
+  assert.match(await page.innerText("#messages p"), /dosya sayısı: 1/);
+  await page.context().close();
+  step("found a typed manifest after a reload, and imported an archive with a large build folder");
+};
+
 const journey = async (browser, base) => {
   const faults = [];
   const step = (what) => console.log(`  ${what}`);
+  await playFigure(browser, base, faults, step);
+  await keepOwnFiles(browser, base, faults, step);
   const page = await visitor(browser, base, faults);
   await page.goto(`${base}index.html`);
   const began = performance.now();
@@ -154,7 +235,7 @@ const journey = async (browser, base) => {
 
   const other = await visitor(browser, base, faults);
   await other.goto(shared.link);
-  await shows(other, `özet aynı: ${shared.digest}`);
+  await shows(other, `damga aynı: ${shared.digest}`);
   assert.equal(await other.textContent("#digest"), shared.digest);
   assert.equal(await other.evaluate(() => localStorage.length), 0, "a link stores nothing");
   step(`opened the link (${shared.link.length} characters) elsewhere: ${shared.digest}`);

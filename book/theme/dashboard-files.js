@@ -2,6 +2,8 @@
 "use strict";
 (globalThis.Prova ??= {}).Files = ({ $, make, words, send, message, storage, frame, focus }) => {
   const BYTES_MAX = 64 << 20;
+  /** The manifest that the reader types. */
+  const TYPED = "manifest.yaml";
   const EXAMPLE = `apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -41,8 +43,9 @@ spec:
   const unzip = async (file) => {
     let room = BYTES_MAX;
     const filter = ({ name, originalSize }) => {
+      if (/\/$|(^|\/)(__MACOSX\/|target\/|lock$)/.test(name)) return false;
       if ((room -= originalSize) < 0) throw new Error(`${file.name}. ${words.tooLarge}`);
-      return !/\/$|(^|\/)(__MACOSX\/|target\/|lock$)/.test(name);
+      return true;
     };
     const entries = (await tools()).unzipSync(new Uint8Array(await file.arrayBuffer()), { filter });
     return Promise.all(Object.entries(entries).map(([name, bytes]) => upload(name, bytes)));
@@ -62,7 +65,7 @@ spec:
     }
   };
 
-  // What the editor holds. `kind` is "exercise", "stored", "own" (not stored) or "object" (kubectl edit).
+  // What the editor holds. `kind` is "exercise", "stored", "own" (to be run) or "object" (kubectl edit).
   let open = null;
   let view = null;
   const current = () => open.files[$("editor-file").selectedIndex];
@@ -154,10 +157,17 @@ spec:
     const { kind, files, shown } = open;
     const saved = files.filter((file) => !file.readonly && (file === shown || isChanged(file)));
     for (const file of saved) {
-      const text = (file.text = textOf(file));
+      const text = textOf(file);
+      // A repaired file may be a dump with secrets. It is not stored, so its changes still count as unsaved.
+      if (kind !== "own" || file.isStored) file.text = text;
       if (kind === "object") send({ edited: text });
-      else if (kind === "own") add([new File([text], file.name)], purpose === "apply" ? purpose : "open");
-      else {
+      else if (kind === "own") {
+        if (file.isStored) {
+          storage.write({ [file.name]: text });
+          send({ stored: { name: file.name, text, conflict: false } });
+        }
+        add([new File([text], file.name)], purpose === "apply" ? purpose : "open");
+      } else {
         // Stored at once: grading it may take long, or stop the engine.
         storage.write({ [file.name]: text });
         send({ save: { name: file.name, text } });
@@ -167,12 +177,14 @@ spec:
     else label();
   };
 
+  const editTyped = () => edit("own", TYPED, [{ name: TYPED, text: storage.files.get(TYPED) ?? EXAMPLE, isStored: true }]);
+
   /** Opens a text that could not be loaded, unless it comes from the editor. */
   const repair = (name, text) => open?.shown?.name !== name && edit("own", name, [{ name, text }]);
 
   /** Follows a file that the dashboard or another tab has written. Unsaved changes stay. */
   const changed = (name, text, isForeign) => {
-    const file = open?.kind !== "own" && open?.files.find((one) => one.name === name);
+    const file = open?.files.find((one) => one.name === name && (open.kind !== "own" || one.isStored));
     if (!file || text === null || text === file.text) return;
     const isEdited = isChanged(file);
     if (isEdited && isForeign) storage.forget(name);
@@ -198,6 +210,7 @@ spec:
       const isProgress = name.startsWith(".prova/") && !isSession;
       const opens = button(words.open, async () => {
         $("files-dialog").close();
+        if (name === TYPED) return editTyped();
         if (!isSession) return edit("stored", name, [{ name, text }]);
         // A session names its files as seen from its folder.
         send({ add: { files: [await upload(name.replace(/(\.ron)?(\.\w+(-\d+)?)?$/, ".ron"), text)], purpose: "open" } });
@@ -230,7 +243,7 @@ spec:
   };
   $("write").onclick = () => {
     $("open-dialog").close();
-    edit("own", "manifest.yaml", [{ name: "manifest.yaml", text: EXAMPLE }]);
+    editTyped();
   };
   for (const button of document.querySelectorAll("[data-pick]")) {
     button.onclick = () => {

@@ -18,7 +18,7 @@
   const FRAME_MS = 33;
   /** After so long without input, the engine may do work that nobody waits for. */
   const IDLE_MS = 1500;
-  /** After so long without an answer, the reader may stop the engine. */
+  /** After so long without an answer, the engine counts as stuck. */
   const STUCK_MS = 4000;
   /** With fewer columns, the dashboard shows a list in place of a picture. */
   const PICTURE_COLUMNS = 72;
@@ -149,6 +149,7 @@
     repair: ({ name, text }) => files.repair(name, text),
     edit_object: ({ name, text }) => files.edit("object", name, [{ name, text }]),
     download: ({ name, text }) => files.download(name, text),
+    unstored: ({ text }) => message({ text, bad: true, topic: "session", action: [words.download, () => send("download")] }),
     address: showAddress,
     share: showShare,
   };
@@ -164,7 +165,7 @@
     const bar = $("busy").querySelector("progress");
     if (grading && grading.done > 0) bar.value = grading.done / grading.all;
     else bar.removeAttribute("value");
-    $("stop").hidden = !frame || silence < STUCK_MS;
+    $("stop").hidden = !engine;
     $("screen").ariaBusy = String(Boolean(word));
   };
 
@@ -182,7 +183,7 @@
       const gap = frame?.run?.playing ? FRAME_MS - 8 : state.seeking || state.grading?.awaited ? 100 : 400;
       call({ dashboard: { tick: { millis, idle: then - times.input >= IDLE_MS } }, draw: then - times.frame >= gap });
     };
-    if (state.hurries) tick();
+    if (state.urgent) tick();
     else tickTimer = setTimeout(tick, Math.max(0, state.busy ? times.tick + FRAME_MS - now : idleIn));
   };
 
@@ -298,7 +299,8 @@
   $("timeline").onpointerup = focus;
   $("share").onclick = () => send("share");
   $("download").onclick = $("share-download").onclick = () => send("download").then(focus);
-  $("stop").onclick = () => engine?.stop(words.stopped);
+  // A seek ends where it is, as long as the engine answers.
+  $("stop").onclick = () => (state.seeking && performance.now() - times.answer < STUCK_MS ? input("stop").then(focus) : engine?.stop(words.stopped));
   $("view").onclick = () => $("view-dialog").showModal();
   $("sentences").onclick = (event) => {
     const number = [...$("sentences").children].indexOf(event.target) + 1;
@@ -337,14 +339,14 @@
   /** The fragment for the engine. `#manifest` is the page's own: it asks for the reader's files. */
   const arrive = () => {
     address = location.hash.slice(1);
-    isFromLink = address.startsWith("v=");
+    isFromLink = /(^|&)(scenario|text)=/.test(address);
     document.querySelector("dialog[open]")?.close();
     if (address !== "manifest") return address;
     $("open-dialog").showModal();
     return "home";
   };
   addEventListener("hashchange", () => send({ link: { fragment: arrive(), anyway: false } }));
-  addEventListener("beforeunload", (event) => (storage.isAtRisk() || files.hasChanges()) && event.preventDefault());
+  addEventListener("beforeunload", (event) => (storage.isAtRisk() || state.unstored || files.hasChanges()) && event.preventDefault());
   addEventListener("resize", fit);
   new ResizeObserver(fit).observe($("screen"));
   setInterval(showBusy, 125);

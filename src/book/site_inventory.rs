@@ -8,7 +8,7 @@ use std::path::Path;
 const INVENTORY: &str = "prova-files.txt";
 
 /// What file managers leave in any folder that they show.
-const LITTER: [&str; 3] = [".DS_Store", "Thumbs.db", "desktop.ini"];
+const SYSTEM_FILES: [&str; 3] = [".DS_Store", "Thumbs.db", "desktop.ini"];
 
 /// The files below a folder, with `/` between the parts of a name. Symbolic links are not followed.
 fn files(site: &Path) -> io::Result<BTreeSet<String>> {
@@ -19,7 +19,7 @@ fn files(site: &Path) -> io::Result<BTreeSet<String>> {
             let name = entry.file_name().to_string_lossy().into_owned();
             if entry.file_type()?.is_dir() {
                 open.push((entry.path(), format!("{prefix}{name}/")));
-            } else if !LITTER.contains(&name.as_str()) {
+            } else if !SYSTEM_FILES.contains(&name.as_str()) {
                 found.insert(format!("{prefix}{name}"));
             }
         }
@@ -49,7 +49,7 @@ pub(crate) fn foreign_file(site: &Path) -> io::Result<Option<String>> {
         let names = std::fs::read_dir(site)?.map(|entry| entry.map(|it| it.file_name()));
         let names: BTreeSet<_> = names.collect::<io::Result<_>>()?;
         let mut names = names.iter().map(|name| name.to_string_lossy().into_owned());
-        return Ok(names.find(|name| !LITTER.contains(&name.as_str())));
+        return Ok(names.find(|name| !SYSTEM_FILES.contains(&name.as_str())));
     };
     let listed: BTreeSet<&str> = listed.lines().chain([INVENTORY]).collect();
     Ok(files(site)?.into_iter().find(|name| !listed.contains(name.as_str())))

@@ -30,6 +30,13 @@ pub fn engine_fingerprint() -> String {
     fingerprint(&DIGESTS.split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
+/// This build, as links name it.
+#[must_use]
+pub fn link_version() -> String {
+    let engine: String = engine_fingerprint().chars().take(8).collect();
+    format!("{}-{engine}", env!("CARGO_PKG_VERSION"))
+}
+
 /// The learner's files.
 pub trait FileStore {
     /// Why a write failed.

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::dashboard::hosting::link_version;
 use crate::dashboard::page_model::Tier;
 use crate::dashboard::view_context::{Filter, Scene};
 use crate::kernel::{SimTime, Span};
@@ -31,6 +32,8 @@ const ALLOWED: &str = "crash recover pause resume partition heal slow_disk conta
 pub struct Player {
     timeline: Timeline,
     actions: Vec<TimedStep>,
+    /// This build, as links name it.
+    version: String,
 }
 
 /// For whom a frame is drawn.
@@ -84,7 +87,8 @@ impl Player {
         // A figure shows no verdict, and judging takes time.
         plan.expect.clear();
         let timeline = Timeline::new(Arc::new(plan), Options::default());
-        Ok(Player { timeline: timeline.map_err(|why| why.to_string())?, actions: Vec::new() })
+        let timeline = timeline.map_err(|why| why.to_string())?;
+        Ok(Player { timeline, actions: Vec::new(), version: link_version() })
     }
 
     /// The last time that a figure can show \[ms\]: at the very end the views speak of the verdict.
@@ -174,11 +178,12 @@ impl Player {
             text: drawn.text.join(". ").replace(".. ", ". ").replace(":. ", ": "),
             clock: clock(lang, Span::millis(at), spec),
             link: format!(
-                "scenario={}&seed={}&at={}&view={}",
+                "scenario={}&seed={}&at={}&view={}&v={}",
                 spec.scenario,
                 run.sim().seed(),
                 seconds(run.now()),
-                kind.view
+                kind.view,
+                self.version
             ),
             steps: steps(run.actions(), run.now()),
             breaks,

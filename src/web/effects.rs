@@ -56,7 +56,7 @@ impl Host {
             }
             Effect::Write { file, text } => self.write(&file, &text),
             Effect::Journal { file, text } => self.store.put(&file, &text),
-            Effect::Apply(words) => self.app.apply(&words, &Everything::of(&self.store)),
+            Effect::Apply(words) => self.apply(&words),
             Effect::Save { name, .. } => self.download_as(file_name(&name)),
             Effect::ReadManifests(name) if name == "-" => {
                 self.app.provide(Err(Kubectl::NoStdin.text(lang).to_owned()));
@@ -75,6 +75,23 @@ impl Host {
 
     pub(crate) fn everything(&self) -> Everything<'_> {
         Everything::of(&self.store)
+    }
+
+    /// The files as the open run has read them.
+    ///
+    /// Invariant: links, downloads and stored sessions take their files from here, so that none holds
+    /// the secrets of a dump.
+    pub(crate) fn files_of_run(&self) -> Everything<'_> {
+        Everything::of_run(&self.store, self.app.done().map(|[run, ..]| run))
+    }
+
+    fn apply(&mut self, words: &str) {
+        let (before, sources) = (self.app.done(), Everything::of(&self.store));
+        self.app.apply(words, &sources);
+        let texts = sources.into_texts();
+        if let Some([run, ..]) = self.app.done().filter(|done| Some(*done) != before) {
+            self.store.keep_applied(run, texts);
+        }
     }
 
     /// Replaces a stored file. One of the open exercise is graded like any save.
@@ -132,10 +149,20 @@ impl Host {
         let same_run = self.session.take().filter(|(before, _)| before[0] == done[0]);
         let name = same_run.map_or_else(|| self.store.unused(".prova/oturum", ".ron"), |it| it.1);
         let text = self.app.session("session.ron");
-        let text = text.and_then(|text| self_contained(&text, "session.ron", &self.everything()));
+        let text = text.and_then(|text| self_contained(&text, "session.ron", &self.files_of_run()));
         let text = text.and_then(|text| moved(&text, "session.ron", &name));
-        if let Some(text) = text.filter(|text| text.len() <= SESSION_BYTES_MAX) {
-            self.store.put(&name, &text);
+        self.unstored = None;
+        match text {
+            Some(text) if text.len() <= SESSION_BYTES_MAX => self.store.put(&name, &text),
+            Some(_) => {
+                self.unstored = Some(done);
+                if self.warned_run.replace(done[0]) != Some(done[0]) {
+                    let size = [("size", (SESSION_BYTES_MAX >> 10).to_string())];
+                    let text = Web::NotStored.fill(self.lang(), &size);
+                    self.outputs.push(Output::Unstored { text });
+                }
+            }
+            None => {}
         }
         self.session = Some((done, name));
     }

@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 
 use crate::frame;
 use crate::grader::Grader;
+use crate::link_limits::STEPS_MAX;
 use crate::protocol::{Input, Output, Request, Start};
 use crate::store::Store;
 
@@ -27,10 +28,18 @@ pub(crate) struct Host {
     pub(crate) store: Store,
     pub(crate) grader: Grader,
     pub(crate) outputs: Vec<Output>,
-    /// The digest that a link promises for the moment that is being played to.
-    pub(crate) promised: Option<String>,
+    /// The digest that a link names for the moment that is being played to.
+    pub(crate) expected_digest: Option<String>,
+    /// The steps that a link may play.
+    pub(crate) link_steps: u64,
+    /// What is left of them while a link opens.
+    pub(crate) link_steps_left: Option<u64>,
     /// [`App::done`] when the session was last stored, and the name of its file.
     pub(crate) session: Option<([usize; 3], String)>,
+    /// [`App::done`] of a session that is too large to be stored, until it is downloaded.
+    pub(crate) unstored: Option<[usize; 3]>,
+    /// The run of which the reader was told that.
+    pub(crate) warned_run: Option<usize>,
     /// Stored files of a later version, of which the reader was told.
     pub(crate) refused: BTreeSet<&'static str>,
     hits: Vec<Hit>,
@@ -54,8 +63,12 @@ impl Host {
             store: Store::new(start.files),
             grader: Grader::default(),
             outputs: Vec::new(),
-            promised: None,
+            expected_digest: None,
+            link_steps: start.link_steps.unwrap_or(STEPS_MAX).min(STEPS_MAX),
+            link_steps_left: None,
             session: None,
+            unstored: None,
+            warned_run: None,
             refused: BTreeSet::new(),
             hits: Vec::new(),
             is_dirty: true,
@@ -112,7 +125,7 @@ impl Host {
 
     fn input(&mut self, input: Input) {
         // The reader's own move leads elsewhere than a link.
-        self.promised = None;
+        self.expected_digest = None;
         match input {
             Input::Key(name) => named(&name).into_iter().for_each(|press| self.app.press(press)),
             Input::Type(text) => {
@@ -137,6 +150,7 @@ impl Host {
                 (0..lines.unsigned_abs().min(FRAME_ROWS)).for_each(|_| self.app.command(command));
             }
             Input::Scrub(share) => self.app.scrub(share),
+            Input::Stop => self.app.stop_seeking(),
         }
     }
 
@@ -152,13 +166,15 @@ impl Host {
     fn tick(&mut self, millis: u64, is_idle: bool) -> bool {
         let passed = Span::millis(millis.min(TICK_MILLIS_MAX));
         let has_moved = self.app.is_busy() && self.app.tick(passed);
+        self.count_link_steps(self.app.steps_per_tick());
         let is_idle = is_idle && !self.app.is_busy();
         self.grader.step(&mut self.app, &self.store, is_idle) || has_moved
     }
 
     /// Carries out the dashboard's effects. The response has a frame if it is wanted and new.
     pub(crate) fn respond(&mut self, draws: bool) -> Value {
-        self.is_dirty |= self.carry_out() | self.check_promise();
+        self.is_dirty |= self.carry_out() | self.compare_digests();
+        self.link_steps_left.take_if(|_| !self.app.is_chasing());
         let app = &mut self.app;
         let is_settled = !app.is_busy() && !self.grader.is_awaited();
         let frame = (self.is_dirty && (draws || is_settled)).then(|| {
@@ -171,8 +187,9 @@ impl Host {
             "writes": self.store.take_writes(),
             "outputs": std::mem::take(&mut self.outputs),
             "busy": app.is_busy() || self.is_dirty,
-            "hurries": explores || app.is_chasing() || app.is_behind() || self.grader.is_awaited(),
+            "urgent": explores || app.is_chasing() || app.is_behind() || self.grader.is_awaited(),
             "seeking": app.is_chasing(),
+            "unstored": self.unstored.is_some() && self.unstored == app.done(),
             "grading": self.grader.progress(),
         })
     }

@@ -112,7 +112,7 @@ impl Host {
         let name = written.map_or_else(|| names.concat(), |it| it.name);
         let name = crate::store::file_name(&name).to_owned();
         Texts::of(lang).put_into(&mut plan);
-        self.promised = None;
+        (self.expected_digest, self.link_steps_left) = (None, None);
         self.app.hush();
         if let Err(why) = self.app.open(Opened { name, text, plan: Arc::new(plan), lesson: None }) {
             self.warn(why);

@@ -11,7 +11,7 @@
 //! | `store` `progress` | the copy of the browser's files; the progress in them |
 //! | `grader` | grading, one seed at a time |
 //! | `inputs` | files that are dropped, pasted or edited |
-//! | `link` `moments` | the format and the limits of links; making and opening them |
+//! | `link` `link_limits` `moments` | the format of links; the work that one may cause; making and opening them |
 //! | `texts` | messages |
 
 mod effects;
@@ -20,6 +20,7 @@ mod grader;
 mod host;
 mod inputs;
 mod link;
+mod link_limits;
 mod moments;
 mod progress;
 mod protocol;

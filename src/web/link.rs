@@ -6,7 +6,6 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec_zlib;
 use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_zlib_with_limit};
-use prova::dashboard::hosting::engine_fingerprint;
 use prova::kernel::SimTime;
 
 /// Characters of a fragment.
@@ -59,12 +58,6 @@ pub(crate) enum Refusal {
     Damaged(String),
 }
 
-/// This build, as links name it.
-pub(crate) fn version() -> String {
-    let engine: String = engine_fingerprint().chars().take(8).collect();
-    format!("{}-{engine}", env!("CARGO_PKG_VERSION"))
-}
-
 /// The version that a fragment names, whatever else it holds: a later one may have other names.
 pub(crate) fn version_of(fragment: &str) -> Option<String> {
     word(fragment.split('&').find_map(|pair| pair.strip_prefix("v="))?)
@@ -109,8 +102,9 @@ pub(crate) fn parse(fragment: &str, is_lenient: bool) -> Result<Link, Refusal> {
     if moment.scenario.is_none() && moment.text.is_none() {
         return moment.lesson.map(Link::Lesson).ok_or(Refusal::Damaged("scenario".to_owned()));
     }
-    // The digest comes last, so a link that was cut off lacks it.
-    if moment.version.is_some() && moment.digest.is_none() && !is_lenient {
+    // A shared link begins with its version and ends with its digest, which it lacks if it was cut off.
+    // A figure's link has no digest, and names its version later.
+    if fragment.starts_with("v=") && moment.digest.is_none() && !is_lenient {
         return Err(Refusal::Damaged("digest".to_owned()));
     }
     Ok(Link::Moment(Box::new(moment)))

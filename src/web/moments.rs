@@ -9,25 +9,21 @@ use prova::course::ron_loader;
 use prova::course::scenario_translations::Texts;
 use prova::dashboard::app::Opened;
 use prova::dashboard::default_key_bindings::Command;
-use prova::dashboard::hosting::{chapter_ids, meant};
+use prova::dashboard::hosting::{chapter_ids, link_version, meant};
 use prova::dashboard::page_model::Role;
 use prova::dashboard::views::view_named;
-use prova::kernel::{SimTime, Span};
 use prova::scenario::insert_source_entry::{moved, with_entries, with_field};
 use prova::scenario::source::Sources;
-use prova::scenario::{Overrides, Plan, load};
+use prova::scenario::{Overrides, load};
 use prova::texts::{Key as _, Lang};
 
 use crate::host::Host;
 use crate::link::{self, Link, Moment, Refusal};
+use crate::link_limits;
 use crate::protocol::Output;
 use crate::store::file_name;
 use crate::texts::Web;
 
-/// Machines of a link's cluster, with all that an autoscaler may add.
-const MACHINES_MAX: usize = 200;
-/// Virtual time of a link's run.
-const HOURS_MAX: u64 = 24;
 /// Characters of the diagnostics of a link that are shown.
 const QUOTED_MAX: usize = 1_500;
 /// A folder that marks the names of files in a scenario's text, for [`self_contained`].
@@ -68,13 +64,10 @@ fn with_seed(text: &str, seed: u64) -> Option<String> {
     with_field(text, &["seed"], &seed.to_string())
 }
 
-fn is_bounded(plan: &Plan) -> bool {
-    let cluster = &plan.cluster;
-    let count = |count: u32| usize::try_from(count).unwrap_or(usize::MAX);
-    let groups = cluster.groups.iter().map(|group| group.spares.len());
-    let others = [cluster.nodes.len(), count(cluster.control_planes), count(cluster.etcd)];
-    groups.chain(others).fold(0, usize::saturating_add) <= MACHINES_MAX
-        && plan.until <= SimTime::ZERO + Span::hours(HOURS_MAX)
+/// Whether the link plays a scenario of the list as it is, whose work is known.
+fn is_listed(moment: &Moment) -> bool {
+    let is_plain = moment.scenario.as_ref().is_some_and(|name| !name.contains('/'));
+    is_plain && moment.text.is_none() && moment.steps.is_empty()
 }
 
 fn unknown(name: &str, lang: Lang) -> String {
@@ -93,15 +86,14 @@ fn opened(moment: &Moment, lang: Lang) -> Result<Opened, String> {
     if !moment.steps.is_empty() {
         text = with_entries(&text, "steps", moment.steps.iter().cloned()).ok_or_else(damaged)?;
     }
+    link_limits::check_text(&text, lang)?;
     let name = format!("{}.ron", file_name(scenario));
     let sources = |file: &str| if file == name { Ok(text.clone()) } else { Shelf.read(file) };
     let loaded = load(&[&name], &Overrides::default(), &sources);
     let why: String = ron_loader::errors(&loaded, lang).chars().take(QUOTED_MAX).collect();
     let mut plan = loaded.value.ok_or_else(|| Web::Invalid.fill(lang, &[("why", why)]))?;
-    let is_listed = moment.text.is_none() && moment.steps.is_empty() && !scenario.contains('/');
-    if !is_listed && !is_bounded(&plan) {
-        let args = [("nodes", MACHINES_MAX.to_string()), ("hours", HOURS_MAX.to_string())];
-        return Err(Web::TooLarge.fill(lang, &args));
+    if !is_listed(moment) {
+        link_limits::check_plan(&plan, moment.step, lang)?;
     }
     Texts::of(lang).put_into(&mut plan);
     let chapters = chapter_ids();
@@ -113,8 +105,8 @@ fn opened(moment: &Moment, lang: Lang) -> Result<Opened, String> {
 impl Host {
     /// Opens what a fragment names. If it cannot, what is open stays open.
     pub(crate) fn open_link(&mut self, fragment: &str, anyway: bool) {
-        let (lang, ours) = (self.lang(), link::version());
-        self.promised = None;
+        let (lang, ours) = (self.lang(), link_version());
+        self.expected_digest = None;
         let theirs = link::version_of(fragment).filter(|theirs| *theirs != ours);
         if let Some(theirs) = theirs.filter(|_| !anyway && fragment.contains('&')) {
             let text = Web::OtherVersion.fill(lang, &[("theirs", theirs), ("ours", ours)]);
@@ -156,12 +148,15 @@ impl Host {
         let lang = self.lang();
         self.app.open(opened(&moment, lang)?)?;
         self.app.hush();
+        self.link_steps_left = (!is_listed(&moment)).then_some(self.link_steps);
+        self.app.limit_playing_ahead(self.link_steps_left);
         match moment.at.as_deref().map(|words| (words, link::time(words))) {
             Some((_, Some(at))) => self.app.seek(at, moment.step),
-            Some((words, None)) => self.app.go(words)?,
+            Some((words, None)) => self.app.seek_words(words)?,
             None => {}
         }
-        self.promised = moment.digest;
+        self.expected_digest = moment.digest;
+        self.count_link_steps(self.app.steps_at_once());
         if let Some(name) = moment.view {
             self.app.command(Command::View(view_named(&name).ok_or_else(|| unknown(&name, lang))?));
         }
@@ -169,8 +164,10 @@ impl Host {
     }
 
     /// Compares the digests once the moment of a link is reached. True if it did.
-    pub(crate) fn check_promise(&mut self) -> bool {
-        let Some(theirs) = self.promised.take_if(|_| !self.app.is_chasing()) else { return false };
+    pub(crate) fn compare_digests(&mut self) -> bool {
+        let Some(theirs) = self.expected_digest.take_if(|_| !self.app.is_chasing()) else {
+            return false;
+        };
         let Some(ours) = self.app.digest().map(|digest| digest.to_string()) else { return false };
         if ours == theirs {
             self.app.tell(Role::Good, Web::SameDigest.fill(self.lang(), &[("digest", ours)]));
@@ -183,7 +180,7 @@ impl Host {
     /// The moment at the cursor.
     fn moment(&self) -> Result<Moment, Web> {
         let branch = self.app.current_branch().ok_or(Web::NoRun)?;
-        let (timeline, sources) = (branch.timeline, self.everything());
+        let (timeline, sources) = (branch.timeline, self.files_of_run());
         let contained = |text: &str| self_contained(text, branch.name, &sources);
         let mut text = branch.text.and_then(contained).ok_or(Web::NoText)?;
         let (seed, cursor) = (timeline.run().sim().seed(), timeline.cursor());
@@ -205,7 +202,7 @@ impl Host {
             steps.extend(actions.iter().map(|(at, action)| step(*at, &action.words)));
         }
         Ok(Moment {
-            version: Some(link::version()),
+            version: Some(link_version()),
             scenario: original.map(|_| stem.to_owned()),
             seed: Some(seed),
             lesson: None,
@@ -278,11 +275,12 @@ impl Host {
                 false => actions.written_into(text),
             };
             let text = branch.text.and_then(whole).ok_or(Web::NoText)?;
-            self_contained(&text, branch.name, &self.everything()).ok_or(Web::NoText)
+            self_contained(&text, branch.name, &self.files_of_run()).ok_or(Web::NoText)
         });
         match text {
             Ok(text) => {
                 self.app.saved();
+                self.unstored = None;
                 self.app.tell(Role::Good, Web::Downloaded.fill(lang, &[("file", &name)]));
                 self.outputs.push(Output::Download { name, text });
             }

@@ -15,6 +15,9 @@ use crate::host::Host;
 use crate::store::file_name;
 use crate::texts::Web;
 
+/// The manifest that the page's editor stores.
+const TYPED: &str = "manifest.yaml";
+
 /// Whether a text is a progress in the exercises or the lessons, and the name of its stored file.
 pub(crate) fn kind_of(text: &str) -> Option<&'static str> {
     let has = |field: &str| text.lines().any(|line| line.trim_start().starts_with(field));
@@ -24,7 +27,7 @@ pub(crate) fn kind_of(text: &str) -> Option<&'static str> {
         .find_map(|(field, file)| (is_ron && has(field)).then_some(file))
 }
 
-/// The stored name of a file of an exercise or of a session, whatever folder it came in.
+/// The stored name of a file of an exercise, a session or the typed manifest, whatever folder it came in.
 fn stored_name(name: &str) -> Option<String> {
     let parts: Vec<&str> = name.rsplit('/').collect();
     match parts.as_slice() {
@@ -32,6 +35,7 @@ fn stored_name(name: &str) -> Option<String> {
         [file, id, ..] if embedded_assets::exercise_ids().contains(id) && !file.is_empty() => {
             Some(format!("{DESK}/{id}/{file}"))
         }
+        [TYPED, ..] => Some(TYPED.to_owned()),
         _ => None,
     }
 }
@@ -149,9 +153,12 @@ impl Host {
             self.merge_progress();
         } else {
             let Some(mut lessons) = LessonProgress::parse(text) else { return Web::Unreadable };
-            // An older copy must not replace how a prediction went here.
+            // An older copy must not replace a guess that was made here, or how it went.
             let mut own = self.app.lessons().clone();
             lessons.last.retain(|_| own.last.is_empty());
+            for (id, local) in &own.chapters {
+                lessons.of(id).guesses.retain(|name, _| !local.guesses.contains_key(name));
+            }
             own.take(&lessons);
             self.app.set_lessons(own);
             self.merge_lessons(true);

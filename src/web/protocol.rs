@@ -17,6 +17,8 @@ pub(crate) struct Start {
     pub(crate) files: BTreeMap<String, String>,
     /// The fragment of the address, without `#`.
     pub(crate) fragment: String,
+    /// Lowers the limit on the steps that a link may play.
+    pub(crate) link_steps: Option<u64>,
 }
 
 /// A file from the user, with its bytes in Base64.
@@ -60,6 +62,8 @@ pub(crate) enum Input {
     Scroll(i16),
     /// A share of the timeline, of 10,000.
     Scrub(u64),
+    /// Ends a seek where it is.
+    Stop,
 }
 
 /// Every later request.
@@ -145,6 +149,10 @@ pub(crate) enum Output {
     },
     Download {
         name: String,
+        text: String,
+    },
+    /// Says that the session is too large to be stored, and offers to download it.
+    Unstored {
         text: String,
     },
     Address {

@@ -20,6 +20,9 @@ pub(crate) struct Store {
     handouts: BTreeSet<String>,
     /// They last as long as the tab.
     pub(crate) dropped: BTreeMap<String, Vec<u8>>,
+    /// The number of a run, and the files of its `apply` steps as they were applied: a dump is without
+    /// its secrets, and a later file of the same name changes nothing.
+    applied: (usize, BTreeMap<String, String>),
 }
 
 impl Store {
@@ -37,7 +40,16 @@ impl Store {
     }
 
     pub(crate) fn names(&self) -> impl Iterator<Item = &String> {
-        self.files.keys().chain(self.dropped.keys())
+        let stored = self.files.keys().filter(|name| !self.dropped.contains_key(*name));
+        stored.chain(self.dropped.keys())
+    }
+
+    /// Keeps the texts that an `apply` step of this run has read.
+    pub(crate) fn keep_applied(&mut self, run: usize, texts: BTreeMap<String, String>) {
+        if self.applied.0 != run {
+            self.applied = (run, BTreeMap::new());
+        }
+        self.applied.1.extend(texts);
     }
 
     pub(crate) fn bytes(&self, name: &str) -> Option<Vec<u8>> {
@@ -136,32 +148,44 @@ impl FileStore for Store {
 /// Every text that the user's own scenario may name: dropped, stored or built in.
 pub(crate) struct Everything<'s> {
     store: &'s Store,
-    /// Dumps without their secrets, in place of the originals.
-    redacted: Cell<BTreeMap<String, String>>,
+    /// What was read so far; dumps without their secrets, in place of the originals.
+    texts: Cell<BTreeMap<String, String>>,
 }
 
 impl<'s> Everything<'s> {
     pub(crate) fn of(store: &'s Store) -> Everything<'s> {
-        Everything { store, redacted: Cell::default() }
+        Everything { store, texts: Cell::default() }
+    }
+
+    /// The same for a link, a download or a stored session of a run.
+    pub(crate) fn of_run(store: &'s Store, run: Option<usize>) -> Everything<'s> {
+        let applied = (run == Some(store.applied.0)).then(|| store.applied.1.clone());
+        Everything { store, texts: Cell::new(applied.unwrap_or_default()) }
+    }
+
+    pub(crate) fn into_texts(self) -> BTreeMap<String, String> {
+        self.texts.into_inner()
     }
 }
 
 impl Sources for Everything<'_> {
     fn read(&self, name: &str) -> Result<String, ReadError> {
-        let redacted = self.redacted.take();
-        let text = redacted.get(name).cloned();
-        self.redacted.set(redacted);
+        let texts = self.texts.take();
+        let text = texts.get(name).cloned();
+        self.texts.set(texts);
         let dropped = |name: &str| Some(decode(self.store.dropped.get(name)?.clone()).text);
         // A session of the installed program names its files as seen from `.prova`.
         let stored = || Desk { disk: self.store }.read(name.trim_start_matches("../")).ok();
         // A browser tells the names of dropped files without their folders.
         let found = text.or_else(|| dropped(name)).or_else(stored);
-        found.or_else(|| dropped(file_name(name))).ok_or(ReadError::NotFound)
+        let found = found.or_else(|| dropped(file_name(name))).ok_or(ReadError::NotFound)?;
+        self.keep_instead(name, &found);
+        Ok(found)
     }
 
     fn keep_instead(&self, name: &str, text: &str) {
-        let mut redacted = self.redacted.take();
-        redacted.insert(name.to_owned(), text.to_owned());
-        self.redacted.set(redacted);
+        let mut texts = self.texts.take();
+        texts.insert(name.to_owned(), text.to_owned());
+        self.texts.set(texts);
     }
 }

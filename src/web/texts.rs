@@ -15,6 +15,27 @@ prova::texts! {
             tr: "Bir bağlantı en çok {nodes} makine ve {hours} saat sanal zaman içerebilir. Daha büyük oturumlar dosya olarak paylaşılır.",
             en: "A link may hold at most {nodes} machines and {hours} hours of virtual time. Larger sessions are shared as files.",
         },
+        TooMany {
+            tr: "Bir bağlantı en çok {most} {what} içerebilir. Daha büyük oturumlar dosya olarak paylaşılır.",
+            en: "A link may hold at most {most} {what}. Larger sessions are shared as files.",
+        },
+        Objects { tr: "nesne", en: "objects" },
+        Replicas { tr: "kopyalık bir iş yükü", en: "replicas of a workload" },
+        Actions { tr: "senaryo adımı", en: "scenario steps" },
+        Requests { tr: "istek/s trafik", en: "requests per second" },
+        Steps { tr: "benzetim adımı", en: "simulation steps" },
+        HasMany {
+            tr: "Bir bağlantı `many` içeremez. Böyle oturumlar dosya olarak paylaşılır.",
+            en: "A link may not use `many`. Such sessions are shared as files.",
+        },
+        Stopped {
+            tr: "Bağlantıdaki ana {most} benzetim adımında ulaşılamadı; koşu burada durduruldu. Oynat düğmesiyle sürdürebilirsiniz.",
+            en: "The moment of the link was not reached in {most} simulation steps, so the run was stopped here. Press Play to go on.",
+        },
+        NotStored {
+            tr: "Bu oturum {size} KiB'den büyük olduğu için tarayıcıda saklanmıyor. Koşudan çıkmadan önce indirin.",
+            en: "This session is larger than {size} KiB, so the browser does not store it. Download it before you leave the run.",
+        },
         Unknown {
             tr: "Bağlantıdaki `{name}` bu Prova sürümünde yok. Dersler ve senaryolar ana sayfada listelenir.",
             en: "The link names `{name}`, which this version of Prova does not have. The home page lists the lessons and scenarios.",
@@ -24,9 +45,9 @@ prova::texts! {
             tr: "Bu bağlantı Prova {theirs} ile oluşturulmuş; bu sayfadaki sürüm {ours}. Koşu farklı ilerleyebilir.",
             en: "This link was made with Prova {theirs}; this page has {ours}. The run may go differently.",
         },
-        SameDigest { tr: "Bağlantıdaki an yeniden oynatıldı; özet aynı: {digest}", en: "The moment of the link was replayed, with the same digest: {digest}" },
+        SameDigest { tr: "Bağlantıdaki an yeniden oynatıldı; damga aynı: {digest}", en: "The moment of the link was replayed, with the same digest: {digest}" },
         OtherDigest {
-            tr: "Bu koşu paylaşılandan farklı: özeti {ours}, bağlantıdaki ise {theirs}.",
+            tr: "Bu koşu paylaşılandan farklı: damgası {ours}, bağlantıdaki ise {theirs}.",
             en: "This run differs from the one that was shared: its digest is {ours}, the link says {theirs}.",
         },
         NoRun { tr: "Açık bir koşu yok.", en: "No run is open." },

@@ -123,16 +123,47 @@ impl App {
         stage.set_out_to(step.map_or(Goal::Time(at), |step| Goal::Back(Moment { step, at })));
     }
 
-    /// Opens a chapter at the first question of its quiz. Looking alone stores nothing.
+    /// Sets out to where `--at` would lead. Unlike [`App::go`], it leaves a search to the ticks.
+    ///
+    /// Errors: a sentence about what is wrong with the words.
+    pub fn seek_words(&mut self, words: &str) -> Result<(), String> {
+        self.go_to_words(words)
+    }
+
+    /// Ends a seek where it is.
+    pub fn stop_seeking(&mut self) {
+        self.leave_way();
+    }
+
+    /// The most simulation steps that setting out to a moment plays.
+    #[must_use]
+    pub fn steps_at_once(&self) -> u64 {
+        self.stage.as_ref().map_or(0, |stage| stage.first_bite())
+    }
+
+    /// The most simulation steps that one tick of a seek plays.
+    #[must_use]
+    pub fn steps_per_tick(&self) -> u64 {
+        self.stage.as_ref().map_or(0, |stage| stage.bite())
+    }
+
+    /// The open run is not played ahead beyond so many steps; the reader may still go there.
+    pub fn limit_playing_ahead(&mut self, steps: Option<u64>) {
+        if let Some(stage) = &mut self.stage {
+            stage.ahead_max = steps;
+        }
+    }
+
+    /// Opens a chapter at the first question of its quiz. Looking alone records nothing.
     pub fn open_quiz(&mut self, chapter: &str) {
-        let before = self.unsaved;
+        let before = (self.unsaved, self.lessons.clone());
         self.open_chapter(chapter);
         let is_question = |step: &Step| matches!(step, Step::Question(_));
         let first = self.guide.as_ref().and_then(|it| it.lesson.steps.iter().position(is_question));
         if let Some(step) = first {
             self.go_to_step(step, Way::Forward);
         }
-        self.unsaved = before;
+        (self.unsaved, self.lessons) = before;
     }
 
     /// Takes in whatever is better in a progress from elsewhere.

@@ -149,6 +149,8 @@ pub(super) struct Stage {
     pub(super) stop_at: Option<SimTime>,
     /// It is a copy for trying commands, whose future nobody needs to know.
     pub(super) is_scratch: bool,
+    /// The step beyond which nothing is played ahead.
+    pub(super) ahead_max: Option<u64>,
 }
 
 /// The short name of a scenario: `node-failure` for `scenarios/node-failure.ron`.
@@ -245,6 +247,7 @@ impl Stage {
             guessing: None,
             stop_at: None,
             is_scratch: false,
+            ahead_max: None,
         })
     }
 

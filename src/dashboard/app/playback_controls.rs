@@ -84,7 +84,9 @@ impl Stage {
 
     /// Whether there is something left to play ahead. Every write of a client would discard it.
     fn explores(&self) -> bool {
-        !self.is_large() && !self.is_served && !self.is_scratch && !self.timeline().is_explored()
+        let is_wanted = !self.is_large() && !self.is_served && !self.is_scratch;
+        let is_allowed = self.ahead_max.is_none_or(|most| self.timeline().frontier().step < most);
+        is_wanted && is_allowed && !self.timeline().is_explored()
     }
 
     /// Steps of one bite.

@@ -6,7 +6,8 @@ use prova::course::embedded_assets::Shelf;
 use prova::lab::{Options, Run};
 use prova::scenario::source::Sources as _;
 use prova::scenario::{Overrides, load};
-use serde_json::json;
+use prova_web::Engine;
+use serde_json::{Value, json};
 
 use crate::page::{Files, MANIFEST, Page, text, upload};
 
@@ -139,6 +140,108 @@ fn a_link_is_bounded_in_length_size_machines_and_time() {
 }
 
 #[test]
+fn a_link_is_bounded_in_objects_replicas_steps_and_requests() {
+    let shop = r#"apply: ["scenarios/manifests/shop/frontend.yaml"]"#;
+    let step = |words: &str| format!(r#"(at: "10s", do: {words}),"#);
+    let client =
+        |rps| format!(r#"traffic: [(name: "c", service: "frontend", rate: constant({rps}))]"#);
+    let map =
+        |name: &str| format!("---\napiVersion: v1\nkind: ConfigMap\nmetadata: {{name: c{name}}}\n");
+    let maps: String = (0..2_001).map(|number| map(&number.to_string())).collect();
+    let workload = Shelf.read("scenarios/manifests/shop/frontend.yaml").expect("built in");
+    let workload = workload.replace("replicas: ", "replicas: 9000");
+    let faster = step(r#"load_change(traffic: "c", rate: constant(9000))"#);
+    let cases = [
+        (
+            format!("{shop}, steps: [{}]", step(r#"scale("deployment/frontend", 1000000)"#)),
+            "replicas",
+        ),
+        (format!("apply: [inline(r#\"{workload}\"#)]"), "2000 replicas"),
+        (format!("{shop}, {}", client(9_000)), "5000 requests"),
+        (format!("{shop}, {}, steps: [{faster}]", client(5_000)), "5000 requests"),
+        (format!("steps: [{}]", step("heal").repeat(1_001)), "1000 scenario steps"),
+        (format!("apply: [inline({maps:?})]"), "2000 objects"),
+        (
+            format!(r#"apply: [many(manifest: inline({:?}), numbers: {{"n": 9}})]"#, map("{n}")),
+            "`many`",
+        ),
+    ];
+    for (fields, said) in cases {
+        let mut page = Page::open(&with_text(&format!(r#"(title: "t", until: "1m", {fields})"#)));
+        let message = page.message();
+        assert!(message.starts_with("A link may") && message.contains(said), "{said}: {message}");
+        assert!(page.frame["run"].is_null(), "{said}");
+    }
+    let allowed = format!(r#"(title: "t", until: "1m", {shop}, {})"#, client(5_000));
+    assert!(!Page::open(&with_text(&allowed)).frame["run"].is_null());
+}
+
+#[test]
+fn a_link_stops_at_its_limit_of_steps_and_says_so() {
+    let day = with_text(r#"(title: "t", until: "24h")"#);
+    for at in ["86000s", "first%20NodeNotReady"] {
+        let mut page = Page::starting(Files::new(), &format!("{day}&at={at}"), Some(45_000));
+        assert_eq!(page.state["seeking"], true, "{at}: the first response does not wait for it");
+        page.settle();
+        assert!(page.message().contains("not reached in 45000 simulation steps"), "{at}");
+        let tick = json!({"dashboard": {"tick": {"millis": 0, "idle": true}}});
+        (0..3).for_each(|_| page.call(&tick));
+        assert_eq!(page.state["busy"], false, "{at}: nothing is played ahead");
+    }
+}
+
+#[test]
+fn stop_ends_the_seek_of_a_link() {
+    let link = with_text(r#"(title: "t", until: "24h")"#) + "&at=86000s";
+    let mut page = Page::starting(Files::new(), &link, None);
+    page.call(&json!({"dashboard": {"input": "stop"}}));
+    assert_eq!(page.state["seeking"], false);
+    assert!(!page.frame["run"].is_null());
+}
+
+#[test]
+fn the_link_of_a_figure_names_its_version_and_opens() {
+    let spec =
+        json!({"scenario": "first-pod", "kind": "map", "from": 0, "until": 20_000, "pace": 1_000});
+    let request = json!({"figure": {"spec": spec, "at": 10_000}}).to_string();
+    let frame: Value = serde_json::from_str(&Engine::new().call(&request)).expect("JSON");
+    let link = text(&frame["link"]);
+    let page = Page::open(&link);
+    assert_eq!(page.digest(), Page::open("scenario=first-pod&at=10s").digest());
+    assert!(page.outputs.is_empty(), "{:?}", page.outputs);
+    assert!(Page::open(&link.replace("&v=", "&v=9")).message().contains("was made with"));
+}
+
+#[test]
+fn the_secrets_of_an_applied_dump_reach_no_link_stored_file_or_download() {
+    // "marked-secret" in Base64.
+    const MARKED: &str = "bWFya2VkLXNlY3JldA==";
+    let export = format!(
+        "apiVersion: v1\nkind: Secret\nmetadata:\n  name: exported\n  namespace: default\n  \
+         resourceVersion: \"812\"\n  uid: 0b0e7c52-6f0c-4a4e-9d55-0a3c1d2e4f60\ndata:\n  password: {MARKED}\n"
+    );
+    let add = json!({"add": {"files": [upload("s.yaml", &export)], "purpose": "keep"}});
+    let mut page = Page::open("scenario=first-pod&at=20s");
+    page.send(add.clone());
+    page.enter(":apply(\"s.yaml\")");
+    // Adding the file again must not bring its secrets back.
+    page.send(add);
+    page.enter(":crash(node(\"n1\"))");
+    page.enter(":goto 25s");
+    let link = page.link();
+    let packed = link.split('&').find_map(|pair| pair.strip_prefix("text=")).expect("a text");
+    let packed = URL_SAFE_NO_PAD.decode(packed).expect("Base64");
+    let linked = miniz_oxide::inflate::decompress_to_vec_zlib(&packed).expect("zlib");
+    page.send(json!("download"));
+    let downloaded = text(&page.output("download")["text"]);
+    let stored = page.files.values().cloned().collect();
+    for kept in [String::from_utf8(linked).expect("text"), downloaded, stored] {
+        assert!(kept.contains("name: exported") && !kept.contains(MARKED), "{kept}");
+    }
+    assert_eq!(Page::open(&link).digest(), page.digest());
+}
+
+#[test]
 fn a_link_reads_no_stored_file() {
     let files = Files::from([("alistirmalar/x/own.yaml".to_owned(), MANIFEST.to_owned())]);
     let link = with_text(r#"(title: "t", until: "1m", apply: ["alistirmalar/x/own.yaml"])"#);
@@ -147,7 +250,9 @@ fn a_link_reads_no_stored_file() {
 
 #[test]
 fn links_to_lessons_quizzes_and_exercises_open_them_and_store_nothing() {
-    for (fragment, shown) in [("lesson=3", "3"), ("quiz=3", "1) "), ("exercise=09-a", "Service")] {
+    for (fragment, shown) in
+        [("lesson=3", "How a Pod Is Born"), ("quiz=3", "1) "), ("exercise=09-a", "Service")]
+    {
         let page = Page::open(fragment);
         assert!(page.screen().contains(shown), "{fragment}: {}", page.screen());
         assert_eq!(page.files, Files::new(), "{fragment}");

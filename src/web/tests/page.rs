@@ -16,7 +16,9 @@ pub(crate) struct Page {
     engine: Engine,
     pub(crate) files: Files,
     pub(crate) frame: Value,
-    outputs: Vec<Value>,
+    pub(crate) outputs: Vec<Value>,
+    /// The last response.
+    pub(crate) state: Value,
 }
 
 impl Page {
@@ -25,26 +27,36 @@ impl Page {
     }
 
     pub(crate) fn with(files: Files, fragment: &str) -> Page {
-        let start = json!({"lang": "en", "size": [120, 40], "files": files, "fragment": fragment});
-        let mut page = Page { engine: Engine::new(), files, frame: Value::Null, outputs: vec![] };
-        page.settle(&json!({ "start": start }));
+        let mut page = Page::starting(files, fragment, None);
+        page.settle();
+        page
+    }
+
+    /// A page after its first response, before any time has passed.
+    pub(crate) fn starting(files: Files, fragment: &str, link_steps: Option<u64>) -> Page {
+        let start = json!({
+            "lang": "en", "size": [120, 40], "files": files, "fragment": fragment, "link_steps": link_steps,
+        });
+        let (frame, state) = (Value::Null, Value::Null);
+        let mut page = Page { engine: Engine::new(), files, frame, outputs: vec![], state };
+        page.call(&json!({ "start": start }));
         page
     }
 
     pub(crate) fn send(&mut self, request: Value) {
-        self.settle(&json!({ "dashboard": request }));
+        self.call(&json!({ "dashboard": request }));
+        self.settle();
     }
 
-    /// Sends a request, then lets time pass until no seek or grading is waited for.
-    fn settle(&mut self, request: &Value) {
+    /// Lets time pass until no seek or grading is waited for.
+    pub(crate) fn settle(&mut self) {
         let tick = json!({"dashboard": {"tick": {"millis": 0, "idle": false}}});
-        let mut response = self.call(request);
-        while response["seeking"] == true || response["grading"]["awaited"] == true {
-            response = self.call(&tick);
+        while self.state["seeking"] == true || self.state["grading"]["awaited"] == true {
+            self.call(&tick);
         }
     }
 
-    fn call(&mut self, request: &Value) -> Value {
+    pub(crate) fn call(&mut self, request: &Value) {
         let response: Value =
             serde_json::from_str(&self.engine.call(&request.to_string())).expect("JSON");
         for (name, text) in response["writes"].as_object().unwrap_or_else(|| panic!("{response}")) {
@@ -57,7 +69,7 @@ impl Page {
         if !response["frame"].is_null() {
             self.frame = response["frame"].clone();
         }
-        response
+        self.state = response;
     }
 
     pub(crate) fn button(&mut self, name: &str) {

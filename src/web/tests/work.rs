@@ -1,6 +1,7 @@
 //! The learner's work: exercises, kubectl's files, and the stored progress.
 
 use prova::course::learner_progress::parse;
+use prova::course::lesson_progress::LessonProgress;
 use prova::course::{Progress, State, embedded_assets};
 use prova::dashboard::hosting::{LESSONS, PROGRESS};
 use serde_json::json;
@@ -114,4 +115,60 @@ fn a_damaged_progress_is_set_aside_and_a_later_one_is_left_alone() {
     assert!(page.message().contains("later version"));
     page.send(json!({"import": [upload("ilerleme.ron", &solved("03-a"))]}));
     assert_eq!(page.files, later);
+}
+
+const CHAPTER: &str = "03-bir-podun-dogusu";
+
+/// The stored lessons of a reader who stands at step 2 of chapter 3.
+fn lessons(guesses: &[(&str, usize)]) -> String {
+    let mut lessons = LessonProgress { last: CHAPTER.to_owned(), ..LessonProgress::default() };
+    let record = lessons.of(CHAPTER);
+    (record.step, record.reached) = (2, 2);
+    record.guesses.extend(guesses.iter().map(|(name, option)| ((*name).to_owned(), *option)));
+    lessons.to_text()
+}
+
+fn stored_lessons(page: &Page) -> LessonProgress {
+    LessonProgress::parse(&page.files[LESSONS]).expect("the program reads it")
+}
+
+#[test]
+fn looking_at_a_quiz_leaves_the_place_in_its_lesson() {
+    let mut page = Page::with(Files::from([(LESSONS.to_owned(), lessons(&[]))]), "quiz=3");
+    page.send(json!({"link": {"fragment": "lesson=4", "anyway": false}}));
+    page.key("x");
+    let stored = stored_lessons(&page);
+    assert!(stored.last.starts_with("04"), "{stored:?}");
+    assert_eq!((stored.chapters[CHAPTER].step, stored.chapters[CHAPTER].reached), (2, 2));
+}
+
+#[test]
+fn an_import_keeps_the_guesses_made_here() {
+    let mut page = Page::with(Files::from([(LESSONS.to_owned(), lessons(&[("a", 1)]))]), "home");
+    page.send(json!({"import": [upload("dersler.ron", &lessons(&[("a", 0), ("b", 2)]))]}));
+    let guesses = &stored_lessons(&page).chapters[CHAPTER].guesses;
+    assert_eq!([guesses["a"], guesses["b"]], [1, 2]);
+}
+
+#[test]
+fn a_session_too_large_to_store_warns_once_and_is_at_risk_until_downloaded() {
+    let large = format!("{MANIFEST}{}", "# padding\n".repeat(14_000));
+    let mut page = Page::open("home");
+    page.send(json!({"add": {"files": [upload("large.yaml", &large)], "purpose": "open"}}));
+    assert_eq!(page.state["unstored"], false, "nothing was changed yet");
+    page.enter(":crash(node(\"n1\"))");
+    assert!(text(&page.output("unstored")["text"]).contains("larger than 128 KiB"));
+    assert!(page.state["unstored"] == true && page.files.is_empty());
+    page.send(json!("download"));
+    assert_eq!(page.state["unstored"], false);
+    page.enter(":crash(node(\"n2\"))");
+    assert_eq!(page.state["unstored"], true);
+    assert!(page.outputs.iter().all(|output| output["do"] != "unstored"));
+}
+
+#[test]
+fn an_exported_typed_manifest_is_imported() {
+    let mut page = Page::open("home");
+    page.send(json!({"import": [upload("manifest.yaml", MANIFEST)]}));
+    assert_eq!(page.files["manifest.yaml"], MANIFEST);
 }

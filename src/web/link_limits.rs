@@ -1,0 +1,91 @@
+//! The limits on the work that a link may cause.
+//!
+//! What is plainly too large is refused before it plays. A run can also grow in ways that its text does
+//! not show, through an autoscaler or a raw request, so its steps are counted too.
+
+use prova::kernel::{SimTime, Span};
+use prova::scenario::Plan;
+use prova::scenario::schema::Rate;
+use prova::scenario::steps::Action;
+use prova::texts::{Key as _, Lang};
+
+use crate::host::Host;
+use crate::texts::Web;
+
+/// Simulation steps that are played to reach a link's moment, and how far its run is played ahead.
+pub(crate) const STEPS_MAX: u64 = 3_000_000;
+/// Machines, with all that an autoscaler may add.
+const MACHINES_MAX: u64 = 200;
+/// Virtual time.
+const HOURS_MAX: u64 = 24;
+const OBJECTS_MAX: u64 = 2_000;
+/// Replicas of one workload.
+const REPLICAS_MAX: u64 = 2_000;
+/// Entries of the scenario's `steps`.
+const ACTIONS_MAX: u64 = 1_000;
+/// Requests per second of one client.
+const RATE_MAX: u64 = 5_000;
+
+/// Refuses `many`, whose copies are made while the text is loaded.
+pub(crate) fn check_text(text: &str, lang: Lang) -> Result<(), String> {
+    // A comment may stand before the bracket.
+    let is_called = |rest: &str| rest.trim_start().starts_with(['(', '/']);
+    let has_many = text.contains("numbers") && text.split("many").skip(1).any(is_called);
+    if has_many { Err(Web::HasMany.text(lang).to_owned()) } else { Ok(()) }
+}
+
+/// Refuses a run that is too large, or a `step` of it that lies too far.
+pub(crate) fn check_plan(plan: &Plan, step: Option<u64>, lang: Lang) -> Result<(), String> {
+    let (cluster, count) = (&plan.cluster, |count: usize| u64::try_from(count).unwrap_or(u64::MAX));
+    let workers =
+        cluster.groups.iter().map(|group| group.spares.len()).chain([cluster.nodes.len()]);
+    let machines =
+        count(workers.sum()) + u64::from(cluster.control_planes) + u64::from(cluster.etcd);
+    if machines > MACHINES_MAX || plan.until > SimTime::ZERO + Span::hours(HOURS_MAX) {
+        let args = [("nodes", MACHINES_MAX.to_string()), ("hours", HOURS_MAX.to_string())];
+        return Err(Web::TooLarge.fill(lang, &args));
+    }
+    let standing = cluster.snapshot.iter().flat_map(|before| &before.objects);
+    let later = plan.steps.iter().flat_map(|step| &step.objects);
+    let objects: Vec<_> = plan.objects.iter().chain(later).chain(standing).collect();
+    let written = objects.iter().filter_map(|object| u64::try_from(object.replicas()?).ok());
+    let mut replicas = written.max().unwrap_or(0);
+    let mut rate = plan.traffic.iter().map(|client| peak(&client.rate.value)).max().unwrap_or(0);
+    for step in &plan.steps {
+        if let Action::Scale(scale) = &step.action.value {
+            replicas = replicas.max(scale.replicas.into());
+        } else if let Action::LoadChange(change) = &step.action.value {
+            rate = rate.max(peak(&change.rate.value));
+        }
+    }
+    let all = [
+        (count(objects.len()), OBJECTS_MAX, Web::Objects),
+        (replicas, REPLICAS_MAX, Web::Replicas),
+        (count(plan.steps.len()), ACTIONS_MAX, Web::Actions),
+        (rate, RATE_MAX, Web::Requests),
+        (step.unwrap_or(0), STEPS_MAX, Web::Steps),
+    ];
+    all.into_iter().find(|(found, most, _)| found > most).map_or(Ok(()), |(_, most, what)| {
+        let args = [("most", most.to_string()), ("what", what.text(lang).to_owned())];
+        Err(Web::TooMany.fill(lang, &args))
+    })
+}
+
+/// The highest rate, in whole requests per second.
+fn peak(rate: &Rate) -> u64 {
+    let thousandths = rate.curve(false).points.into_iter().map(|(_, rate)| rate).max();
+    thousandths.unwrap_or(0).div_ceil(1_000)
+}
+
+impl Host {
+    /// Counts steps that were played towards a link's moment, and stops the seek at the limit.
+    pub(crate) fn count_link_steps(&mut self, played: u64) {
+        let left = self.link_steps_left.filter(|_| self.app.is_chasing());
+        self.link_steps_left = left.map(|left| left.saturating_sub(played));
+        if self.link_steps_left.take_if(|left| *left == 0).is_some() {
+            self.expected_digest = None;
+            self.app.stop_seeking();
+            self.warn(Web::Stopped.fill(self.lang(), &[("most", self.link_steps.to_string())]));
+        }
+    }
+}
