@@ -16,7 +16,6 @@ crate::texts! {
         Hub { tr: "herkes yalnızca onunla konuşur", en: "every component talks only to it" },
         Runs { tr: "çalışıyor", en: "running" },
         Stopped { tr: "durdu", en: "stopped" },
-        Silent { tr: "sinyal yok", en: "no signal" },
         Unplaced { tr: "düğümü olmayan podlar", en: "pods without a node" },
         Starting { tr: "başlıyor", en: "starting" },
         Reserved { tr: "ayrılmış CPU", en: "CPU requests" },
