@@ -4,6 +4,7 @@
 
 use std::env::var_os;
 
+#[expect(clippy::print_stdout, reason = "Cargo reads the instructions from there")]
 fn main() {
     println!("cargo::rustc-check-cfg=cfg(embeds_web_engine)");
     println!("cargo::rerun-if-changed=src/build_script.rs");

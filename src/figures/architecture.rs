@@ -95,7 +95,8 @@ fn control_plane(canvas: &mut Canvas, all: &[Process], place: Rect) -> (Rect, bo
         };
         canvas.text("q", (x, place.y + 36), most, &text);
     }
-    let roles: [(fn(Role) -> bool, W); 3] = [
+    type HasRole = fn(Role) -> bool;
+    let roles: [(HasRole, W); 3] = [
         (|role| matches!(role, Role::Scheduler(_)), W::Places),
         (|role| matches!(role, Role::Controllers(_)), W::Repairs),
         (|role| matches!(role, Role::Etcd(_)), W::Stores),

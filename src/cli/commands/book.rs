@@ -106,12 +106,11 @@ fn build(args: &BookArgs, matches: &ArgMatches, screen: &mut Screen) -> Exit {
         Err(exit) => return exit,
     };
     // The unpacked book is gone by the time of serving, which only a signal ends.
-    match check(args, screen, |root, editions, screen| site.build(root, editions, screen)) {
-        Exit::Fine if args.task == Task::Serve => {
-            site.serve(matches.get_one::<u16>("port").copied().unwrap_or(3000), screen)
-        }
-        exit => exit,
+    let exit = check(args, screen, |root, editions, screen| site.build(root, editions, screen));
+    if exit != Exit::Fine || args.task != Task::Serve {
+        return exit;
     }
+    site.serve(matches.get_one::<u16>("port").copied().unwrap_or(3000), screen)
 }
 
 #[cfg(not(feature = "book"))]
