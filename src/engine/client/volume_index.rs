@@ -99,7 +99,7 @@ impl VolumeIndex {
         if let Some(narrow) = selector.filter(|it| self.labels.candidates(&class, *it) <= FEW) {
             let names = self.labels.selected(&class, narrow).into_iter();
             found.extend(names.filter_map(|name| self.free.get(name)).filter(fits));
-        } else {
+        } else if most > 0 {
             let smallest = (size(&claim.spec.resources.requests), Str::new());
             let has_modes = |volume: &&Arc<PersistentVolume>| {
                 claim.spec.access_modes.iter().all(|mode| volume.spec.access_modes.contains(mode))

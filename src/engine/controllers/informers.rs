@@ -3,13 +3,18 @@
 //!
 //! Source: kubernetes/client-go:informers/factory.go (`SharedInformerFactory`).
 
+mod balancer_addresses;
+mod budget_counts;
 mod label_indexes;
 mod queries;
+mod quota_totals;
+mod zone_totals;
 
+use crate::api::job::LABEL_CONTROLLER_UID;
 use crate::api::{
     ConfigMap, ControllerRevision, CronJob, DaemonSet, Deployment, EndpointSlice,
     HorizontalPodAutoscaler, Job, Kind, Lease, Namespace, Node, Object, ObjectKey, OwnerReference,
-    PersistentVolume, PersistentVolumeClaim, Pod, PodDisruptionBudget, ReplicaSet,
+    PersistentVolume, PersistentVolumeClaim, Pod, PodDisruptionBudget, PodPhase, ReplicaSet,
     ReplicationController, Resource, ResourceQuota, Secret, Service, ServiceAccount, StatefulSet,
     StorageClass, Str, Uid, VolumeAttachment,
 };
@@ -17,10 +22,15 @@ use crate::client::{ApiClient, Feed, IndexId, IndexKey, Informer, InformerId, Vo
 use crate::kernel::{OrderedMap, OrderedSet, SharedMap};
 use crate::wire::Cx;
 
+use super::job::sync_plan::is_tracked;
 use super::metadata_cache::{Others, informer_of};
 use super::pod_counts_by_owner::PodCounts;
 use super::pods_by_pvc::ClaimUsers;
+use balancer_addresses::BalancerAddresses;
+use budget_counts::BudgetCounts;
 use label_indexes::LabelIndexes;
+use quota_totals::QuotaTotals;
+use zone_totals::ZoneTotals;
 
 pub use super::cache_event::{Change, Sides};
 pub use super::pod_counts_by_owner::Selects;
@@ -33,6 +43,9 @@ const ORPHANS: IndexId = IndexId(1);
 const BY_NODE: IndexId = IndexId(2);
 /// Index of pods: [`ENDED`], or else [`TERMINATING`].
 const BY_END: IndexId = IndexId(3);
+/// Index of the pods of Jobs: the Job's uid; as text if the pod has succeeded, is counted, and has
+/// that uid as a label.
+const BY_JOB: IndexId = IndexId(4);
 /// Index of attachments: the volume.
 const BY_VOLUME: IndexId = IndexId(2);
 /// Index of Secrets: the ServiceAccount whose token they hold.
@@ -65,6 +78,14 @@ macro_rules! caches {
             places: SharedMap<(Kind, Uid), ObjectKey>,
             /// How many pods each controller object has.
             pod_counts: PodCounts,
+            /// The pods of each budget.
+            budget_counts: OrderedMap<ObjectKey, BudgetCounts>,
+            /// What pods use of each quota, by namespace and name.
+            quota_totals: OrderedMap<Str, OrderedMap<Str, QuotaTotals>>,
+            /// The nodes and the CPU of each zone.
+            zones: ZoneTotals,
+            /// The addresses of load balancers.
+            balancer_addresses: BalancerAddresses,
             /// Pods by the claims that they name.
             claim_users: ClaimUsers,
             /// Objects by owners, as far as the informers' indexes do not hold them: by those that
@@ -84,10 +105,14 @@ macro_rules! caches {
                     volume_index: VolumeIndex::default(),
                     places: SharedMap::default(),
                     pod_counts: PodCounts::default(),
+                    budget_counts: OrderedMap::new(),
+                    quota_totals: OrderedMap::new(),
+                    zones: ZoneTotals::default(),
+                    balancer_addresses: BalancerAddresses::default(),
                     claim_users: ClaimUsers::default(),
                     further_owners: OrderedMap::new(),
                 };
-                caches.pods = informer().index(node_key).index(end_key);
+                caches.pods = informer().index(node_key).index(end_key).index(job_key);
                 caches.attachments = informer().index(volume_key);
                 caches.secrets = informer().index(account_key);
                 caches.services = informer().index(exposed_key);
@@ -273,6 +298,14 @@ fn end_key(pod: &Pod) -> Option<IndexKey> {
     pod.metadata.is_terminating().then_some(IndexKey::Name(TERMINATING))
 }
 
+fn job_key(pod: &Pod) -> Option<IndexKey> {
+    let uid = pod.metadata.controller().filter(|owner| owner.kind == Kind::Job)?.uid;
+    let is_counted = pod.status.phase == PodPhase::Succeeded && !is_tracked(pod);
+    let label = pod.metadata.labels.get(&LABEL_CONTROLLER_UID);
+    let label = label.filter(|label| is_counted && label.as_str() == uid.to_string());
+    Some(label.map_or(IndexKey::Uid(uid), |label| IndexKey::Name(label.clone())))
+}
+
 fn volume_key(attachment: &VolumeAttachment) -> Option<IndexKey> {
     Some(IndexKey::Name(attachment.spec.source.persistent_volume_name.clone()))
 }
@@ -345,6 +378,14 @@ impl Caches {
     fn index(&mut self, change: &Change) {
         self.labels.change(change);
         self.index_uid(change);
+        self.index_budgets(change);
+        self.index_quotas(change);
+        if let Some((old, new)) = change.of::<Node>() {
+            self.zones.change(old, new);
+        }
+        if let Some((old, new)) = change.of::<Service>() {
+            self.balancer_addresses.change(old, new);
+        }
         if let Some((old, new)) = change.of::<PersistentVolume>() {
             self.volume_index.change(old, new);
         }

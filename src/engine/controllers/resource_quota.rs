@@ -74,11 +74,18 @@ impl Controller for ResourceQuotaController {
     fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
         let Some(quota) = view.caches.get::<ResourceQuota>(key) else { return Plan::done() };
         let hard = &quota.spec.hard;
-        let kinds = Kind::ALL.into_iter().chain(view.caches.custom_kinds());
-        let kinds = kinds
-            .filter(|kind| kind.is_namespaced() && hard.keys().any(|name| is_used_by(name, *kind)));
-        let objects = kinds.flat_map(|kind| view.caches.objects_in(kind, &key.namespace));
-        let used = quota.used_by(objects, view.now);
+        let used_by = |with_pods: bool| {
+            let kinds = Kind::ALL.into_iter().chain(view.caches.custom_kinds());
+            let kinds = kinds.filter(|kind| {
+                (with_pods || *kind != Kind::Pod)
+                    && kind.is_namespaced()
+                    && hard.keys().any(|name| is_used_by(name, *kind))
+            });
+            let objects = kinds.flat_map(|kind| view.caches.objects_in(kind, &key.namespace));
+            quota.used_by(objects, view.now)
+        };
+        let used = view.caches.with_pod_usage(key, used_by(false), view.now);
+        let used = used.unwrap_or_else(|| used_by(true));
         if quota.status.hard == *hard && quota.status.used == used {
             return Plan::done();
         }

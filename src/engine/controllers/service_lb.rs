@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use crate::api::service::ServiceType;
 use crate::api::{Kind, ObjectKey, Service, Str, Time};
-use crate::kernel::{OrderedMap, OrderedSet, Span};
+use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, Part, Patch, Spelling};
 
 use super::config::Config;
@@ -100,7 +100,7 @@ impl Controller for ServiceLbController {
             return Plan::done_until(takes.saturating_sub(passed));
         }
         let mut reachable = Service::clone(service);
-        reachable.set_ingress(Some(&free_address(view)));
+        reachable.set_ingress(Some(&view.caches.free_balancer_address()));
         voice.say("EnsuredLoadBalancer", "Ensured load balancer");
         Plan::then(vec![update(reachable, Part::Status)], None).saying(voice.take())
     }
@@ -152,25 +152,6 @@ fn give_back(service: &Arc<Service>) -> Plan<Option<Span>> {
     let patch = Box::new(Patch::RemoveFinalizers(vec![FINALIZER]));
     let call = ApiCall::Patch { kind: Kind::Service, key: service.metadata.key(), patch };
     Plan::last(vec![call]).saying(voice.take())
-}
-
-/// An address that no Service has yet, of the range kept for examples: 203.0.113.0/24, and further
-/// ones behind it.
-///
-/// Source: RFC 5737.
-fn free_address(view: &View<'_>) -> String {
-    let services = view.caches.all::<Service>().iter();
-    let taken: OrderedSet<String> =
-        services.flat_map(|own| own.ingress()).map(|it| it.to_string()).collect();
-    let mut all = (0u32..).map(|number| {
-        let (block, last) = (number / 254, number % 254 + 1);
-        if block == 0 {
-            format!("203.0.113.{last}")
-        } else {
-            format!("198.18.{}.{last}", block - 1)
-        }
-    });
-    all.find(|address| !taken.contains(address)).unwrap_or_default()
 }
 
 #[cfg(test)]

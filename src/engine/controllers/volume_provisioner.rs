@@ -352,9 +352,13 @@ fn zone(
     if let Some(node) = node {
         return node.metadata.labels.get(&LABEL_ZONE).cloned();
     }
-    let nodes = view.caches.all::<Node>().iter().map(|node| &node.metadata.labels);
-    let allowed = nodes.filter(|labels| class.allows(labels));
-    let zones: OrderedSet<&Str> = allowed.filter_map(|labels| labels.get(&LABEL_ZONE)).collect();
+    let zones: OrderedSet<&Str> = if class.allowed_topologies.is_empty() {
+        view.caches.zones().names().collect()
+    } else {
+        let nodes = view.caches.all::<Node>().iter().map(|node| &node.metadata.labels);
+        let allowed = nodes.filter(|labels| class.allows(labels));
+        allowed.filter_map(|labels| labels.get(&LABEL_ZONE)).collect()
+    };
     let name = claim.metadata.name.as_str();
     let (start, number) = name.rsplit_once('-').unwrap_or((name, ""));
     let number: usize = number.parse().unwrap_or_default();

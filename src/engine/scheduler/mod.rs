@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `resource_amounts` | pod requests and node resources |
 //! | `cluster_snapshot` `node_info` `zone_round_robin` | the cluster snapshot |
-//! | `topology_interning` `spread_count_index` `affinity_index` `image_index` `default_spread_selectors` `owner_informers` `volume_binder` | indexes for plugins |
+//! | `topology_interning` `spread_count_index` `affinity_index` `image_index` `default_spread_selectors` `owner_informers` `volume_binder` `volumes_by_node` | indexes for plugins |
 //! | `framework` `plugin_list` | the extension points and the closed list of plugins |
 //! | `plugins/` | one file per plugin |
 //! | `fit_error` | filter failure reasons, with Kubernetes' messages |
@@ -56,6 +56,7 @@ pub mod scheduling_cycle;
 pub mod spread_count_index;
 pub mod topology_interning;
 pub mod volume_binder;
+mod volumes_by_node;
 pub mod zone_round_robin;
 
 #[doc(hidden)]

@@ -15,6 +15,7 @@ use crate::client::VolumeIndex;
 use crate::kernel::OrderedMap;
 
 use super::lazy_watch_cache::Followed;
+use super::volumes_by_node::VolumesByNode;
 
 /// The kinds that say how much room drivers have.
 pub(super) const CAPACITY_KINDS: [Kind; 2] = [Kind::CSIDriver, Kind::CSIStorageCapacity];
@@ -73,6 +74,7 @@ pub struct Waiting {
     pub claim: Arc<PersistentVolumeClaim>,
     /// The volumes that it could have, the smallest first.
     volumes: Vec<Arc<PersistentVolume>>,
+    by_node: VolumesByNode,
     /// Who makes one otherwise.
     class: Arc<StorageClass>,
     /// The room that its driver has; none where that is not to be heeded.
@@ -183,7 +185,8 @@ impl Waiting {
         if first.is_kept_for(&self.claim) {
             return Some(first).filter(is_near);
         }
-        self.volumes.iter().filter(free).find(is_near)
+        let fits = |place: usize| self.volumes.get(place).filter(free).filter(is_near).is_some();
+        self.volumes.get(self.by_node.first(labels, fits)?)
     }
 }
 
@@ -308,7 +311,8 @@ impl Claims {
         let all = self.capacities.all(Kind::CSIStorageCapacity);
         let all = all.filter_map(|own| Capacity::of(own, &class.metadata.name));
         let room = driver.is_some_and(is_tracked).then(|| all.collect());
-        Waiting { claim: claim.clone(), volumes, class: class.clone(), room }
+        let by_node = VolumesByNode::new(&volumes);
+        Waiting { claim: claim.clone(), volumes, by_node, class: class.clone(), room }
     }
 
     /// Takes a choice for done, until the API server shows it; gives what has to be written.

@@ -74,22 +74,29 @@ impl Controller for DisruptionController {
             return warn_of_several(view, &ObjectKey::new(key.namespace.clone(), name));
         }
         let Some(budget) = view.caches.get::<PodDisruptionBudget>(key) else { return Plan::done() };
-        let selector = budget.spec.selector.as_ref();
-        let pods: Vec<&Arc<Pod>> = selector
-            .into_iter()
-            .flat_map(|selector| view.caches.pods_with(&key.namespace, selector))
-            .collect();
         let mut voice = Voice::about(Kind::PodDisruptionBudget, &budget.metadata);
-        if pods.is_empty() {
+        if view.caches.budget_counts(key).is_none_or(|counts| counts.pods == 0) {
             voice.say("NoPods", "No matching pods found");
         }
-        let scale_of = |pod: &Pod, owner: &_| status::scale_of(view.caches, pod, owner);
-        let (status, after) = match status::expected(budget, &pods, scale_of) {
-            Ok(expected) => {
+        let walk = || {
+            let selector = budget.spec.selector.as_ref();
+            let pods: Vec<&Arc<Pod>> = selector
+                .into_iter()
+                .flat_map(|selector| view.caches.pods_with(&key.namespace, selector))
+                .collect();
+            let scale_of = |pod: &Pod, owner: &_| status::scale_of(view.caches, pod, owner);
+            status::expected(budget, &pods, scale_of).map(|expected| {
+                let status = status::status(budget, &pods, &expected, view.now);
+                (expected, status)
+            })
+        };
+        let counted = status::from_counts(view.caches, budget, view.now).map_or_else(walk, Ok);
+        let (status, after) = match counted {
+            Ok((expected, status)) => {
                 if !expected.unmanaged.is_empty() {
                     voice.warn("UnmanagedPods", unmanaged(budget));
                 }
-                status::status(budget, &pods, &expected, view.now)
+                status
             }
             Err(why) => {
                 let said = format!("Failed to calculate the number of expected pods: {why}");

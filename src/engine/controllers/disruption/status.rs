@@ -77,9 +77,42 @@ pub fn status(
     expected: &Expected,
     now: Time,
 ) -> (PodDisruptionBudgetStatus, Option<Span>) {
+    status_among(budget, (pods, 0), expected, now)
+}
+
+/// The same as [`expected`] and [`status`] give, from the counts of the budget's pods. None: they
+/// cannot be counted, and only a walk finds the first pod to blame.
+pub(super) fn from_counts(
+    caches: &Caches,
+    budget: &PodDisruptionBudget,
+    now: Time,
+) -> Option<(Expected, (PodDisruptionBudgetStatus, Option<Span>))> {
+    let counts = caches.budget_counts(&budget.key())?;
+    let scale = |pod: &Pod, owner: &OwnerReference| scale_of(caches, pod, owner);
+    let mut expected = expected(budget, &counts.samples(), scale).ok()?;
+    let spec = &budget.spec;
+    if spec.max_unavailable.is_none() && matches!(spec.min_available, Some(IntOrString::Int(_))) {
+        expected.pods = counts.pods;
+    }
+    let key = |name: &Str| ObjectKey::new(budget.metadata.namespace.clone(), name.clone());
+    let named = budget.status.disrupted_pods.keys().filter_map(|it| caches.get::<Pod>(&key(it)));
+    let named: Vec<&Arc<Pod>> = named.filter(|pod| budget.selects(pod)).collect();
+    let healthy = named.iter().filter(|pod| !pod.metadata.is_terminating() && pod.is_ready());
+    let others = counts.healthy - i32::try_from(healthy.count()).ok()?;
+    let status = status_among(budget, (&named, others), &expected, now);
+    Some((expected, status))
+}
+
+/// The status where some healthy pods, of which none is disrupted, are given only by their number.
+fn status_among(
+    budget: &PodDisruptionBudget,
+    (pods, healthy_others): (&[&Arc<Pod>], i32),
+    expected: &Expected,
+    now: Time,
+) -> (PodDisruptionBudgetStatus, Option<Span>) {
     let mut disrupted_pods = OrderedMap::new();
     let mut look_again = None;
-    let mut current_healthy = 0;
+    let mut current_healthy = healthy_others;
     for pod in pods.iter().filter(|pod| !pod.metadata.is_terminating()) {
         let name = &pod.metadata.name;
         let allowed = budget.status.disrupted_pods.get(name);

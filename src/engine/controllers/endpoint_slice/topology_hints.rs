@@ -46,8 +46,7 @@ pub(super) fn hint(
             .into_iter()
             .collect();
     }
-    let cpu = cpu_by_zone(view.caches.all::<Node>().iter());
-    let outcome = share_out(changes, existing, cpu.as_ref());
+    let outcome = share_out(changes, existing, view.caches.zones().cpu());
     *is_shared_out = outcome.is_ok();
     match outcome {
         Ok(()) if before => Vec::new(),
@@ -69,17 +68,24 @@ pub(super) fn hint(
 #[must_use]
 pub fn cpu_by_zone<'n>(nodes: impl Iterator<Item = &'n Arc<Node>>) -> Option<Zones> {
     let mut zones = Zones::new();
-    for node in nodes {
-        let labels = &node.metadata.labels;
-        let is_excluded = EXCLUDED.iter().any(|key| labels.get(key).is_some());
-        if is_excluded || !node.status.conditions.is_true(&READY) {
-            continue;
-        }
-        let zone = labels.get(&LABEL_ZONE).filter(|zone| !zone.is_empty())?;
-        let cpu = node.status.allocatable.get("cpu").filter(|cpu| cpu.nano > 0)?;
-        *zones.entry(zone.clone()).or_default() += cpu.nano;
+    for node in nodes.filter(|node| counts_for_hints(node)) {
+        let (zone, cpu) = zone_and_cpu(node)?;
+        *zones.entry(zone.clone()).or_default() += cpu;
     }
     (zones.len() > 1).then_some(zones)
+}
+
+/// Whether a node is ready and there for workloads.
+pub(crate) fn counts_for_hints(node: &Node) -> bool {
+    let is_excluded = EXCLUDED.iter().any(|key| node.metadata.labels.get(key).is_some());
+    !is_excluded && node.status.conditions.is_true(&READY)
+}
+
+/// The zone and the allocatable CPU of a node that says both.
+pub(crate) fn zone_and_cpu(node: &Node) -> Option<(&Str, i128)> {
+    let zone = node.metadata.labels.get(&LABEL_ZONE).filter(|zone| !zone.is_empty())?;
+    let cpu = node.status.allocatable.get("cpu").filter(|cpu| cpu.nano > 0)?;
+    Some((zone, cpu.nano))
 }
 
 /// What one zone should have.

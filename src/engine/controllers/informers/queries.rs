@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::api::job::LABEL_CONTROLLER_UID;
 use crate::api::persistent_volume::best_match;
 use crate::api::{
     LabelSelector, ObjectKey, ObjectMeta, PersistentVolume, PersistentVolumeClaim, Pod, Secret,
@@ -11,9 +12,10 @@ use crate::client::{IndexKey, Lister};
 use crate::controllers::pod_counts_by_owner::{Class, Selects, tells_apart};
 use crate::kernel::OrderedSet;
 
+use super::zone_totals::ZoneTotals;
 use super::{
-    BY_ACCOUNT, BY_CONTROLLER, BY_END, BY_NODE, BY_VOLUME, Cached, Caches, ENDED, EXPOSED, ORPHANS,
-    TERMINATING,
+    BY_ACCOUNT, BY_CONTROLLER, BY_END, BY_JOB, BY_NODE, BY_VOLUME, Cached, Caches, ENDED, EXPOSED,
+    ORPHANS, TERMINATING,
 };
 
 impl Caches {
@@ -46,6 +48,33 @@ impl Caches {
     #[must_use]
     pub fn count_controlled_by<R: Cached>(&self, uid: Uid) -> usize {
         self.all::<R>().count(BY_CONTROLLER, &IndexKey::Uid(uid))
+    }
+
+    /// The pods of a Job, by name. Those that have succeeded and are counted play no part in a sync,
+    /// and are left out if `selector` is known to select them.
+    pub(crate) fn pods_of_job(
+        &self,
+        uid: Uid,
+        selector: &LabelSelector,
+    ) -> impl Iterator<Item = &Arc<Pod>> + use<'_> {
+        let (pods, text) = (self.pods.lister(), Str::from(uid.to_string()));
+        let is_generated = selector.match_expressions.is_empty()
+            && selector.match_labels.len() == 1
+            && selector.match_labels.get(&LABEL_CONTROLLER_UID) == Some(&text);
+        let key = IndexKey::Uid(uid);
+        let indexed = pods.count(BY_JOB, &key) + pods.count(BY_JOB, &IndexKey::Name(text));
+        let is_complete = indexed == pods.count(BY_CONTROLLER, &key);
+        pods.by(if is_generated && is_complete { BY_JOB } else { BY_CONTROLLER }, &key)
+    }
+
+    /// The nodes and the CPU of each zone.
+    pub(crate) const fn zones(&self) -> &ZoneTotals {
+        &self.zones
+    }
+
+    /// The first load balancer address that no Service has.
+    pub(crate) fn free_balancer_address(&self) -> String {
+        self.balancer_addresses.first_free()
     }
 
     /// The objects of a namespace that nobody manages.

@@ -96,7 +96,7 @@ impl SyncState {
         });
         let meta = &job.metadata;
         let selector = job.spec.selector.clone().unwrap_or_default();
-        let owned = view.caches.controlled_by::<Pod>(meta.uid);
+        let owned = view.caches.pods_of_job(meta.uid, &selector);
         let orphans = view.caches.adoptable::<Pod>(&meta.namespace, &selector);
         let mut claims = claim(meta, &selector, owned, orphans);
         claims.finalizer = Some(FINALIZER);

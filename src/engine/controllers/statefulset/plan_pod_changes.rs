@@ -102,7 +102,7 @@ pub fn next(of: &Situation<'_>) -> Phases {
 
 /// The same, where settled pods are left out of the situation and their ordinals out of `wanted`.
 ///
-/// Invariant: pods are left out only while no pod is outdated.
+/// Invariant: the pods that decide what an update deletes next are not left out.
 pub(super) fn next_among(of: &Situation<'_>, wanted: &mut dyn Iterator<Item = i32>) -> Phases {
     let mut plan = Phases::new();
     if of.set.metadata.is_terminating() {
@@ -192,7 +192,7 @@ impl Situation<'_> {
         Sorted { replicas: replicas.into_values().collect(), is_cut, condemned }
     }
 
-    /// Whether an up-to-date pod needs nothing, holds up no other pod, and stays so until it or one
+    /// Whether a pod needs nothing but perhaps an update, holds up no other pod, and stays so until it or one
     /// of its claims changes.
     pub(super) fn is_settled(&self, pod: &Arc<Pod>) -> bool {
         let spec = &self.set.spec;
@@ -247,10 +247,12 @@ impl Situation<'_> {
     fn outdated(&self, replicas: &[Replica]) -> Vec<Arc<Pod>> {
         let spec = &self.set.spec;
         let bounds = spec.update_strategy.rolling_update.as_ref();
-        let first = bounds.map_or(0, |bounds| usize::try_from(bounds.partition).unwrap_or(0));
+        let first = bounds.map_or(0, |bounds| bounds.partition);
         let newest = self.versions.1.revision.as_str();
         let is_old = |pod: &Arc<Pod>| revision_of(pod) != newest && !pod.metadata.is_terminating();
-        let behind = replicas.iter().skip(first).rev().map(Replica::pod);
+        let is_behind =
+            |pod: &&Arc<Pod>| pod_identity::ordinal(pod).saturating_sub(spec.start()) >= first;
+        let behind = replicas.iter().rev().map(Replica::pod).take_while(is_behind);
         if !self.max_unavailable {
             // One at a time, each when all above it are available again.
             let next = behind.clone().find(|pod| is_old(pod) || self.is_unavailable(pod));
@@ -275,7 +277,7 @@ impl Situation<'_> {
             && is_available(pod, self.set.spec.min_ready_seconds, self.now)
     }
 
-    fn is_unavailable(&self, pod: &Pod) -> bool {
+    pub(super) fn is_unavailable(&self, pod: &Pod) -> bool {
         pod.metadata.is_terminating() || !self.is_running_and_available(pod)
     }
 

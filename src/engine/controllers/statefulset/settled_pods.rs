@@ -6,28 +6,36 @@
 
 use std::sync::Arc;
 
-use crate::api::stateful_set::StatefulSetStatus;
+use crate::api::stateful_set::{StatefulSetStatus, UpdateStrategyType};
 use crate::api::{ObjectKey, Pod, StatefulSet, Str};
 use crate::kernel::{OrderedMap, OrderedSet, Shared};
 
 use super::super::controller_trait::View;
-use super::plan_pod_changes::Situation;
+use super::plan_pod_changes::{Situation, max_unavailable};
 use super::pod_identity::{self, parent_and_ordinal, revision_of};
 use super::status;
 
 /// A pod whose ordinal lies so far beyond all settled ones stays unsettled, which bounds `gaps`.
 const LEAP_MAX: i32 = 10_000;
 
-/// What a pod adds to `replicas`, `readyReplicas`, `availableReplicas` and `updatedReplicas`.
-type Counts = [i32; 4];
+/// What a pod adds to `replicas`, `readyReplicas`, `availableReplicas`, `currentReplicas` and
+/// `updatedReplicas`.
+type Counts = [i32; 5];
 
-/// The pods of one set, for as long as its spec and its revision stay the same.
+/// The pods of one set, for as long as its spec and its revisions stay the same.
 #[derive(Clone, Debug)]
 pub(super) struct SettledPods {
     set: Arc<StatefulSet>,
-    revision: Str,
+    /// The current revision and that of the update.
+    revisions: [Str; 2],
     /// The pods that need nothing, by ordinal.
-    settled: Shared<OrderedMap<i32, (Str, Counts)>>,
+    settled: Shared<OrderedMap<i32, (Arc<Pod>, Counts)>>,
+    /// The wanted ordinals of those that are unavailable.
+    unavailable: Shared<OrderedSet<i32>>,
+    /// The wanted ordinals of those that are available and outdated.
+    outdated: Shared<OrderedSet<i32>>,
+    /// How many of them have each revision.
+    by_revision: OrderedMap<Str, usize>,
     /// The sum of their counts.
     total: Counts,
     /// The names of all other pods, and of those that changed since the last sync.
@@ -40,12 +48,15 @@ pub(super) struct SettledPods {
 
 impl SettledPods {
     /// No pod of the set is known to be settled.
-    pub(super) fn new(view: &View<'_>, set: &Arc<StatefulSet>, revision: &Str) -> Self {
+    pub(super) fn new(view: &View<'_>, set: &Arc<StatefulSet>, revisions: &[Str; 2]) -> Self {
         let pods = view.caches.controlled_by::<Pod>(set.metadata.uid);
         SettledPods {
             set: set.clone(),
-            revision: revision.clone(),
+            revisions: revisions.clone(),
             settled: Shared::default(),
+            unavailable: Shared::default(),
+            outdated: Shared::default(),
+            by_revision: OrderedMap::new(),
             total: Counts::default(),
             unsettled: pods.map(|pod| pod.metadata.name.clone()).collect(),
             gaps: OrderedSet::new(),
@@ -54,9 +65,9 @@ impl SettledPods {
     }
 
     /// Whether it still holds for the set as it is now.
-    pub(super) fn is_of(&self, set: &StatefulSet, revision: &Str) -> bool {
+    pub(super) fn is_of(&self, set: &StatefulSet, revisions: &[Str; 2]) -> bool {
         self.set.metadata.uid == set.metadata.uid
-            && self.revision == *revision
+            && self.revisions == *revisions
             && self.set.spec == set.spec
     }
 
@@ -68,9 +79,15 @@ impl SettledPods {
 
     /// The pod with this ordinal, or one of its claims, changed.
     pub(super) fn unsettle(&mut self, ordinal: i32) {
-        let Some((name, counts)) = self.settled.remove(&ordinal) else { return };
+        let Some((pod, counts)) = self.settled.remove(&ordinal) else { return };
         self.total.iter_mut().zip(counts).for_each(|(sum, part)| *sum -= part);
-        self.unsettled.insert(name);
+        self.unsettled.insert(pod.metadata.name.clone());
+        self.unavailable.remove(&ordinal);
+        self.outdated.remove(&ordinal);
+        if let Some(count) = self.by_revision.get_mut(revision_of(&pod)) {
+            *count -= 1;
+        }
+        self.by_revision.retain(|_, count| *count > 0);
         if pod_identity::is_in_range(&self.set.spec, ordinal) {
             self.gaps.insert(ordinal);
         }
@@ -78,7 +95,7 @@ impl SettledPods {
 
     /// Evaluates the unsettled pods; returns those that remain so, by name.
     ///
-    /// None: a pod is outdated, misnamed or no longer selected, and the sync must see all pods.
+    /// None: a pod is misnamed or no longer selected, and the sync must see all pods.
     pub(super) fn refresh(&mut self, view: &View<'_>, of: &Situation<'_>) -> Option<Vec<Arc<Pod>>> {
         let (set, mut remaining) = (of.set, Vec::new());
         let names: Vec<Str> = self.unsettled.iter().cloned().collect();
@@ -91,8 +108,7 @@ impl SettledPods {
                 self.unsettled.remove(&key.name);
                 continue;
             };
-            if self.revision != revision_of(pod)
-                || !pod_identity::identity_matches(set, pod)
+            if !pod_identity::identity_matches(set, pod)
                 || !set.spec.selector.matches(&pod.metadata.labels)
             {
                 return None;
@@ -110,18 +126,51 @@ impl SettledPods {
 
     fn settle(&mut self, pod: &Arc<Pod>, of: &Situation<'_>) {
         let (name, ordinal) = (&pod.metadata.name, pod_identity::ordinal(pod));
-        let revisions = (&self.revision, &self.revision, 0);
+        let revisions = (&self.revisions[0], &self.revisions[1], 0);
         let own = status::calculate(of.set, std::slice::from_ref(pod), revisions, of.now);
-        let counts =
-            [own.replicas, own.ready_replicas, own.available_replicas, own.updated_replicas];
+        let counts = [
+            own.replicas,
+            own.ready_replicas,
+            own.available_replicas,
+            own.current_replicas,
+            own.updated_replicas,
+        ];
         self.total.iter_mut().zip(counts).for_each(|(sum, part)| *sum += part);
-        self.settled.insert(ordinal, (name.clone(), counts));
+        self.settled.insert(ordinal, (pod.clone(), counts));
+        *self.by_revision.entry(revision_of(pod).into()).or_default() += 1;
         self.unsettled.remove(name);
         if pod_identity::is_in_range(&of.set.spec, ordinal) {
+            if of.is_unavailable(pod) {
+                self.unavailable.insert(ordinal);
+            } else if self.revisions[1] != revision_of(pod) {
+                self.outdated.insert(ordinal);
+            }
             self.gaps.extend(self.beyond..ordinal);
             self.gaps.remove(&ordinal);
             self.beyond = self.beyond.max(ordinal.saturating_add(1));
         }
+    }
+
+    /// The settled pods that decide what a rolling update deletes next: all that are unavailable, and
+    /// as many of the highest outdated ones as it may delete at once.
+    pub(super) fn deciding_update(&self, of: &Situation<'_>, others: &[Arc<Pod>]) -> Vec<Arc<Pod>> {
+        let (spec, [current, update]) = (&of.set.spec, &self.revisions);
+        let is_updated = current == update
+            && self.by_revision.keys().all(|revision| revision == update)
+            && others.iter().all(|pod| *update == revision_of(pod));
+        if is_updated || spec.update_strategy.kind != UpdateStrategyType::RollingUpdate {
+            return Vec::new();
+        }
+        let bounds = spec.update_strategy.rolling_update.as_ref().filter(|_| of.max_unavailable);
+        let most =
+            max_unavailable(bounds.and_then(|it| it.max_unavailable.as_ref()), spec.replicas);
+        let ordinals = self.unavailable.iter().chain(self.outdated.iter().rev().take(most));
+        ordinals.filter_map(|it| self.settled.get(it)).map(|(pod, _)| pod.clone()).collect()
+    }
+
+    /// Whether a settled pod has this revision.
+    pub(super) fn uses(&self, revision: &Str) -> bool {
+        self.by_revision.contains_key(revision)
     }
 
     /// The wanted ordinals that have no settled pod, in order.
@@ -134,11 +183,11 @@ impl SettledPods {
 
     /// Adds the settled pods to a status that counts the others.
     pub(super) fn add_to(&self, status: &mut StatefulSetStatus) {
-        let [replicas, ready, available, updated] = self.total;
+        let [replicas, ready, available, current, updated] = self.total;
         status.replicas += replicas;
         status.ready_replicas += ready;
         status.available_replicas += available;
-        status.current_replicas += updated;
+        status.current_replicas += current;
         status.updated_replicas += updated;
     }
 }

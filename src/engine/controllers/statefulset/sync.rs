@@ -30,7 +30,7 @@ pub struct SyncState {
     set: Arc<StatefulSet>,
     /// Its pods; the settled ones may be left out.
     pods: Vec<Arc<Pod>>,
-    /// The history, the oldest first.
+    /// The history, the oldest first; the revisions of settled pods may be left out.
     revisions: Vec<Arc<ControllerRevision>>,
     /// What is still to be done, phase by phase.
     phases: VecDeque<VecDeque<Deed>>,
@@ -93,28 +93,28 @@ impl SyncState {
         look.pods_claimed(view, claimed)
     }
 
-    /// Plans from the unsettled pods alone. None: revisions must be written or an update is under
-    /// way, so the sync must see all pods.
+    /// Plans from the unsettled pods alone. None: revisions must be written or a pod released, so
+    /// the sync must see all pods.
     fn plan_unsettled(&mut self, view: &View<'_>, memory: &mut Option<SettledPods>) -> Option<()> {
         let set = &self.set;
         let Searched::There(history) = Search::begin(view, &subject(set)) else { return None };
         let [current, update] = versions(set, &history);
-        if current.revision != update.revision {
-            return None;
-        }
-        memory.take_if(|known| !known.is_of(set, &update.revision));
-        let known = memory.get_or_insert_with(|| SettledPods::new(view, set, &update.revision));
+        let live = [current.revision.clone(), update.revision.clone()];
+        memory.take_if(|known| !known.is_of(set, &live));
+        let known = memory.get_or_insert_with(|| SettledPods::new(view, set, &live));
         let claim = claim_finder(view, set);
         let without_pods = situation(view, set, (&current, &update), &claim);
         let pods = known.refresh(view, &without_pods)?;
-        let of = Situation { pods: &pods, ..without_pods };
+        let mut deciding = known.deciding_update(&without_pods, &pods);
+        deciding.extend(pods.iter().cloned());
+        let of = Situation { pods: &deciding, ..without_pods };
         let phases = plan_pod_changes::next_among(&of, &mut known.open_ordinals());
         self.phases = phases.into_iter().map(VecDeque::from).collect();
         let names = (&current.revision, &update.revision, history.collisions);
         self.status = status::calculate(set, &pods, names, view.now);
         known.add_to(&mut self.status);
-        self.live = [current.revision, update.revision];
-        (self.pods, self.revisions) = (pods, history.revisions);
+        (self.live, self.pods, self.revisions) = (live, pods, history.revisions);
+        self.revisions.retain(|revision| !known.uses(&revision.metadata.name));
         Some(())
     }
 

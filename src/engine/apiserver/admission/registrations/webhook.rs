@@ -12,7 +12,7 @@ use serde_json::Value as Json;
 
 use crate::api::cel::{Expression, Value};
 use crate::api::service::SERVICE_NAME_LABEL;
-use crate::api::{EndpointSlice, Object, ObjectKey, Service, Stored, Str};
+use crate::api::{EndpointSlice, Kind, Object, ObjectKey, Resource as _, Service, Stored, Str};
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::admission_webhook_messages::{LATENCY, WebhookSaid};
 use crate::wire::node_machine_messages::Target;
@@ -176,10 +176,10 @@ impl Webhook {
 
 /// The ready endpoints behind a port of a Service, each with its node.
 fn ready(call: &Attributes<'_>, service: &ObjectKey, port: &Str) -> Vec<(Target, Str)> {
-    let slices = call.all::<EndpointSlice>().filter(|own| {
-        own.metadata.namespace == service.namespace
-            && own.metadata.labels.get(&SERVICE_NAME_LABEL) == Some(&service.name)
-    });
+    let slices = call.known.caches[Kind::EndpointSlice.index()].in_namespace(&service.namespace);
+    let slices = slices
+        .filter_map(EndpointSlice::of)
+        .filter(|own| own.metadata.labels.get(&SERVICE_NAME_LABEL) == Some(&service.name));
     let mut all = Vec::new();
     for slice in slices {
         let Some(own) = slice.ports.iter().find(|own| own.name == *port) else { continue };

@@ -1,0 +1,52 @@
+//! Tracks the load balancer addresses that Services have, and the first one that is free.
+
+use std::sync::Arc;
+
+use crate::api::Service;
+use crate::kernel::SharedMap;
+
+/// The addresses in use.
+#[derive(Clone, Debug, Default)]
+pub(super) struct BalancerAddresses {
+    /// How often each is in use.
+    taken: SharedMap<String, u32>,
+    /// The number of the first address that no Service has.
+    first_free: u32,
+}
+
+/// An address of the range kept for examples: 203.0.113.0/24, and further ones behind it.
+///
+/// Source: RFC 5737.
+fn address(number: u32) -> String {
+    let (block, last) = (number / 254, number % 254 + 1);
+    if block == 0 { format!("203.0.113.{last}") } else { format!("198.18.{}.{last}", block - 1) }
+}
+
+impl BalancerAddresses {
+    pub(super) fn first_free(&self) -> String {
+        address(self.first_free)
+    }
+
+    pub(super) fn change(&mut self, old: Option<&Arc<Service>>, new: Option<&Arc<Service>>) {
+        let [before, after] = [old, new].map(|side| {
+            side.into_iter().flat_map(|it| it.ingress()).map(str::to_owned).collect::<Vec<_>>()
+        });
+        if before == after {
+            return;
+        }
+        for address in &after {
+            *self.taken.get_or_default(address) += 1;
+        }
+        for address in &before {
+            let count = self.taken.get_or_default(address);
+            *count = count.saturating_sub(1);
+            if *count == 0 {
+                self.taken.remove(address);
+                self.first_free = 0;
+            }
+        }
+        while self.taken.get(&self.first_free()).is_some() {
+            self.first_free += 1;
+        }
+    }
+}
