@@ -126,7 +126,8 @@ fn judge(
     if run.lacks_facts() {
         // The same seed gives the same run, this time with the causes of the failure.
         run = begin(staged, screen)?;
-        run.play_until(staged.plan.until);
+        run.skip_inspection();
+        play(&mut run, None, &mut [], &Progress::begin(Talk::Playing, screen));
     }
     let end = run.report();
     if wishes.json {

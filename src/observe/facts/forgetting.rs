@@ -3,7 +3,7 @@
 //! From then on facts have no causes, and only those are kept that a verdict reads. Whoever needs the
 //! rest after all plays the run again.
 
-use crate::api::{Kind, Time};
+use crate::api::{Kind, Object, Time};
 use crate::kernel::{Chunks, SimTime};
 use crate::wire::Note;
 
@@ -45,7 +45,7 @@ impl Forgetting {
 }
 
 /// Whether a verdict may read a fact: a fault, a command, a refused eviction, or the deletion of an
-/// object that a plan can name, which a controller's recent creations are not.
+/// object that a plan can name, which the cluster's own recent creations are not.
 fn is_lasting(fact: &Fact, since: Time) -> bool {
     match &fact.what {
         What::Noted(note) => {
@@ -55,10 +55,24 @@ fn is_lasting(fact: &Fact, since: Time) -> bool {
             let deleted = change.old.as_ref().filter(|_| change.new.is_none());
             deleted.filter(|_| change.kind != Kind::Event).is_some_and(|object| {
                 let meta = object.meta();
-                meta.controller().is_none() || meta.creation_timestamp <= Some(since)
+                !is_generated(object) || meta.creation_timestamp <= Some(since)
             })
         }
     }
+}
+
+/// Whether the cluster made an object and chose its name. Provisioned volumes and attachments have no
+/// owner.
+fn is_generated(object: &Object) -> bool {
+    let meta = object.meta();
+    if let Object::PersistentVolume(volume) = object
+        && let Some(claim) = &volume.spec.claim_ref
+        && meta.name == format!("pvc-{}", claim.uid)
+    {
+        return true;
+    }
+    meta.controller().is_some()
+        || object.kind() == Kind::VolumeAttachment && meta.name.starts_with("csi-")
 }
 
 impl Facts {
@@ -78,12 +92,14 @@ impl Facts {
             recent: Vec::new(),
             first,
         });
-        for fact in own.recent.drain(..) {
+        for mut fact in own.recent.drain(..) {
             let id = FactId(own.first);
             own.first = own.first.saturating_add(1);
             if is_lasting(&fact, own.since) {
-                if let What::Changed(change) = &fact.what {
+                if let What::Changed(change) = &mut fact.what {
                     self.newest.insert((change.kind, change.key.clone()), id);
+                    // A verdict asks only whether the object has existed.
+                    change.old = None;
                 }
                 own.kept.push((id, fact));
             }
