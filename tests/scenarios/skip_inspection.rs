@@ -15,7 +15,9 @@ fn story(run: &mut Run) -> Vec<String> {
 
 #[test]
 fn skipping_inspection_changes_no_fact_and_no_verdict() {
-    for name in ["first-pod", "admission-webhook", "refused-pods", "preemption", "who-deleted"] {
+    let plain = ["first-pod", "admission-webhook", "refused-pods", "preemption", "who-deleted"];
+    let with_traffic = ["graceful-shutdown", "network-policy"];
+    for name in plain.into_iter().chain(with_traffic) {
         let mut full = Run::new(common::plan(name), Options::default()).expect("a checked plan");
         let mut short = full.clone();
         short.skip_inspection();

@@ -16,7 +16,7 @@ use prova::kernel::SimTime;
 use prova::lab::{Options, Report, Run};
 use prova::observe::Change;
 use prova::observe::invalidation_journal::Entry;
-use prova::scenario::source::ReadError;
+use prova::scenario::source::{ReadError, Texts};
 use prova::scenario::{Overrides, Plan, load};
 
 fn number(name: &str) -> Option<u64> {
@@ -117,6 +117,31 @@ fn built_in_scenarios_write_the_same_objects() {
         assert_eq!(one.iter().zip(&other).find(|(one, other)| one != other), None, "{name}");
         assert_eq!(one.len(), other.len(), "{name}");
     }
+}
+
+/// Faults that strike the pods of a dump, whose probes have slept since the start.
+const FROM_DUMP: &str = r#"(
+    title: "dump", until: "5m", cluster: (from: "shop.yaml"),
+    steps: [
+        (at: "30s", do: container_crash(of: "deployment/magaza/vitrin")),
+        (at: "70s", do: hang(of: "deployment/magaza/vitrin", pods: 1, for: "40s")),
+        (at: "130s", do: pause(target: kubelet("dugum-1"), for: "12s")),
+        (at: "150s", do: pause(target: runtime("dugum-2"), for: "12s")),
+        (at: "170s", do: crash(target: node("dugum-3"), for: "20s")),
+        (at: "240s", do: hang(of: "deployment/magaza/vitrin", for: "40s")),
+    ],
+)"#;
+
+#[test]
+fn a_run_from_a_dump_writes_the_same_objects() {
+    let texts = Texts::new()
+        .with("dump.ron", FROM_DUMP)
+        .with("shop.yaml", include_str!("../../scenarios/dumps/shop.yaml"));
+    let loaded = load(&["dump.ron"], &Overrides::default(), &texts);
+    let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
+    let [asleep, awake] = play_both_ways(&Arc::new(plan), FROM_DUMP);
+    assert!(asleep.report.delivered < awake.report.delivered);
+    assert!(failed_probes(&asleep) > 0);
 }
 
 #[test]
