@@ -75,7 +75,11 @@ const BANNED_BELOW_5: &[&str] = &[
 ];
 
 /// Files that may lift a ban of `.clippy.toml`, with the ban they lift.
-const LIFTED: &[(&str, &str)] = &[("kernel/deterministic_hash_map.rs", "clippy::disallowed_types")];
+const LIFTED: &[(&str, &str)] = &[
+    ("kernel/deterministic_hash_map.rs", "clippy::disallowed_types"),
+    // Cargo reads the instructions of a build script from its standard output.
+    ("build_script.rs", "clippy::print_stdout"),
+];
 
 /// Folders of `src/` that are packages of their own; their modules stand one level deeper.
 const PACKAGES: &[&str] = &["engine", "intake", "run"];
