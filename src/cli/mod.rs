@@ -17,6 +17,7 @@
 //! | `load_and_start_run` `run_playback_loop` | loading a plan and beginning its run; playing it for readers |
 //! | `engine_fingerprint` `newer_format_files` | recordings and stored files of other versions |
 //! | `catalog_option` `chapter_argument` | the option `--catalog`; the name of a chapter |
+//! | `shards` | `--shard` and `--merge`: one job on many machines |
 //! | `exit_codes` `panic_hook` | the exit codes; the panic hook |
 //! | `kubectl_files` | the files and the editor of the built-in kubectl |
 //! | `windows_support` | wildcards, consoles and commands on Windows |
@@ -41,6 +42,7 @@ mod panic_hook;
 mod read_text_file;
 mod run_playback_loop;
 mod serving;
+mod shards;
 mod shared_options;
 mod tui;
 mod windows_support;

@@ -1,6 +1,6 @@
 //! The panic hook: reports an internal error, and in a sweep the command that repeats it.
 
-use std::sync::OnceLock;
+use std::sync::RwLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::lab::running_seed;
@@ -15,7 +15,7 @@ use super::load_and_start_run::{again, command_line};
 use super::{BUGS, output::console, tui::terminal_setup};
 
 /// The input of this process's sweep. It is global because the hook gets no argument of ours.
-static SWEEP: OnceLock<(Vec<String>, Overrides)> = OnceLock::new();
+static SWEEP: RwLock<Option<(Vec<String>, Overrides)>> = RwLock::new(None);
 static SHRINKING: AtomicBool = AtomicBool::new(false);
 
 /// A broken invariant of ours, in whatever thread, ends the program with a request to report it,
@@ -37,7 +37,9 @@ pub(super) fn install_hook(lang: Lang) {
 
 /// From now on a panic in a seed is reported with a command that runs this input.
 pub(super) fn sweep_begins(names: &[String], overrides: &Overrides) {
-    SWEEP.get_or_init(|| (names.to_vec(), overrides.clone()));
+    if let Ok(mut sweep) = SWEEP.write() {
+        *sweep = Some((names.to_vec(), overrides.clone()));
+    }
 }
 
 /// All seeds have run. Any further one lacks some steps, so `prova run` would not repeat it.
@@ -47,7 +49,8 @@ pub(super) fn shrinking_begins() {
 
 /// The seed of the panicking thread and its command; none outside a sweep.
 fn how_to_repeat(lang: Lang) -> Option<String> {
-    let (seed, (names, overrides)) = running_seed().zip(SWEEP.get())?;
+    let sweep = SWEEP.try_read().ok()?;
+    let (seed, (names, overrides)) = running_seed().zip(sweep.as_ref())?;
     let (key, command) = if SHRINKING.load(Ordering::SeqCst) {
         let options = format!("--seeds {seed} --shrink");
         (Panics::WhileShrinking, command_line("sweep", names, overrides, &options))

@@ -20,7 +20,9 @@ pub mod minor_commands;
 pub mod output_files;
 pub mod serve_clock_kubectl;
 pub mod settings_command;
+pub(crate) mod shards;
 pub mod sweep_panics;
+pub(crate) mod sweep_plots;
 
 #[doc(hidden)]
 pub use crate::aliases::texts::*;

@@ -1,36 +1,37 @@
 //! `prova sweep`: runs many seeds and reports the distribution of the results.
 
+mod input;
 mod json_and_csv;
+mod series;
+mod text_report;
 
 use std::io::IsTerminal as _;
-use std::mem::discriminant;
 use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use clap::ArgMatches;
+use clap::parser::ValueSource;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use crate::kernel::SimTime;
-use crate::lab::{
-    Assumption, Distribution, MEASURES, Measure, Options, Report, Run, Sample, Status, Sweep,
-    measure, quantiles, shrink,
-};
+use crate::lab::{MEASURES, Measure, Sample, Sweep, measure, shrink};
 use crate::scenario::Overrides;
 use crate::scenario::did_you_mean::nearest;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli_help_and_errors::{Help, Talk};
-use crate::texts::verdict::{Results, Sweeps, Verdict};
+use crate::texts::shards::Shards;
+use crate::texts::sweep_plots::Plots;
+use crate::texts::verdict::Sweeps;
 
 use super::Verb;
 use crate::cli::clap_command_tree::{flag, many, number, option, positional, sub};
 use crate::cli::exit_codes::Exit;
 use crate::cli::load_and_start_run::{Prepared, load_given};
-use crate::cli::output::console::{Paint, Screen};
-use crate::cli::shared_options;
-use crate::cli::{
-    expectations, number_format, output::print_verdict, output::run_summary, panic_hook,
-};
+use crate::cli::output::console::Screen;
+use crate::cli::shards::{self, Job, Mode, Shard};
+use crate::cli::{number_format, panic_hook, shared_options};
+use input::Input;
+use series::{SeedResult, Series};
 
 pub(super) const VERB: Verb = Verb { name: "sweep", alias: "tara", define, run };
 
@@ -38,6 +39,8 @@ pub(super) const VERB: Verb = Verb { name: "sweep", alias: "tara", define, run }
 struct SweepArgs {
     files: Vec<String>,
     overrides: Overrides,
+    /// One setting per series.
+    vary: Vec<String>,
     /// `1..1000`, as written.
     seeds: String,
     /// The names of the measures.
@@ -64,12 +67,21 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(
             positional(lang, "files", "DOSYA", Help::Files)
                 .num_args(1..)
-                .required_unless_present("kustomize"),
+                .required_unless_present_any(["kustomize", "merge"]),
         )
         .arg(option(lang, ("seeds", "tohumlar"), "1..1000", Help::Seeds))
         .arg(many(lang, ("measure", "olcu"), "AD", Help::Measure))
         .arg(shared_options::kustomize_arg(lang))
         .args(shared_options::override_args(lang))
+        .arg(
+            many(lang, ("vary", "degistir"), "AD=DEĞER", Plots::VaryHelp).allow_hyphen_values(true),
+        )
+        .args(shards::args(lang))
+        .arg(
+            option(lang, ("out", "cikti"), "KLASÖR", Shards::OutHelp)
+                .requires("shard")
+                .conflicts_with("merge"),
+        )
         .arg(number(lang, ("threads", "iplik"), Help::Threads))
         .arg(flag(lang, "json", None, Help::Json))
         .arg(flag(lang, "shrink", Some("kucult"), Help::Shrink).conflicts_with("csv"))
@@ -87,6 +99,7 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
     let args = SweepArgs {
         files: shared_options::files(matches),
         overrides: shared_options::overrides(matches),
+        vary: shared_options::texts(matches, "vary"),
         seeds: shared_options::text(matches, "seeds").unwrap_or_else(|| "1..20".to_owned()),
         measures: shared_options::texts(matches, "measure"),
         threads: shared_options::integer(matches, "threads")
@@ -94,96 +107,159 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
         shrink: matches.get_flag("shrink"),
         form,
     };
-    sweep(&args, screen)
+    screen.is_json = form != Form::Text;
+    let done = shards::mode(matches, screen).and_then(|mode| match mode {
+        Mode::Whole => whole(&args, screen),
+        Mode::Shard(shard, folder) => one_shard(&args, (shard, &folder), screen),
+        Mode::Merge(folder) => merged(&args, matches, &folder, screen),
+    });
+    done.unwrap_or_else(|exit| exit)
 }
 
 /// Most seeds of one sweep.
 const SEEDS_MAX: u64 = crate::scenario::limits::SEEDS;
-/// So many seeds are named in a line.
-const SHOWN_MAX: usize = 12;
 /// What is measured when nothing is asked for.
 const USUAL: &[&str] = &["recovery-time", "requests-lost", "leaderless-time", "write-gap"];
 
+/// The options that describe the job, and not how it is played or shown.
+const JOB_OPTIONS: &[&str] =
+    &["seeds", "measure", "vary", "seed", "nodes", "until", "set", "bug", "create-namespace"];
+
+type Measures = Vec<&'static Measure>;
+
 /// Plays every seed and shows the distributions.
-fn sweep(wishes: &SweepArgs, screen: &mut Screen) -> Exit {
+fn whole(args: &SweepArgs, screen: &mut Screen) -> Result<Exit, Exit> {
+    let (staged, seeds, measures) = load(args, screen)?;
+    let mut all = if args.vary.is_empty() {
+        vec![Series::new(None, staged)]
+    } else {
+        Input::of(staged, args, &measures, screen)?.load(screen)?
+    };
+    for series in &mut all {
+        series.seeds = results(&series.staged, seeds.clone(), &measures, args, screen)?;
+    }
+    report(all, &measures, args, screen)
+}
+
+/// Plays one shard. The result of a seed is a list with one entry per series.
+fn one_shard(args: &SweepArgs, place: (Shard, &str), screen: &mut Screen) -> Result<Exit, Exit> {
+    let (job, measures) = job(args, screen)?;
+    let exit = shards::run(&job, place, screen, |seeds, screen| {
+        let mut rows: Vec<Vec<SeedResult>> = seeds.clone().map(|_| Vec::new()).collect();
+        for series in job.description.load(screen)? {
+            let column = results(&series.staged, seeds.clone(), &measures, args, screen)?;
+            rows.iter_mut().zip(column).for_each(|(row, result)| row.push(result));
+        }
+        Ok(rows)
+    });
+    let shown = [
+        (args.form == Form::Json, " --json"),
+        (args.form == Form::Csv, " --csv"),
+        (args.shrink, " --shrink"),
+    ];
+    let options: String = shown.iter().filter(|own| own.0).map(|own| own.1).collect();
+    if exit == Exit::Fine && !options.is_empty() {
+        let args = [("verb", VERB.name), ("folder", place.1), ("options", &options)];
+        screen.talk(&Shards::ShownByMerge.fill(screen.lang, &args));
+    }
+    Ok(exit)
+}
+
+/// Shows the results of all shards in a folder.
+fn merged(
+    args: &SweepArgs,
+    matches: &ArgMatches,
+    folder: &str,
+    screen: &mut Screen,
+) -> Result<Exit, Exit> {
+    let lang = screen.lang;
+    let is_given = |name: &&&str| matches.value_source(name) == Some(ValueSource::CommandLine);
+    if let Some(name) = JOB_OPTIONS.iter().find(is_given).filter(|_| args.files.is_empty()) {
+        let text = Plots::NeedsInput.fill(lang, &[("option", format!("--{name}"))]);
+        return Err(refuse(&text, Exit::Usage, screen));
+    }
+    let expected = if args.files.is_empty() { None } else { Some(job(args, screen)?.0) };
+    let (job, rows): (Job<Input>, Vec<Vec<SeedResult>>) =
+        shards::merge(VERB.name, folder, expected.as_ref(), screen)?;
+    let measures = measures(&job.description.measures, lang);
+    let measures = measures.map_err(|text| refuse(&text, Exit::Files, screen))?;
+    let mut all = job.description.load(screen)?;
+    for row in rows {
+        all.iter_mut().zip(row).for_each(|(series, result)| series.seeds.push(result));
+    }
+    report(all, &measures, args, screen)
+}
+
+fn load(
+    args: &SweepArgs,
+    screen: &mut Screen,
+) -> Result<(Prepared, RangeInclusive<u64>, Measures), Exit> {
     let lang = screen.lang;
     let asked =
-        seeds(&wishes.seeds, lang).and_then(|seeds| Ok((seeds, measures(&wishes.measures, lang)?)));
-    let (seeds, measures) = match asked {
-        Ok(asked) => asked,
-        Err(text) => {
-            screen.complain(&format!("{}: {text}", Talk::Error.text(lang)));
-            return Exit::Usage;
-        }
-    };
-    let json = wishes.form != Form::Text;
-    let staged = match load_given(&wishes.files, &wishes.overrides, json, screen) {
-        Ok(staged) => staged,
-        Err(exit) => return exit,
-    };
+        seeds(&args.seeds, lang).and_then(|seeds| Ok((seeds, measures(&args.measures, lang)?)));
+    let (seeds, measures) = asked.map_err(|text| refuse(&text, Exit::Usage, screen))?;
+    Ok((load_given(&args.files, &args.overrides, screen.is_json, screen)?, seeds, measures))
+}
+
+fn job(args: &SweepArgs, screen: &mut Screen) -> Result<(Job<Input>, Measures), Exit> {
+    let (staged, seeds, measures) = load(args, screen)?;
+    Ok((Input::of(staged, args, &measures, screen)?.into_job(seeds), measures))
+}
+
+fn results(
+    staged: &Prepared,
+    seeds: RangeInclusive<u64>,
+    measures: &[&'static Measure],
+    args: &SweepArgs,
+    screen: &mut Screen,
+) -> Result<Vec<SeedResult>, Exit> {
     panic_hook::sweep_begins(&staged.names, &staged.overrides);
-    let result = play(&staged, seeds, &measures, wishes.threads, screen);
-    let result = result.and_then(|result| {
-        let first = result.failed().next().filter(|_| wishes.shrink);
-        panic_hook::shrinking_begins();
-        let kept = first.map(|sample| shrink(&staged.plan, sample)).transpose();
-        Ok((kept.map_err(|why| why.to_string())?, result))
-    });
-    let (kept, result) = match result {
-        Ok(both) => both,
-        Err(reason) => {
-            let text = Talk::CannotBuild.fill(lang, &[("reason", reason)]);
-            screen.complain(&format!("{}: {text}", Talk::Error.text(lang)));
-            return Exit::Invalid;
-        }
-    };
-    let shrunk = result.failed().next().zip(kept.as_deref());
-    let objected = objected(&staged, &result);
-    match wishes.form {
+    let played = play(staged, seeds, measures, args.threads, screen);
+    played.map(SeedResult::all).map_err(|reason| cannot_build(reason, screen))
+}
+
+/// The steps that the first failure needs. Its seed is played again, since a shard keeps no verdict.
+fn fewest_steps(series: &Series) -> Result<Option<Vec<usize>>, String> {
+    let (staged, Some(first)) = (&series.staged, series.failed().next()) else { return Ok(None) };
+    panic_hook::sweep_begins(&staged.names, &staged.overrides);
+    panic_hook::shrinking_begins();
+    crate::lab::sweep(&staged.plan, first.seed..=first.seed, &[], &|_| {})
+        .and_then(|again| again.samples.first().map(|own| shrink(&staged.plan, own)).transpose())
+        .map_err(|why| why.to_string())
+}
+
+fn report(
+    mut all: Vec<Series>,
+    measures: &[&Measure],
+    args: &SweepArgs,
+    screen: &mut Screen,
+) -> Result<Exit, Exit> {
+    for series in all.iter_mut().filter(|_| args.shrink) {
+        series.kept = fewest_steps(series).map_err(|reason| cannot_build(reason, screen))?;
+    }
+    match args.form {
         Form::Text => {
-            to_text(&staged, &result, &measures, screen);
-            match &objected {
-                Some((run, end)) => print_verdict::closing(&staged, run, end, screen),
-                None => failures(&staged, &result, screen),
+            for (place, series) in all.iter().enumerate() {
+                if place > 0 {
+                    screen.line("");
+                }
+                text_report::distributions(series, measures, screen);
+                text_report::verdict(series, screen);
             }
-            if let Some((sample, kept)) = shrunk {
-                counterexample(&staged, sample, kept, screen);
-            }
         }
-        Form::Json => {
-            let told = (&result, shrunk, objected.as_ref());
-            screen.line(&json_and_csv::to_json(&staged, told, &measures, lang).to_string());
-        }
-        Form::Csv => json_and_csv::to_csv(&result, &measures, screen),
+        Form::Json => screen.line(&json_and_csv::to_json(&all, measures, screen.lang).to_string()),
+        Form::Csv => json_and_csv::to_csv(&all, measures, screen),
     }
-    let verdicts = result.samples.iter().map(|sample| &sample.verdict);
-    let worst = verdicts.max_by_key(|verdict| (verdict.found_a_bug(), verdict.status));
-    worst.map_or(Exit::Fine, |verdict| run_summary::exit_of(verdict))
+    Ok(series::exit_of(&all))
 }
 
-fn inconclusive(result: &Sweep) -> Vec<u64> {
-    let all = result.samples.iter().filter(|sample| sample.verdict.status == Status::Inconclusive);
-    all.map(|sample| sample.seed).collect()
+fn cannot_build(reason: String, screen: &mut Screen) -> Exit {
+    refuse(&Talk::CannotBuild.fill(screen.lang, &[("reason", reason)]), Exit::Invalid, screen)
 }
 
-/// The run of the first inconclusive seed where none failed, played again to show its reasons.
-fn objected(staged: &Prepared, result: &Sweep) -> Option<(Run, Report)> {
-    let seed = *inconclusive(result).first().filter(|_| result.status() == Status::Inconclusive)?;
-    let options = Options { seed: Some(seed), observe: true };
-    let mut run = Run::new(staged.plan.clone(), options).ok()?;
-    let end = run.finish();
-    Some((run, end))
-}
-
-/// What the verdict of any seed assumes; of each kind of assumption the first.
-fn assumptions(result: &Sweep, lang: Lang) -> Vec<String> {
-    let mut found: Vec<&Assumption> = Vec::new();
-    for assumption in result.samples.iter().flat_map(|sample| &sample.verdict.assumptions) {
-        if found.iter().all(|known| discriminant(*known) != discriminant(assumption)) {
-            found.push(assumption);
-        }
-    }
-    found.into_iter().map(|own| crate::tell::verdict::assumption(own, lang)).collect()
+fn refuse(text: &str, exit: Exit, screen: &mut Screen) -> Exit {
+    screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
+    exit
 }
 
 /// `1..1000`, `1..=1000`, or a single seed.
@@ -262,155 +338,6 @@ fn pool_size(asked: Option<usize>, seeds: u64) -> usize {
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let seeds = usize::try_from(seeds).unwrap_or(usize::MAX);
     asked.unwrap_or(0).min(seeds).min(cores * PER_CORE_MAX)
-}
-
-fn to_text(staged: &Prepared, result: &Sweep, measures: &[&Measure], screen: &mut Screen) {
-    let lang = screen.lang;
-    let seed =
-        |sample: Option<&Sample>| sample.map(|sample| sample.seed.to_string()).unwrap_or_default();
-    let args = [
-        ("count", result.samples.len().to_string()),
-        ("first", seed(result.samples.first())),
-        ("last", seed(result.samples.last())),
-    ];
-    let title = format!("{} · {}", staged.plan.title, Sweeps::Title.fill(lang, &args));
-    screen.line(&screen.painted(&title, Paint::Bold));
-    for (place, measure) in measures.iter().enumerate() {
-        let values = result.values(place);
-        // People read seconds; `--json` and `--csv` keep the measure's own unit.
-        let (unit, size) = if measure.unit == "ms" { ("s", 1_000.0) } else { (measure.unit, 1.0) };
-        let unit = if unit == "1" { String::new() } else { format!(" [{unit}]") };
-        screen.line("");
-        screen.line(&format!(
-            "{}{unit}: {}",
-            screen.painted(measure.name, Paint::Bold),
-            about(measure, lang)
-        ));
-        match quantiles(&values) {
-            Some(shape) => shape_lines(&shape, size, screen),
-            None => screen.line(&format!("  {}", Sweeps::NoValues.text(lang))),
-        }
-    }
-    screen.line("");
-    let open = inconclusive(result);
-    if !open.is_empty() {
-        let args = [("count", open.len().to_string()), ("seeds", list(&open))];
-        screen.wrapped("? ", &Results::InconclusiveSeeds.fill(lang, &args), Paint::Plain, 2);
-    }
-}
-
-/// The distribution in two lines, each value divided by `size`.
-fn shape_lines(shape: &Distribution, size: f64, screen: &mut Screen) {
-    let lang = screen.lang;
-    let number = |value: f64| number_format::number(lang, value / size);
-    let n = shape.n.to_string();
-    let cells = [
-        (Sweeps::Count.text(lang), n),
-        (Sweeps::Smallest.text(lang), number(shape.min)),
-        ("p10", number(shape.p10)),
-        ("p25", number(shape.p25)),
-        (Sweeps::Median.text(lang), number(shape.median)),
-        ("p75", number(shape.p75)),
-        ("p90", number(shape.p90)),
-        ("p99", number(shape.p99)),
-        (Sweeps::Greatest.text(lang), number(shape.max)),
-        (Sweeps::Mean.text(lang), number(shape.mean)),
-    ];
-    for half in cells.chunks(5) {
-        let line: Vec<String> =
-            half.iter().map(|(name, value)| format!("{name:>8} {value:<8}")).collect();
-        screen.line(line.concat().trim_end());
-    }
-}
-
-/// The seeds that broke something, and what.
-fn failures(staged: &Prepared, result: &Sweep, screen: &mut Screen) {
-    let lang = screen.lang;
-    for assumption in assumptions(result, lang) {
-        screen.wrapped("· ", &assumption, Paint::Dim, 2);
-    }
-    let failed: Vec<&Sample> = result.failed().collect();
-    if failed.is_empty() {
-        let sign = screen.mark(true);
-        screen.line(&format!("{sign} {}", Sweeps::AllHeld.text(lang)));
-        return;
-    }
-    let text = Sweeps::BrokenSeeds.fill(lang, &[("count", failed.len().to_string())]);
-    let sign = screen.mark(false);
-    screen.line(&format!("{sign} {}", screen.painted(&text, Paint::Bad)));
-    for (number, expectation) in staged.plan.expect.iter().enumerate() {
-        let broke: Vec<u64> = failed
-            .iter()
-            .filter(|sample| sample.verdict.expectation(number) == Status::Failed)
-            .map(|sample| sample.seed)
-            .collect();
-        if !broke.is_empty() {
-            let what = expectations::title(&expectation.value, lang);
-            let args = [("count", broke.len().to_string()), ("what", what)];
-            screen.wrapped("  ", &Sweeps::BrokenOne.fill(lang, &args), Paint::Plain, 4);
-            screen.wrapped(
-                "    ",
-                &Sweeps::Seeds.fill(lang, &[("seeds", list(&broke))]),
-                Paint::Dim,
-                6,
-            );
-        }
-    }
-    let down: Vec<u64> = failed.iter().filter(|one| one.down > 0).map(|one| one.seed).collect();
-    if !down.is_empty() {
-        let what = Verdict::Up.text(lang).to_owned();
-        let args = [("count", down.len().to_string()), ("what", what)];
-        screen.wrapped("  ", &Sweeps::BrokenOne.fill(lang, &args), Paint::Plain, 4);
-    }
-    let bugs: Vec<u64> =
-        failed.iter().filter(|one| one.violations > 0).map(|one| one.seed).collect();
-    if !bugs.is_empty() {
-        let args = [("count", bugs.len().to_string()), ("seeds", list(&bugs))];
-        screen.wrapped("  ", &Sweeps::Violations.fill(lang, &args), Paint::Bad, 4);
-    }
-    let command = staged.again(failed[0].seed);
-    screen.wrapped("  ", &Sweeps::Look.fill(lang, &[("command", command)]), Paint::Plain, 4);
-}
-
-/// The steps that a failure needs, as they stand in a scenario.
-fn counterexample(staged: &Prepared, sample: &Sample, kept: &[usize], screen: &mut Screen) {
-    let (lang, plan) = (screen.lang, &staged.plan);
-    let args = [
-        ("seed", sample.seed.to_string()),
-        ("count", kept.len().to_string()),
-        ("all", plan.steps.len().to_string()),
-    ];
-    let head = if kept.is_empty() { Sweeps::ShrunkToNothing } else { Sweeps::Shrunk };
-    screen.line("");
-    screen.wrapped("", &head.fill(lang, &args), Paint::Bold, 2);
-    for number in kept {
-        screen.line(&format!("  {},", written(staged, *number)));
-    }
-    if let Some(broken) =
-        sample.failed_expectations().next().and_then(|number| plan.expect.get(number))
-    {
-        let what = [("what", expectations::title(&broken.value, lang))];
-        screen.wrapped("  ", &Sweeps::StillBroken.fill(lang, &what), Paint::Plain, 4);
-    }
-}
-
-/// A step as its author wrote it; of one that takes several lines only its word.
-fn written(staged: &Prepared, number: usize) -> String {
-    let step = &staged.plan.steps[number];
-    let (word, span) = (step.action.value.word(), step.action.span);
-    let texts = staged.shelf.read_so_far();
-    let own = staged.names.iter().filter_map(|name| texts.get(name));
-    let mut own =
-        own.filter_map(|text| text.trim_start_matches('\u{feff}').get(span.start..span.end));
-    let own = own.find(|words| words.starts_with(word) && !words.contains('\n'));
-    let words = own.map_or_else(|| format!("{word}(…)"), str::to_owned);
-    format!("(at: \"{}\", do: {words})", step.at.since(SimTime::ZERO))
-}
-
-fn list(seeds: &[u64]) -> String {
-    let shown: Vec<String> = seeds.iter().take(SHOWN_MAX).map(u64::to_string).collect();
-    let more = if seeds.len() > SHOWN_MAX { ", …" } else { "" };
-    format!("{}{more}", shown.join(", "))
 }
 
 fn about(measure: &Measure, lang: Lang) -> String {

@@ -2,27 +2,25 @@
 
 use serde_json::{Value, json};
 
-use crate::lab::{Distribution, Measure, Report, Run, Sample, Sweep, quantiles};
+use crate::lab::{Distribution, Measure, quantiles};
 use crate::texts::verdict::Verdict;
 use crate::texts::{Key as _, Lang};
 
-use super::{assumptions, inconclusive, written};
+use super::series::Series;
+use super::text_report::written;
 use crate::cli::expectations;
-use crate::cli::load_and_start_run::Prepared;
 use crate::cli::output::console::Screen;
 use crate::cli::output::run_summary;
 
-/// All seeds, the steps that the first failure needs, and the run that was objected to.
-type Found<'a> = (&'a Sweep, Option<(&'a Sample, &'a [usize])>, Option<&'a (Run, Report)>);
+/// One object for one measure of one series, else a list of them, series by series.
+pub(super) fn to_json(all: &[Series], measures: &[&Measure], lang: Lang) -> Value {
+    let mut all: Vec<Value> = all.iter().flat_map(|own| objects(own, measures, lang)).collect();
+    if all.len() == 1 { all.remove(0) } else { Value::Array(all) }
+}
 
-/// One object for one measure, a list of them for several.
-pub(super) fn to_json(
-    staged: &Prepared,
-    (result, shrunk, objected): Found<'_>,
-    measures: &[&Measure],
-    lang: Lang,
-) -> Value {
-    let shrunk = shrunk.map(|(sample, kept)| {
+fn objects(result: &Series, measures: &[&Measure], lang: Lang) -> Vec<Value> {
+    let (staged, objected) = (&result.staged, result.objected());
+    let shrunk = result.shrunk().map(|(sample, kept)| {
         let steps = kept.iter().map(|number| written(staged, *number));
         json!({"seed": sample.seed, "steps": steps.collect::<Vec<_>>()})
     });
@@ -34,7 +32,7 @@ pub(super) fn to_json(
             json!({"seed": sample.seed, "broken": broken, "down": sample.down, "violations": sample.violations})
         })
         .collect();
-    let assumes = result.samples.iter().any(|sample| sample.assumes_dns);
+    let assumes = result.seeds.iter().any(|sample| sample.assumes_dns);
     let assumed = assumes.then(|| Verdict::DnsAssumed.text(lang));
     let one = |(place, measure): (usize, &&Measure)| {
         let values = result.values(place);
@@ -43,23 +41,25 @@ pub(super) fn to_json(
             "measure": measure.name, "unit": measure.unit, "n": values.len(),
             "quantiles": quantiles(&values).map(|shape| shape_json(&shape)),
             "samples": values,
-            "seeds": result.samples.len(),
+            "seeds": result.seeds.len(),
             "status": result.status().word(),
             "failed": failed,
-            "inconclusive": inconclusive(result),
-            "assumptions": assumptions(result, lang),
+            "inconclusive": result.inconclusive(),
+            "assumptions": result.assumptions(lang),
             "remarks": assumed.as_slice(),
         });
-        if let Some((run, end)) = objected {
+        if let Some((run, end)) = &objected {
             one["objected"] = run_summary::to_json(staged, run, end, lang);
         }
         if let Some(shrunk) = &shrunk {
             one["shrunk"] = shrunk.clone();
         }
+        if let Some(setting) = &result.setting {
+            one["setting"] = json!(setting);
+        }
         one
     };
-    let mut all: Vec<Value> = measures.iter().enumerate().map(one).collect();
-    if all.len() == 1 { all.remove(0) } else { Value::Array(all) }
+    measures.iter().enumerate().map(one).collect()
 }
 
 fn shape_json(shape: &Distribution) -> Value {
@@ -69,14 +69,21 @@ fn shape_json(shape: &Distribution) -> Value {
     })
 }
 
-/// One line per value, and one for a seed without values.
-pub(super) fn to_csv(result: &Sweep, measures: &[&Measure], screen: &mut Screen) {
-    screen.line("seed,measure,unit,value,expectations_broken,digest");
-    for sample in &result.samples {
+/// One line per value. With `--vary`, a last column names the setting.
+pub(super) fn to_csv(all: &[Series], measures: &[&Measure], screen: &mut Screen) {
+    let last = if all.iter().any(|own| own.setting.is_some()) { ",setting" } else { "" };
+    screen.line(&format!("seed,measure,unit,value,expectations_broken,digest{last}"));
+    all.iter().for_each(|own| csv_lines(own, measures, screen));
+}
+
+fn csv_lines(result: &Series, measures: &[&Measure], screen: &mut Screen) {
+    let quoted = |setting: &String| format!(",\"{}\"", setting.replace('"', "\"\""));
+    let last = result.setting.as_ref().map(quoted).unwrap_or_default();
+    for sample in &result.seeds {
         for (place, measure) in measures.iter().enumerate() {
             for value in sample.values.get(place).into_iter().flatten() {
                 screen.line(&format!(
-                    "{},{},{},{value},{},{}",
+                    "{},{},{},{value},{},{}{last}",
                     sample.seed,
                     measure.name,
                     measure.unit,
