@@ -76,10 +76,13 @@ impl Ending {
                 hands.sim.heal(id);
             }
             Ending::Disk(member, fsync) => {
+                if !hands.slow_disk_ends(member) {
+                    return;
+                }
                 hands.tell(told, format!("etcd({})", member + 1), &[]);
                 hands.set_fsync(member, fsync);
             }
-            Ending::More(event, slot, fault) => hands.misbehave(event, slot, fault),
+            Ending::More(event, slot, fault) => hands.tell_runtime(told, (event, slot), fault),
             Ending::PowerOff(off) => {
                 if hands.sim.now() < off.at_latest && !hands.world().lets_go(&off.node) {
                     let again = Later::End(told, Ending::PowerOff(off));
@@ -96,7 +99,7 @@ impl Ending {
                 } else {
                     hands.tell(told, hands.name_of(&[slot]), &[slot])
                 };
-                hands.misbehave(event, slot, fault);
+                hands.tell_runtime(told, (event, slot), fault);
             }
         }
     }
