@@ -153,6 +153,7 @@ pub struct Observation {
     changes: u64,
     journal: Journal,
     alarm: etcd_nospace_alarm::Alarm,
+    last_receiver: Slot,
 }
 
 impl Observation {
@@ -179,6 +180,7 @@ impl Observation {
             changes: 0,
             journal: Journal::default(),
             alarm: etcd_nospace_alarm::Alarm::default(),
+            last_receiver: Slot::OUTSIDE,
         }
     }
 
@@ -202,6 +204,14 @@ impl Observation {
     #[must_use]
     pub fn journal(&self) -> &Journal {
         &self.journal
+    }
+
+    /// The actor that handled the latest event.
+    #[doc(hidden)]
+    #[inline]
+    #[must_use]
+    pub fn last_receiver(&self) -> Slot {
+        self.last_receiver
     }
 
     /// Keeps no log of single messages and calls, and no paths of requests.
@@ -331,6 +341,7 @@ impl Observation {
 
 impl Observer<Cluster> for Observation {
     fn before(&mut self, event: &Event<Msg>) {
+        self.last_receiver = event.to.slot;
         self.facts.delivery(event);
         self.tape.before(event);
         self.alarm.before(event);

@@ -345,6 +345,7 @@ impl Caveat {
                 let super::expect::count::Events::Event(filter) = &it.of;
                 return self.told_by(filter, broken);
             }
+            Expectation::Guarantee(_) => return broken,
             Expectation::Requests(_) | Expectation::Upkeep(_) => {
                 return broken || self.turn == Turn::Blocks;
             }

@@ -204,6 +204,7 @@ fn shifted(that: &Expectation, span: Span) -> Expectation {
         Expectation::Eventually(it) | Expectation::Settles(it) => (&mut it.from, None),
         Expectation::Count(it) => (&mut it.from, it.until.as_mut()),
         Expectation::Requests(it) => (&mut it.from, it.until.as_mut()),
+        Expectation::Guarantee(it) => (&mut it.from, it.until.as_mut()),
         Expectation::Before(_) | Expectation::Upkeep(_) => return that,
     };
     std::iter::once(from).chain(until).for_each(|time| time.value.0 += span);

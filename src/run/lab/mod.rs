@@ -5,6 +5,7 @@
 //! | `cluster_spec` | from a checked plan to a cluster's specification |
 //! | `run` | one run: the plan's agenda against the kernel's queue |
 //! | `judge` | expectations over time |
+//! | `guarantees` | the checkers of Kubernetes' own guarantees |
 //! | `verdict` | passed, failed or inconclusive, with reasons and assumptions |
 //! | `unfinished_drains` | drains that have not finished |
 //! | `final_health` `final_health_without_kubernetes` | what is down at the end, where nobody wrote expectations; the same without Kubernetes |
@@ -35,6 +36,7 @@ mod digest_recording;
 mod final_health;
 mod final_health_without_kubernetes;
 mod fork;
+mod guarantees;
 mod incremental_seek;
 mod judge;
 mod kubectl_session;

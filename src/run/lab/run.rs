@@ -37,6 +37,7 @@ use super::action_journal::{UserAction, UserActions};
 use super::cluster_spec::{
     has, is_flow_control, is_gateway, is_ingress, is_network_policy, is_registration, stage,
 };
+use super::guarantees::Guarantees;
 use super::judge::{Judge, Outcome};
 use super::verdict::{Status, Verdict};
 use in_flight_steps::Requests;
@@ -76,6 +77,7 @@ pub struct Run {
     active: ActiveFaults,
     seen: Option<Box<Observation>>,
     judge: Judge,
+    guarantees: Option<Box<Guarantees>>,
     bookmarks: OrderedMap<usize, SimTime>,
     waiting: Waiting,
     requests: Requests,
@@ -153,6 +155,7 @@ impl Run {
             sim.observe(detail);
         }
         let mut run = Run {
+            guarantees: Guarantees::of(&plan),
             plan,
             actions: UserActions::default(),
             sim,
@@ -274,7 +277,10 @@ impl Run {
     #[doc(hidden)]
     #[must_use]
     pub fn outcomes(&self) -> Vec<Outcome> {
-        self.seen().map(|seen| self.judge.verdict(self.sim.now(), seen)).unwrap_or_default()
+        let Some(seen) = self.seen() else { return Vec::new() };
+        let mut outcomes = self.judge.verdict(self.sim.now(), seen);
+        self.guarantees.iter().for_each(|own| own.judge(&self.sim, seen, &mut outcomes));
+        outcomes
     }
 
     /// How often an expectation was evaluated so far.
@@ -431,6 +437,9 @@ impl Run {
     fn pass_edges(&mut self, next: SimTime) {
         let Some(seen) = &self.seen else { return };
         self.judge.advance(next, seen);
+        if let Some(guarantees) = &mut self.guarantees {
+            guarantees.advance(next, &self.sim, seen);
+        }
         let reached = self.waiting.advance(next, seen);
         reached.into_iter().for_each(|number| self.reach(number));
     }
@@ -441,6 +450,9 @@ impl Run {
         let now = self.sim.now();
         if self.judge.is_due(now, seen) {
             self.judge.look(now, seen);
+        }
+        if let Some(guarantees) = &mut self.guarantees {
+            guarantees.look(&self.sim, seen);
         }
         let reached = self.waiting.look(now, seen);
         reached.into_iter().for_each(|number| self.reach(number));

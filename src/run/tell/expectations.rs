@@ -71,6 +71,11 @@ pub fn sentence(expectation: &Expectation, lang: Lang) -> String {
             ];
             Demands::Count.fill(lang, &args)
         }
+        Expectation::Guarantee(it) => {
+            let text = it.property().map_or("", |own| own.text().template(lang));
+            let window = window(it.from.value.0, it.until.as_ref().map(|until| until.value.0));
+            format!("{}: {text}{window}", it.name.value)
+        }
         Expectation::Requests(it) => requests(it, lang),
         Expectation::Upkeep(it) => upkeep(it, lang),
     }
@@ -84,7 +89,10 @@ pub(super) fn node_of(expectation: &Expectation) -> Option<&str> {
         Expectation::Eventually(it) => on(&it.that),
         Expectation::Settles(it) => on(&it.that),
         Expectation::Before(it) => on(&it.first),
-        Expectation::Count(_) | Expectation::Requests(_) | Expectation::Upkeep(_) => None,
+        Expectation::Count(_)
+        | Expectation::Guarantee(_)
+        | Expectation::Requests(_)
+        | Expectation::Upkeep(_) => None,
     }
 }
 

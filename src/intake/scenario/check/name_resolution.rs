@@ -33,7 +33,7 @@ const SCALABLE: &[Kind] =
     &[Kind::Deployment, Kind::ReplicaSet, Kind::StatefulSet, Kind::ReplicationController];
 
 impl Check<'_> {
-    pub(super) fn unknown<'a>(
+    pub(in crate::scenario) fn unknown<'a>(
         &mut self,
         code: &'static CodeText,
         word: (&str, Span),

@@ -7,6 +7,7 @@ pub mod before;
 pub mod count;
 pub mod event_filter;
 pub mod field_path;
+pub mod guarantee;
 pub mod predicate;
 pub mod requests;
 pub mod sometime;
@@ -80,6 +81,7 @@ expectations! {
     Before "before" (before::Before),
     Count "count" (count::Count),
     Eventually "eventually" (sometime::Sometime),
+    Guarantee "guarantee" (guarantee::Guarantee),
     Never "never" (throughout::Throughout),
     Requests "requests" (requests::Requests),
     Settles "settles" (sometime::Sometime),

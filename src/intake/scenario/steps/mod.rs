@@ -96,7 +96,9 @@ macro_rules! actions {
             }
 
             /// What it begins or ends.
-            pub(crate) fn effect(&self) -> Effect {
+            #[doc(hidden)]
+            #[must_use]
+            pub fn effect(&self) -> Effect {
                 match self {
                     $(Action::$fault(act) => act.effect(),)+
                     $(Action::$step(act) => act.effect(),)+

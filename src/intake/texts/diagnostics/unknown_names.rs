@@ -63,6 +63,17 @@ super::codes! {
               "`heal(\"name\")` ends the network fault of that name only. `heal` alone ends every partition \
                and slow link.";
     }
+    UNKNOWN_GUARANTEE = "P0435" {
+        "{name} diye bir güvence yok", "there is no guarantee called {name}";
+        help: "güvenceleri `prova explain P0435` sayar",
+              "`prova explain P0435` lists the guarantees";
+        page: "`guarantee`, Kubernetes'in kendi verdiği sözlerden birini sınar: `node-not-overcommitted`, \
+               `one-pod-per-ordinal`, `budgets-honored`, `finalizers-honored`, `no-surplus-pods`, \
+               `replicas-converged` ya da `endpoints-converged`.",
+              "`guarantee` checks one of the promises that Kubernetes itself makes: `node-not-overcommitted`, \
+               `one-pod-per-ordinal`, `budgets-honored`, `finalizers-honored`, `no-surplus-pods`, \
+               `replicas-converged` or `endpoints-converged`.";
+    }
     UNKNOWN_SNAPSHOT = "P0425" {
         "{name} adlı bir etcd anlık görüntüsü alınmıyor", "no step saves an etcd snapshot called {name}";
         help: "önce `snapshot_save(\"…\")` adımıyla alın; `snapshot_restore` yalnızca o dosyadan döner",

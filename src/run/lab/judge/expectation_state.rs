@@ -59,6 +59,7 @@ impl Case {
             Expectation::Before(it) => (SimTime::MAX, vec![&it.first, &it.then]),
             Expectation::Count(it) => (end(SimTime::ZERO, &it.until), Vec::new()),
             Expectation::Requests(it) => (end(SimTime::ZERO, &it.until), Vec::new()),
+            Expectation::Guarantee(_) => (SimTime::MAX, Vec::new()),
             Expectation::Upkeep(it) => (end(SimTime::ZERO, &it.until), Vec::new()),
         };
         Case {
@@ -90,7 +91,9 @@ impl Case {
                     Some(after(end))
                 }
                 // It must go on holding until the run ends.
-                Expectation::Settles(_) | Expectation::Before(_) => None,
+                Expectation::Settles(_) | Expectation::Before(_) | Expectation::Guarantee(_) => {
+                    None
+                }
             }
         });
         [(opens, Edge::Opens)].into_iter().chain(closes.map(|at| (at, Edge::Closes)))
@@ -154,7 +157,10 @@ impl Case {
                     self.decided = Some(self.outcome(now, seen));
                 }
             }
-            Expectation::Count(_) | Expectation::Requests(_) | Expectation::Upkeep(_) => {}
+            Expectation::Count(_)
+            | Expectation::Guarantee(_)
+            | Expectation::Requests(_)
+            | Expectation::Upkeep(_) => {}
         }
     }
 
@@ -187,6 +193,8 @@ impl Case {
                 requests_expectation::violation(it, (self.start, before), seen)
                     .map_or(Outcome::Held(None), |text| broken(at, text))
             }
+            // Its checker needs the machines too, so a `Run` puts the real outcome in this place.
+            Expectation::Guarantee(_) => broken(at, "not seen".to_owned()),
             Expectation::Upkeep(it) => {
                 let kept = OperatingCost::of(seen, at);
                 if kept.fits(it) { Outcome::Held(None) } else { broken(at, kept.to_string()) }

@@ -38,7 +38,10 @@ pub fn object_of(expectation: &Expectation) -> Option<&ObjectRef> {
         Expectation::Eventually(it) => named(&it.that),
         Expectation::Settles(it) => named(&it.that),
         Expectation::Before(it) => named(&it.first),
-        Expectation::Count(_) | Expectation::Requests(_) | Expectation::Upkeep(_) => None,
+        Expectation::Count(_)
+        | Expectation::Guarantee(_)
+        | Expectation::Requests(_)
+        | Expectation::Upkeep(_) => None,
     }
 }
 
@@ -60,6 +63,7 @@ pub(crate) fn narrowed(expectation: &Expectation, seen: &str) -> Expectation {
         Expectation::Eventually(it) | Expectation::Settles(it) => &mut it.that,
         Expectation::Before(_)
         | Expectation::Count(_)
+        | Expectation::Guarantee(_)
         | Expectation::Requests(_)
         | Expectation::Upkeep(_) => return own,
     };

@@ -32,7 +32,7 @@ pub(super) fn first_in(expectation: &Expectation, run: &Run) -> Option<(Kind, Ob
             let Events::Event(filter) = &it.of;
             find(&Predicate::Event(filter.clone()))
         }
-        Expectation::Requests(_) | Expectation::Upkeep(_) => None,
+        Expectation::Guarantee(_) | Expectation::Requests(_) | Expectation::Upkeep(_) => None,
     }
 }
 

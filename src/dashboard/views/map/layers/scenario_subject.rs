@@ -85,7 +85,7 @@ pub(super) fn of(plan: &Plan) -> Topic {
                 let Events::Event(filter) = &own.of;
                 votes.extend(of_event(filter).map(|subject| (subject, CHECK)));
             }
-            Expectation::Requests(_) | Expectation::Upkeep(_) => {}
+            Expectation::Guarantee(_) | Expectation::Requests(_) | Expectation::Upkeep(_) => {}
         }
     }
     while let Some(predicate) = open.pop() {

@@ -1,0 +1,113 @@
+//! The expectation that Kubernetes keeps one of its own guarantees, whatever the workloads are.
+
+use serde::Deserialize;
+
+use super::Demand;
+use crate::scenario::check::Check;
+use crate::scenario::scalar_types::Duration;
+use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::texts::Pair;
+use crate::texts::diagnostics::unknown_names::UNKNOWN_GUARANTEE;
+
+/// `guarantee("finalizers-honored")`, `guarantee("replicas-converged", from: "5m")`.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[non_exhaustive]
+pub struct Guarantee {
+    /// The name of a [`Property`].
+    pub name: Spanned<String>,
+    /// From when. Default: the beginning.
+    #[serde(default)]
+    pub from: Spanned<Duration>,
+    /// Until when. Default: the end.
+    #[serde(default)]
+    pub until: Option<Spanned<Duration>>,
+    /// What it means, for people.
+    #[serde(default)]
+    pub note: String,
+}
+
+macro_rules! properties {
+    ($($variant:ident $name:literal { tr: $tr:literal, en: $en:literal })+) => {
+        /// What a [`Guarantee`] can name.
+        #[doc(hidden)]
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        pub enum Property {
+            $(#[doc = $en] $variant,)+
+        }
+
+        impl Property {
+            /// All, in the order of the manual.
+            pub const ALL: &[Property] = &[$(Property::$variant),+];
+
+            /// Its stable name.
+            #[must_use]
+            pub const fn name(self) -> &'static str {
+                match self { $(Property::$variant => $name,)+ }
+            }
+
+            /// What holds, as a clause.
+            #[must_use]
+            pub const fn text(self) -> Pair {
+                match self { $(Property::$variant => Pair { tr: $tr, en: $en },)+ }
+            }
+        }
+    };
+}
+
+properties! {
+    NodeNotOvercommitted "node-not-overcommitted" {
+        tr: "hiçbir düğümde çalışan pod'ların istekleri düğümün ayırabildiğini aşmaz",
+        en: "the pods that run on a node never request more than it can allocate"
+    }
+    OnePodPerOrdinal "one-pod-per-ordinal" {
+        tr: "zorla silme olmadıkça bir StatefulSet'in her sıra numarası için en çok bir pod çalışır",
+        en: "at most one pod runs for each ordinal of a StatefulSet, unless a deletion was forced"
+    }
+    BudgetsHonored "budgets-honored" {
+        tr: "tahliyeler kesinti bütçesini aşmaz",
+        en: "evictions stay within the disruption budget"
+    }
+    FinalizersHonored "finalizers-honored" {
+        tr: "sonlandırıcısı kaldırılmayan nesne silinmez",
+        en: "an object stays until its finalizer is removed"
+    }
+    NoSurplusPods "no-surplus-pods" {
+        tr: "hiçbir ReplicaSet istenenden fazla pod yaratmaz",
+        en: "no ReplicaSet creates more pods than it wants"
+    }
+    ReplicasConverged "replicas-converged" {
+        tr: "her iş yükünün tam istenen sayıda pod'u çalışır ve geride artık kalmaz",
+        en: "every workload runs exactly the pods that it wants, and nothing is left over"
+    }
+    EndpointsConverged "endpoints-converged" {
+        tr: "her Service'in uçları ve düğümlerdeki kuralları tam olarak hazır pod'larını gösterir",
+        en: "the endpoints of every Service, and its rules on every node, are exactly its ready pods"
+    }
+}
+
+impl Guarantee {
+    /// The property that it names; none only before the scenario is checked.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn property(&self) -> Option<Property> {
+        Property::ALL.iter().copied().find(|own| own.name() == self.name.value)
+    }
+}
+
+impl Demand for Guarantee {
+    fn check(&self, check: &mut Check<'_>) {
+        if self.property().is_none() {
+            let known = Property::ALL.iter().map(|own| own.name());
+            check.unknown(&UNKNOWN_GUARANTEE, (&self.name.value, self.name.span), known);
+        }
+        check.window(&self.from, self.until.as_ref().map(|until| (until, false)));
+    }
+
+    fn note(&self) -> &str {
+        &self.note
+    }
+
+    fn begins(&self) -> Duration {
+        self.from.value
+    }
+}

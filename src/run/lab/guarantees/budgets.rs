@@ -1,0 +1,111 @@
+//! The guarantee that evictions stay within a PodDisruptionBudget.
+//!
+//! The API server grants an eviction by writing the pod into `status.disruptedPods`, and then deletes
+//! it. So every grant must leave enough healthy pods, and every evicted healthy pod needs a grant.
+//!
+//! A budget does not prevent involuntary disruptions. Those that the disruption controller has not
+//! reported yet are therefore not held against a grant.
+//! Source: kubernetes.io/docs/concepts/workloads/pods/disruptions.
+
+use crate::api::well_known_constants::DISRUPTION_TARGET;
+use crate::api::{IntOrString, Kind, ObjectKey, Pod, PodDisruptionBudget, Str};
+use crate::kernel::{OrderedMap, OrderedSet};
+use crate::observe::{Change, Model};
+
+use super::{Breach, is_active, pod_of};
+
+/// The reason of the condition that the Eviction API gives a pod.
+const EVICTED: &str = "EvictionByEvictionAPI";
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Budgets {
+    all: OrderedMap<ObjectKey, History>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct History {
+    /// Healthy pods that were lost without a grant since the status was last true.
+    unreported: i32,
+    /// The pods with a grant that is not used yet.
+    granted: OrderedSet<Str>,
+}
+
+impl Budgets {
+    pub(super) fn change(&mut self, change: &Change, model: &Model) -> Option<Breach> {
+        if change.kind == Kind::Pod {
+            return self.pod_changed(change, model);
+        }
+        if change.kind != Kind::PodDisruptionBudget {
+            return None;
+        }
+        let Some(new) = change.new.as_ref().and_then(|own| own.as_kind()) else {
+            self.all.remove(&change.key);
+            return None;
+        };
+        let old = change.old.as_ref()?.as_kind::<PodDisruptionBudget>()?;
+        self.budget_changed(old, new, model)
+    }
+
+    fn budget_changed(
+        &mut self,
+        old: &PodDisruptionBudget,
+        new: &PodDisruptionBudget,
+        model: &Model,
+    ) -> Option<Breach> {
+        let history = self.all.entry(new.metadata.key()).or_default();
+        let disrupted = &new.status.disrupted_pods;
+        let pods = model.in_namespace(Kind::Pod, &new.metadata.namespace);
+        let healthy = pods.filter_map(|pod| pod_of(Some(pod))).filter(|pod| {
+            new.selects(pod) && is_healthy(pod) && !disrupted.contains_key(&pod.metadata.name)
+        });
+        let healthy = i32::try_from(healthy.count()).unwrap_or(i32::MAX);
+        let is_grant = new.status.disruptions_allowed < old.status.disruptions_allowed;
+        let is_new = |name: &&Str| old.status.disrupted_pods.get(*name) != disrupted.get(*name);
+        let Some(name) = disrupted.keys().find(is_new).filter(|_| is_grant) else {
+            if new.status.current_healthy == healthy {
+                history.unreported = 0;
+            }
+            return None;
+        };
+        history.granted.insert(name.clone());
+        // Simplified: a bound that depends on the workload's scale is taken from the status.
+        let needed = match new.spec.min_available {
+            Some(IntOrString::Int(count)) => count,
+            Some(IntOrString::String(_)) | None => new.status.desired_healthy,
+        };
+        (healthy + history.unreported < needed).then(|| {
+            let values = format!("eviction {name}, healthy {healthy} < {needed}");
+            Breach::new(Kind::PodDisruptionBudget, &new.metadata.key(), values)
+        })
+    }
+
+    fn pod_changed(&mut self, change: &Change, model: &Model) -> Option<Breach> {
+        let old = pod_of(change.old.as_ref()).filter(|pod| is_healthy(pod))?;
+        let new = pod_of(change.new.as_ref());
+        if new.is_some_and(is_healthy) {
+            return None;
+        }
+        let is_evicted = new.is_some_and(|pod| {
+            let condition = pod.status.conditions.get(&DISRUPTION_TARGET);
+            pod.metadata.is_terminating() && condition.is_some_and(|own| own.reason == EVICTED)
+        });
+        let budgets = model.in_namespace(Kind::PodDisruptionBudget, &old.metadata.namespace);
+        let budgets = budgets.filter_map(|own| own.as_kind::<PodDisruptionBudget>());
+        let mut found = None;
+        for budget in budgets.filter(|budget| budget.selects(old)) {
+            let (key, name) = (budget.metadata.key(), &old.metadata.name);
+            let history = self.all.entry(key.clone()).or_default();
+            if !is_evicted {
+                history.unreported += i32::from(!budget.status.disrupted_pods.contains_key(name));
+            } else if !history.granted.remove(name) {
+                let values = format!("eviction {name}, disruptedPods []");
+                found = Some(Breach::new(Kind::PodDisruptionBudget, &key, values));
+            }
+        }
+        found
+    }
+}
+
+fn is_healthy(pod: &Pod) -> bool {
+    is_active(pod) && pod.is_ready()
+}

@@ -1,0 +1,65 @@
+//! The guarantee that an object stays until its finalizers are removed.
+//!
+//! The write that removes the last finalizer of a terminating object deletes it at once, so a deletion
+//! alone does not show who removed it. A finalizer from outside Kubernetes may therefore go only after a
+//! user has begun to edit its object.
+//!
+//! Simplified: for Kubernetes' own finalizers, it is only checked that the object terminates first.
+//! Source: kubernetes.io/docs/concepts/overview/working-with-objects/finalizers.
+
+use crate::api::{Kind, ObjectKey, ObjectMeta, Str};
+use crate::kernel::OrderedMap;
+use crate::observe::Change;
+
+use super::{Breach, names};
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Finalizers {
+    /// The objects with a user's finalizer, each with whether a command may have removed it.
+    held: OrderedMap<(Kind, ObjectKey), bool>,
+}
+
+impl Finalizers {
+    /// A command begins.
+    pub(super) fn command(&mut self, command: &str) {
+        let begins = |words: &[&str]| words.iter().any(|word| command.starts_with(word));
+        let edits_one = begins(&["kubectl patch", "PATCH ", "PUT "]);
+        let edits_any = begins(&["kubectl apply", "kubectl replace"]);
+        for ((_, key), is_released) in &mut self.held {
+            *is_released |= edits_any || edits_one && names(command, &key.name);
+        }
+    }
+
+    pub(super) fn change(&mut self, change: &Change) -> Option<Breach> {
+        let [old, new] = [&change.old, &change.new].map(|side| side.as_ref().map(|it| it.meta()));
+        if [old, new].iter().flatten().all(|meta| meta.finalizers.is_empty()) {
+            return None;
+        }
+        let place = (change.kind, change.key.clone());
+        let is_released = self.held.get(&place) == Some(&true);
+        if new.is_some_and(has_users_finalizer) {
+            self.held.entry(place).or_insert(false);
+        } else {
+            self.held.remove(&place);
+        }
+        let old = old?;
+        let is_deleted_at_once = new.is_none() && !old.is_terminating();
+        let lost = old.finalizers.iter().find(|name| {
+            let is_kept = new.is_some_and(|new| new.finalizers.contains(name));
+            !is_kept && (is_deleted_at_once || is_users(name) && !is_released)
+        })?;
+        let now = if new.is_some() { "finalizers []" } else { "NotFound" };
+        Some(Breach::new(change.kind, &change.key, format!("finalizers [{lost}] → {now}")))
+    }
+}
+
+/// Whether only a user can let an object go.
+pub(super) fn has_users_finalizer(meta: &ObjectMeta) -> bool {
+    meta.finalizers.iter().any(is_users)
+}
+
+/// Kubernetes' own finalizers have no domain, or one of its two.
+fn is_users(finalizer: &Str) -> bool {
+    let is_own = |domain: &str| domain.ends_with("kubernetes.io") || domain.ends_with("k8s.io");
+    finalizer.split_once('/').is_some_and(|(domain, _)| !is_own(domain))
+}

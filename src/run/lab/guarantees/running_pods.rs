@@ -1,0 +1,129 @@
+//! The guarantees about the containers that really run, whatever the API says of them.
+
+use std::sync::Arc;
+
+use crate::api::well_known_constants::{CPU, MEMORY, PODS};
+use crate::api::{Kind, Node, ObjectKey, Pod, Quantity, Str, Uid};
+use crate::kernel::{OrderedMap, OrderedSet};
+use crate::observe::{Change, Model};
+use crate::runtime::Life;
+
+use super::{Breach, View, names, pod_of};
+
+/// The taint by which an administrator declares a node dead.
+const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct RunningPods {
+    /// How many containers ran on each machine at the last look.
+    containers: OrderedMap<Str, usize>,
+    /// Forced deletions that have not succeeded. One that timed out may still arrive.
+    forcing: Vec<Str>,
+    /// The pods of StatefulSets that were deleted by force.
+    forced: OrderedSet<Uid>,
+}
+
+impl RunningPods {
+    /// Whether a container of the machine has started or ended since the last call.
+    pub(super) fn has_changed(&mut self, node: &Str, view: View<'_>) -> bool {
+        let now = view.world.runtime(node).map_or(0, |runtime| runtime.running());
+        self.containers.insert(node.clone(), now) != Some(now)
+    }
+
+    /// A command begins, or is answered.
+    pub(super) fn command(&mut self, command: &Str, succeeded: Option<bool>) {
+        let is_forced = command.contains("--force") && command.starts_with("kubectl delete")
+            || command.contains("--grace-period=0")
+            || command.contains("gracePeriodSeconds=0");
+        let place = self.forcing.iter().position(|own| own == command);
+        match (succeeded, place) {
+            (None, _) if is_forced => self.forcing.push(command.clone()),
+            (Some(true), Some(place)) => drop(self.forcing.remove(place)),
+            (None | Some(_), _) => {}
+        }
+    }
+
+    /// A pod leaves the API without its kubelet's consent in three ways: by a forced deletion, with its
+    /// Node, or by the out-of-service taint.
+    /// Source: kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod.
+    pub(super) fn change(&mut self, change: &Change, model: &Model) {
+        let Some(pod) = pod_of(change.old.as_ref()).filter(|pod| is_stateful(pod)) else { return };
+        let node = model.get(Kind::Node, &ObjectKey::new("", pod.spec.node_name.clone()));
+        let is_given_up = node
+            .and_then(|node| node.as_kind::<Node>())
+            .is_none_or(|node| node.spec.taints.iter().any(|taint| taint.key == OUT_OF_SERVICE));
+        let is_meant = |command: &Str| {
+            let is_broad = [" -l", " --selector", " --all"].iter().any(|it| command.contains(it));
+            is_broad || names(command, &pod.metadata.name) || names(command, &pod.spec.node_name)
+        };
+        if !pod.spec.node_name.is_empty() && (is_given_up || self.forcing.iter().any(is_meant)) {
+            self.forced.insert(pod.metadata.uid);
+        }
+    }
+
+    /// Two pods of a StatefulSet with one name, neither of them deleted by force.
+    pub(super) fn duplicate_ordinal(&self, view: View<'_>) -> Option<Breach> {
+        let mut first: OrderedMap<ObjectKey, (Uid, &Str)> = OrderedMap::new();
+        for node in view.world.node_names() {
+            for pod in running_on(node, view) {
+                let (key, uid) = (pod.metadata.key(), pod.metadata.uid);
+                if !is_stateful(pod) || self.forced.contains(&uid) {
+                    continue;
+                }
+                let (other, there) = *first.entry(key.clone()).or_insert((uid, node));
+                if other != uid {
+                    return Some(Breach::new(
+                        Kind::Pod,
+                        &key,
+                        format!("Running @{there}, @{node}"),
+                    ));
+                }
+            }
+        }
+        None
+    }
+}
+
+fn is_stateful(pod: &Pod) -> bool {
+    pod.metadata.controller().is_some_and(|owner| owner.kind == Kind::StatefulSet)
+}
+
+/// The pods of which a container runs on a machine.
+pub(super) fn running_on<'r>(
+    node: &str,
+    view: View<'r>,
+) -> impl Iterator<Item = &'r Pod> + use<'r> {
+    let all = view.world.runtime(node).into_iter().flat_map(move |own| own.aboard(view.now));
+    all.filter(|(_, life)| !matches!(life, Life::Rests | Life::Fetches(_)))
+        .map(|(pod, _)| Arc::as_ref(pod))
+}
+
+/// A node whose running pods request more than it can allocate.
+///
+/// The kubelet does not count a pod that has left the API, even while its containers still stop.
+/// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go, `GetActivePods`.
+pub(super) fn overcommitted_node(view: View<'_>) -> Option<Breach> {
+    view.model.of::<Node>().find_map(|node| {
+        let is_known = |pod: &&Pod| {
+            let stored = view.model.get(Kind::Pod, &pod.metadata.key());
+            stored.is_some_and(|stored| stored.meta().uid == pod.metadata.uid)
+        };
+        let pods: Vec<&Pod> = running_on(&node.metadata.name, view).filter(is_known).collect();
+        let requested = |name: &Str, amount: fn(&Quantity) -> i64| -> i64 {
+            let containers = pods.iter().flat_map(|pod| pod.spec.containers.iter());
+            containers.filter_map(|own| own.resources.requests.get(name).map(amount)).sum()
+        };
+        let allocatable = &node.status.allocatable;
+        let count = i64::try_from(pods.len()).unwrap_or(i64::MAX);
+        let rows: [(Str, i64, fn(&Quantity) -> i64, &str); 3] = [
+            (CPU, requested(&CPU, Quantity::milli_value), Quantity::milli_value, "m"),
+            (MEMORY, requested(&MEMORY, Quantity::value), Quantity::value, ""),
+            (PODS, count, Quantity::value, ""),
+        ];
+        rows.into_iter().find_map(|(name, sum, amount, unit)| {
+            let most = allocatable.get(&name).map(amount).filter(|most| sum > *most)?;
+            let values = format!("{name}: requests {sum}{unit} > allocatable {most}{unit}");
+            Some(Breach::new(Kind::Node, &node.metadata.key(), values))
+        })
+    })
+}

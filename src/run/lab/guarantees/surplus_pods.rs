@@ -1,0 +1,37 @@
+//! The guarantee that a ReplicaSet creates no more pods than it wants.
+//!
+//! It holds only while the control plane is healthy: a controller that has lost the answer to a creation,
+//! or that takes over with a stale cache, creates a pod too many and deletes it later.
+//! Source: kubernetes/kubernetes:pkg/controller/replicaset/replica_set.go, `manageReplicas`.
+
+use crate::api::{Kind, ObjectKey, Uid};
+use crate::kernel::OrderedMap;
+use crate::observe::{Change, Model};
+
+use super::{Breach, is_active, pod_of};
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct SurplusPods {
+    /// The most replicas that each ReplicaSet has wanted: creations may be under way when it shrinks.
+    most: OrderedMap<Uid, i32>,
+}
+
+impl SurplusPods {
+    pub(super) fn change(&mut self, change: &Change, model: &Model) -> Option<Breach> {
+        if change.kind == Kind::ReplicaSet {
+            let uid = change.either()?.meta().uid;
+            let wanted = change.new.as_ref().and_then(|set| set.replicas());
+            let before = self.most.remove(&uid).unwrap_or(0);
+            self.most.extend(wanted.map(|wanted| (uid, wanted.max(before))));
+            return None;
+        }
+        let pod = pod_of(change.new.as_ref()).filter(|_| change.old.is_none())?;
+        let owner = pod.metadata.controller()?;
+        let most = usize::try_from(*self.most.get(&owner.uid)?).ok()?;
+        let key = ObjectKey::new(pod.metadata.namespace.clone(), owner.name.clone());
+        let pods = model.pods_of(Kind::ReplicaSet, &key);
+        let count = pods.into_iter().filter(|pod| is_active(pod)).count();
+        let values = || format!("pods {count} > replicas {most}");
+        (count > most).then(|| Breach::new(Kind::ReplicaSet, &key, values()))
+    }
+}
