@@ -1,0 +1,77 @@
+//! Writes a plan as a commented scenario.
+
+use crate::kernel::Span;
+use crate::texts::storm::Written;
+use crate::texts::{Key as _, Lang};
+
+use super::plan::{Check, Plan};
+
+/// What people read besides the plan. None of it changes the run.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Remarks {
+    pub(super) lang: Lang,
+    /// The comment at the top.
+    pub(super) header: String,
+    pub(super) title: String,
+    pub(super) notes: String,
+    /// The moment of the violation.
+    pub(super) bookmark: Option<Span>,
+}
+
+pub(super) fn write(plan: &Plan, remarks: &Remarks) -> String {
+    let (ending, lang) = (plan.ending(), remarks.lang);
+    let comment = |key: Written| format!("// {}", key.text(lang));
+    let mut fields = vec![
+        format!("title: {:?},", remarks.title),
+        format!("notes: {:?},", remarks.notes),
+        format!("seed: {},", plan.seed),
+        format!("until: \"{}\",", ending.until),
+        block("cluster: (", cluster(plan, lang), "),"),
+    ];
+    fields.extend(plan.setup.load().into_iter().map(|field| field + ","));
+    let mut steps = Vec::new();
+    for (key, own) in [(Written::Storm, &plan.steps), (Written::Healing, &ending.steps)] {
+        let own: Vec<_> = own.iter().filter(|step| step.at <= ending.until).collect();
+        steps.extend((!own.is_empty()).then(|| comment(key)));
+        steps.extend(own.into_iter().map(|step| step.written() + ","));
+    }
+    fields.extend((!steps.is_empty()).then(|| block("steps: [", steps, "],")));
+    fields.push(block("expect: [", ending.checks.iter().map(expectation).collect(), "],"));
+    let name = Written::Bookmark.text(lang);
+    let bookmark = |at: Span| format!("bookmarks: [(name: {name:?}, at: \"{at}\")],");
+    fields.extend(remarks.bookmark.map(bookmark));
+    let header: String = remarks.header.lines().map(|line| format!("// {line}\n")).collect();
+    let body: String = fields.iter().map(|field| format!("    {field}\n")).collect();
+    format!("{header}(\n{body})\n")
+}
+
+/// Only the first line of an entry is indented, so that YAML in it stays as it is.
+fn block(open: &str, entries: Vec<String>, close: &str) -> String {
+    let inner: String = entries.into_iter().map(|entry| format!("        {entry}\n")).collect();
+    format!("{open}\n{inner}    {close}")
+}
+
+fn cluster(plan: &Plan, lang: Lang) -> Vec<String> {
+    let mut lines: Vec<String> = plan.setup.cluster().into_iter().map(|own| own + ",").collect();
+    let mut bugs: Vec<(&str, &str)> = Vec::new();
+    for (name, value) in plan.bugs.iter().filter_map(|own| own.split_once('=')) {
+        bugs.retain(|(known, _)| *known != name);
+        bugs.push((name, value));
+    }
+    let mut settings = plan.setup.settings();
+    settings.retain(|(name, _)| bugs.iter().all(|(bug, _)| bug != name));
+    if !(settings.is_empty() && bugs.is_empty()) {
+        let remark = Written::Bug.text(lang);
+        lines.push("settings: {".to_owned());
+        lines.extend(bugs.iter().map(|(name, value)| format!("    {name:?}: {value:?}, // {remark}")));
+        lines.extend(settings.iter().map(|(name, value)| format!("    {name:?}: {value:?},")));
+        lines.push("},".to_owned());
+    }
+    lines
+}
+
+fn expectation(check: &Check) -> String {
+    let from = (!check.from.is_zero()).then(|| format!(", from: \"{}\"", check.from));
+    let until = check.until.map(|until| format!(", until: \"{until}\""));
+    format!("{}{}{}),", check.call, from.unwrap_or_default(), until.unwrap_or_default())
+}

@@ -1,0 +1,104 @@
+//! The texts of `prova storm`. Those of a rare situation stand beside the code that recognizes it.
+
+crate::texts! {
+    /// The help, the errors and the report.
+    pub enum Storms {
+        About {
+            tr: "rastgele kümelerde rastgele arızalar dener; bulduğu ihlali küçültüp senaryo olarak yazar",
+            en: "Play random faults on random clusters; shrink a violation and write it as a scenario",
+        },
+        KindHelp { tr: "fırtınanın türü", en: "The kind of storm" },
+        RunsHelp { tr: "koşu sayısı; yoksa 100", en: "Number of runs; default: 100" },
+        SeedHelp { tr: "ilk koşunun tohumu; yoksa 1", en: "The seed of the first run; default: 1" },
+        TimeHelp {
+            tr: "her koşuda arızaların başladığı süre, sanal saatte",
+            en: "For how long faults begin in each run, in virtual time",
+        },
+        OutHelp {
+            tr: "senaryonun ya da parçanın yazılacağı klasör; yoksa bulunduğunuz klasör",
+            en: "The folder for the scenario or the shard; default: the current one",
+        },
+        BadRuns {
+            tr: "`--runs` 1 ile {most} arasında olmalı, son tohum da 64 bite sığmalı",
+            en: "`--runs` must be from 1 to {most}, and the last seed must fit in 64 bits",
+        },
+        BadTime {
+            tr: "`{word}` bir fırtınanın süresi olamaz; 1s ile {most} arasında bir süre yazın: `--time 60s`",
+            en: "a storm cannot last `{word}`; give a duration from 1s to {most}: `--time 60s`",
+        },
+        Unknown {
+            tr: "parçalar, bu sürümün bilmediği bir fırtınaya ait: {word}",
+            en: "the shards belong to a storm that this version does not know: {word}",
+        },
+        NotRepeated {
+            tr: "{seed} numaralı tohumun ihlali burada yinelenmedi; parçaları bu programla yeniden üretin",
+            en: "the violation of seed {seed} does not repeat here; make the shards again with this program",
+        },
+        CannotWrite { tr: "{file} yazılamadı: {reason}", en: "cannot write {file}: {reason}" },
+        Progress {
+            tr: "{pos}/{len} koşu [{bar:30}] kalan {eta} · ender durum {msg}",
+            en: "{pos}/{len} runs [{bar:30}] {eta} left · rare situations {msg}",
+        },
+        Shrinking {
+            tr: "{spinner} küçültülüyor: deneme {pos} · kalan adım {msg}",
+            en: "{spinner} shrinking: trial {pos} · steps left {msg}",
+        },
+        Title {
+            tr: "fırtına: {kind} · tohum {first}..{last} · koşu başına {time}",
+            en: "storm: {kind} · seeds {first}..{last} · {time} each",
+        },
+        Bugs { tr: "açık kusur: {names}", en: "injected bugs: {names}" },
+        Totals {
+            tr: "koşu: {runs} · arıza: {faults} · sanal süre: {seconds} s",
+            en: "runs: {runs} · faults: {faults} · virtual time: {seconds} s",
+        },
+        Reached {
+            tr: "Erişilen ender durumlar ({reached}/{all}) ve koşu sayıları",
+            en: "Rare situations reached ({reached}/{all}), with the number of runs",
+        },
+        NotReached { tr: "Erişilemeyenler", en: "Not reached" },
+        Clean { tr: "Hiçbir özellik ihlal edilmedi", en: "No property was violated" },
+        Violated {
+            tr: "{seed} numaralı tohum şu özelliği ihlal ediyor: {property}",
+            en: "Seed {seed} violates {property}",
+        },
+        Shrunk {
+            tr: "küçültüldü: adım {before} → {after}, arıza {faults_before} → {faults_after}",
+            en: "shrunk: steps {before} → {after}, faults {faults_before} → {faults_after}",
+        },
+        Seen { tr: "{at} anında: {seen}", en: "at {at}: {seen}" },
+        Repeat { tr: "yinelemek için: {command}", en: "to repeat it: {command}" },
+        Look { tr: "o ana bakmak için: {command}", en: "to see that moment: {command}" },
+    }
+}
+
+crate::texts! {
+    /// What a written scenario says.
+    pub enum Written {
+        Header {
+            tr: "`{command}` buldu ve küçülttü (adım: {before} → {after}).",
+            en: "Found and shrunk by `{command}` (steps: {before} → {after}).",
+        },
+        Title { tr: "Fırtınanın bulduğu ihlal: {property}", en: "A storm's violation of {property}" },
+        Notes {
+            tr: "{property} özelliği {at} anında ihlal edilir. Görülen: {seen}",
+            en: "The property {property} is violated at {at}. Seen: {seen}",
+        },
+        Bug { tr: "bilerek açılan kusur", en: "the injected bug" },
+        Storm { tr: "İhlal için gereken adımlar.", en: "The steps that the violation needs." },
+        Healing {
+            tr: "Arızalar bitti; kendiliğinden düzelmeyeni yönetici düzeltir.",
+            en: "The faults are over; an administrator undoes what does not end by itself.",
+        },
+        Bookmark { tr: "ihlal", en: "violation" },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn both_languages_are_complete() {
+        crate::texts::assert_complete::<super::Storms>();
+        crate::texts::assert_complete::<super::Written>();
+    }
+}
