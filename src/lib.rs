@@ -41,6 +41,9 @@ pub mod cli;
 pub mod dashboard;
 #[doc(hidden)]
 pub mod figures;
+#[cfg(feature = "terminal")]
+#[doc(hidden)]
+pub mod storm;
 #[doc(hidden)]
 pub mod texts;
 

@@ -40,6 +40,7 @@ const LAYERS: &[(&str, u32)] = &[
     ("dashboard", 7),
     ("figures", 7),
     ("book", 7),
+    ("storm", 7),
 ];
 
 /// Imports between neighbours of one layer that the architecture allows: (who, whom).
@@ -54,6 +55,7 @@ const NEIGHBOURS: &[(&str, &str)] = &[
     ("course", "tell"),
     ("cli", "dashboard"),
     ("cli", "book"),
+    ("cli", "storm"),
     ("book", "dashboard"),
     ("book", "figures"),
     ("figures", "dashboard"),

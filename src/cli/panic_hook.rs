@@ -28,6 +28,7 @@ pub(super) fn install_hook(lang: Lang) {
         before(info);
         let mut lines = vec![Talk::BugTitle.text(lang).to_owned()];
         lines.extend(how_to_repeat(lang));
+        lines.extend(super::commands::storm::how_to_repeat(lang));
         lines.push(Talk::BugReport.fill(lang, &[("url", BUGS)]));
         console::whisper(&lines.join("\n"));
         // Nothing unwinds in a release build, so that its code is smaller and quicker to compile.

@@ -63,7 +63,9 @@ fn cluster(plan: &Plan, lang: Lang) -> Vec<String> {
     if !(settings.is_empty() && bugs.is_empty()) {
         let remark = Written::Bug.text(lang);
         lines.push("settings: {".to_owned());
-        lines.extend(bugs.iter().map(|(name, value)| format!("    {name:?}: {value:?}, // {remark}")));
+        lines.extend(
+            bugs.iter().map(|(name, value)| format!("    {name:?}: {value:?}, // {remark}")),
+        );
         lines.extend(settings.iter().map(|(name, value)| format!("    {name:?}: {value:?},")));
         lines.push("},".to_owned());
     }

@@ -56,7 +56,8 @@ impl Shrinker<'_> {
         self.best.trials += 1;
         (self.progress)(self.best.plan.steps.len());
         let Ok(trial) = play::trial(plan) else { return false };
-        let same = trial.violations.into_iter().find(|it| it.property == self.best.violation.property);
+        let same =
+            trial.violations.into_iter().find(|it| it.property == self.best.violation.property);
         let Some(violation) = same else { return false };
         (self.best.plan, self.best.violation) = (trial.plan, violation);
         true
@@ -124,9 +125,11 @@ impl Shrinker<'_> {
         for place in 0..self.best.plan.steps.len() {
             let steps = &self.best.plan.steps;
             let before = place.checked_sub(1).map(|own| steps[own].at + Span::secs(1));
-            let gap = steps[place].at.saturating_sub(before.unwrap_or(self.best.plan.setup.start()));
+            let gap =
+                steps[place].at.saturating_sub(before.unwrap_or(self.best.plan.setup.start()));
             for seconds in [gap.as_secs(), gap.as_secs() / 2] {
-                let earlier = |step: &mut Step| step.at = step.at.saturating_sub(Span::secs(seconds));
+                let earlier =
+                    |step: &mut Step| step.at = step.at.saturating_sub(Span::secs(seconds));
                 if self.try_steps(|steps| steps.iter_mut().skip(place).for_each(earlier)) {
                     break;
                 }

@@ -21,6 +21,8 @@ pub mod output_files;
 pub mod serve_clock_kubectl;
 pub mod settings_command;
 pub(crate) mod shards;
+#[cfg(feature = "terminal")]
+pub(crate) mod storm;
 pub mod sweep_panics;
 pub(crate) mod sweep_plots;
 

@@ -27,6 +27,7 @@ mod replay;
 pub(super) mod run;
 pub(super) mod serve;
 mod settings;
+pub(super) mod storm;
 mod sweep;
 mod version;
 
@@ -42,6 +43,7 @@ pub(super) const VERBS: &[Verb] = &[
     run::VERB,
     replay::VERB,
     sweep::VERB,
+    storm::VERB,
     compare::VERB,
     explain::VERB,
     dashboard::VERB,

@@ -42,8 +42,11 @@ struct Description {
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let kinds: Vec<&str> = KINDS.iter().map(|kind| kind.name).collect();
-    let kind = positional(lang, "kind", "AD", Storms::KindHelp)
-        .help(format!("{}: {}", Storms::KindHelp.text(lang), kinds.join(", ")));
+    let kind = positional(lang, "kind", "AD", Storms::KindHelp).help(format!(
+        "{}: {}",
+        Storms::KindHelp.text(lang),
+        kinds.join(", ")
+    ));
     let bug = shared_options::override_args(lang).into_iter().filter(|arg| arg.get_id() == "bug");
     let of_job = [
         number(lang, ("runs", "kosu"), Storms::RunsHelp),
@@ -70,7 +73,11 @@ fn play_and_report(matches: &ArgMatches, screen: &mut Screen) -> Result<Exit, Ex
         let storm = job.description.storm(screen)?;
         let played = workers::play(&storm, &job.description, (seeds, threads), screen);
         played.map_err(|reason| {
-            refuse(&Talk::CannotBuild.fill(screen.lang, &[("reason", reason)]), Exit::Invalid, screen)
+            refuse(
+                &Talk::CannotBuild.fill(screen.lang, &[("reason", reason)]),
+                Exit::Invalid,
+                screen,
+            )
         })
     };
     let (job, results): (_, Vec<Option<Played>>) = match (shards::mode(matches, screen)?, asked) {
@@ -101,17 +108,21 @@ fn play_and_report(matches: &ArgMatches, screen: &mut Screen) -> Result<Exit, Ex
 
 /// The job on the command line; none for `--merge` alone.
 fn job(matches: &ArgMatches, lang: Lang) -> Result<Option<Job<Description>>, String> {
-    let Some(kind) = shared_options::text(matches, "kind").and_then(|name| storm::kind(&name)) else {
+    let Some(kind) = shared_options::text(matches, "kind").and_then(|name| storm::kind(&name))
+    else {
         return Ok(None);
     };
     let first = shared_options::integer(matches, "seed").unwrap_or(1);
     let runs = shared_options::integer(matches, "runs").unwrap_or(RUNS);
-    let last = runs.checked_sub(1).filter(|_| runs <= SEEDS).and_then(|more| first.checked_add(more));
+    let last =
+        runs.checked_sub(1).filter(|_| runs <= SEEDS).and_then(|more| first.checked_add(more));
     let most = number_format::count(lang, SEEDS);
     let last = last.ok_or_else(|| Storms::BadRuns.fill(lang, &[("most", most)]))?;
     let time = shared_options::text(matches, "time").map_or(Ok(kind.time), |word| {
         let time = word.parse().ok().filter(|time| (Span::secs(1)..=TIME_MAX).contains(time));
-        time.ok_or_else(|| Storms::BadTime.fill(lang, &[("word", word), ("most", TIME_MAX.to_string())]))
+        time.ok_or_else(|| {
+            Storms::BadTime.fill(lang, &[("word", word), ("most", TIME_MAX.to_string())])
+        })
     })?;
     let bugs = shared_options::texts(matches, "bug");
     let description = Description { kind: kind.name.to_owned(), time_ms: time.as_millis(), bugs };
@@ -131,7 +142,8 @@ impl Description {
 
     /// Errors: the exit code, if a folder of shards describes something unknown.
     fn storm(&self, screen: &mut Screen) -> Result<Storm, Exit> {
-        let bugs: Option<Vec<String>> = self.bugs.iter().map(|own| bug_option::setting(own)).collect();
+        let bugs: Option<Vec<String>> =
+            self.bugs.iter().map(|own| bug_option::setting(own)).collect();
         let kind = storm::kind(&self.kind).filter(|_| self.time_ms <= TIME_MAX.as_millis());
         let (kind, bugs) = kind.zip(bugs).ok_or_else(|| {
             refuse(&Storms::Unknown.fill(screen.lang, &[("word", &self.kind)]), Exit::Files, screen)
@@ -168,7 +180,8 @@ fn shrink(
 fn free_name(folder: &Path, stem: &str, text: &str) -> PathBuf {
     let mut path = folder.join(format!("{stem}.ron"));
     for number in 2_u64.. {
-        let is_same = path.is_file() && std::fs::read(&path).is_ok_and(|own| own == text.as_bytes());
+        let is_same =
+            path.is_file() && std::fs::read(&path).is_ok_and(|own| own == text.as_bytes());
         if is_same || !atomic_write::is_taken(&path) {
             break;
         }

@@ -71,7 +71,9 @@ fn is_of(pod: &Pod, kind: Kind) -> bool {
 }
 
 fn disrupted(run: &Run, reason: &str) -> bool {
-    pods(run).filter_map(|pod| pod.status.conditions.get(&DISRUPTION_TARGET)).any(|it| it.reason == reason)
+    pods(run)
+        .filter_map(|pod| pod.status.conditions.get(&DISRUPTION_TARGET))
+        .any(|it| it.reason == reason)
 }
 
 fn is_unreachable(change: &Change) -> bool {
@@ -87,11 +89,14 @@ fn is_forced_ordinal(change: &Change) -> bool {
 
 fn waits_for_finalizer(change: &Change) -> bool {
     let meta = change.new.as_ref().map(|own| own.meta());
-    meta.is_some_and(|meta| meta.is_terminating() && meta.finalizers.iter().any(|it| it == FINALIZER))
+    meta.is_some_and(|meta| {
+        meta.is_terminating() && meta.finalizers.iter().any(|it| it == FINALIZER)
+    })
 }
 
 fn was_oom_killed(pod: &Pod) -> bool {
-    let mut states = pod.status.container_statuses.iter().flat_map(|own| [&own.state, &own.last_state]);
+    let mut states =
+        pod.status.container_statuses.iter().flat_map(|own| [&own.state, &own.last_state]);
     states.any(|state| state.terminated.as_ref().is_some_and(|end| end.reason == "OOMKilled"))
 }
 

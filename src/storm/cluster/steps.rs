@@ -73,7 +73,10 @@ pub(super) fn replacement(member: u64, (at, pause): (Span, Span), as_learner: bo
         format!("recover(etcd({member}))"),
     ];
     all.extend(as_learner.then(|| format!("etcdctl(\"member promote etcd-{member}\")")));
-    (0..).zip(all).map(|(place, words)| Step::new(at + pause.saturating_mul(place), words)).collect()
+    (0..)
+        .zip(all)
+        .map(|(place, words)| Step::new(at + pause.saturating_mul(place), words))
+        .collect()
 }
 
 /// A fault that a blind draw seldom makes: it cuts a machine off altogether, or strikes a leader.

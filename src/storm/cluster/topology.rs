@@ -17,7 +17,11 @@ const SYSTEM_CPU: u64 = 350;
 /// so that what follows it happens while other faults still last.
 const SETTINGS: &[(&[&str], u32, [&str; 2])] = &[
     (&["node-monitor-grace-period"], 80, ["20s", "30s"]),
-    (&["default-unreachable-toleration-seconds", "default-not-ready-toleration-seconds"], 85, ["5", "15"]),
+    (
+        &["default-unreachable-toleration-seconds", "default-not-ready-toleration-seconds"],
+        85,
+        ["5", "15"],
+    ),
     (&["evictionPressureTransitionPeriod"], 95, ["10s", "20s"]),
     (&["crashLoopBackOff.maxContainerRestartPeriod", "maxImageBackOff"], 90, ["10s", "20s"]),
     (&["kubelet.shutdownGracePeriod"], 40, ["5s", "10s"]),
@@ -41,12 +45,15 @@ pub(super) struct Topology {
 
 impl Topology {
     pub(super) fn draw(random: &mut Stream) -> Topology {
-        let (control_planes, etcd) =
-            one_of(random, [(1, 1), (1, 1), (1, 1), (1, 3), (2, 1), (2, 3), (2, 3), (3, 3), (3, 3), (2, 5)]);
+        let (control_planes, etcd) = one_of(
+            random,
+            [(1, 1), (1, 1), (1, 1), (1, 3), (2, 1), (2, 3), (2, 3), (3, 3), (3, 3), (2, 5)],
+        );
         let workers = one_of(random, [2, 2, 3, 3, 4, 5]);
-        let setting = |(names, share, values): &(&'static [&'static str], u32, [&'static str; 2])| {
-            percent(random, *share).then(|| (*names, one_of(random, *values)))
-        };
+        let setting =
+            |(names, share, values): &(&'static [&'static str], u32, [&'static str; 2])| {
+                percent(random, *share).then(|| (*names, one_of(random, *values)))
+            };
         let settings = SETTINGS.iter().filter_map(setting).collect();
         Topology {
             control_planes,
@@ -89,8 +96,10 @@ impl Setup for Topology {
         };
         let zones = ZONES.iter().take(self.zones).cycle();
         let nodes: String = self.nodes().into_iter().zip(zones).map(node).collect();
-        let mut fields =
-            vec![format!("control_planes: {}", self.control_planes), format!("etcd: {}", self.etcd)];
+        let mut fields = vec![
+            format!("control_planes: {}", self.control_planes),
+            format!("etcd: {}", self.etcd),
+        ];
         fields.extend(self.external_etcd.then(|| "external_etcd: true".to_owned()));
         fields.extend([format!("nodes: [{nodes}\n        ]"), "addons: []".to_owned()]);
         let images: Vec<String> = self.workloads.iter().filter_map(Workload::image).collect();
@@ -101,14 +110,18 @@ impl Setup for Topology {
 
     fn settings(&self) -> Vec<(&'static str, String)> {
         let slow = [("heartbeat-interval", "500ms"), ("election-timeout", "2500ms")];
-        let each = self.settings.iter().flat_map(|(names, value)| names.iter().map(|it| (*it, *value)));
+        let each =
+            self.settings.iter().flat_map(|(names, value)| names.iter().map(|it| (*it, *value)));
         let all = each.chain(slow.into_iter().filter(|_| self.slow_heartbeats));
         all.map(|(name, value)| (name, value.to_owned())).collect()
     }
 
     fn load(&self) -> Vec<String> {
         let yaml = workloads::manifests(&self.workloads);
-        (!yaml.is_empty()).then(|| format!("apply: [inline(r#\"\n{yaml}\"#)]")).into_iter().collect()
+        (!yaml.is_empty())
+            .then(|| format!("apply: [inline(r#\"\n{yaml}\"#)]"))
+            .into_iter()
+            .collect()
     }
 
     fn start(&self) -> Span {
@@ -122,7 +135,9 @@ impl Setup for Topology {
     fn simpler(&self) -> Vec<Arc<dyn Setup>> {
         let mut all = Vec::new();
         for place in 0..self.workloads.len() {
-            all.push(self.with(|own| { own.workloads.remove(place); }));
+            all.push(self.with(|own| {
+                own.workloads.remove(place);
+            }));
         }
         let mut offer = |applies: bool, change: fn(&mut Topology)| {
             all.extend(applies.then(|| self.with(change)));

@@ -156,7 +156,8 @@ impl Workload {
             let extras = self.extras.iter().copied().filter(|own| own != extra).collect();
             Workload { extras, ..self.clone() }
         };
-        let fewer = (self.replicas > 1).then(|| Workload { replicas: self.replicas - 1, ..self.clone() });
+        let fewer =
+            (self.replicas > 1).then(|| Workload { replicas: self.replicas - 1, ..self.clone() });
         self.extras.iter().map(without).chain(fewer).collect()
     }
 
@@ -193,7 +194,8 @@ impl Workload {
             "    readinessProbe: {httpGet: {port: 8080}, periodSeconds: 5}\n    \
              livenessProbe: {httpGet: {port: 8080}, periodSeconds: 5, initialDelaySeconds: 5}\n",
         );
-        let mount = self.text_of(Extra::Volume, "    volumeMounts: [{name: data, mountPath: /data}]\n");
+        let mount =
+            self.text_of(Extra::Volume, "    volumeMounts: [{name: data, mountPath: /data}]\n");
         format!(
             "{}{restart}terminationGracePeriodSeconds: 10\ncontainers:\n  - name: main\n    \
              image: shop/{name}:v1\n    \
@@ -205,7 +207,8 @@ impl Workload {
     fn object(&self) -> String {
         let Workload { name, replicas, .. } = self;
         let held = self.has(Extra::Finalizer).then(|| format!("{name}, finalizers: [{FINALIZER}]"));
-        let head = |version| head(version, &format!("{:?}", self.shape), held.as_deref().unwrap_or(name));
+        let head =
+            |version| head(version, &format!("{:?}", self.shape), held.as_deref().unwrap_or(name));
         let selector = format!("selector: {{matchLabels: {{app: {name}}}}}\n");
         let (version, spec) = match self.shape {
             Shape::Pod => return format!("{}spec:\n{}", head("v1"), indented(&self.pod_spec(), 2)),
@@ -229,7 +232,8 @@ impl Workload {
             }
         };
         let pod = indented(&self.pod_spec(), 4);
-        let template = format!("template:\n  metadata: {{labels: {{app: {name}}}}}\n  spec:\n{pod}");
+        let template =
+            format!("template:\n  metadata: {{labels: {{app: {name}}}}}\n  spec:\n{pod}");
         format!("{}spec:\n{}", head(version), indented(&(spec + &template), 2))
     }
 

@@ -59,7 +59,9 @@ impl<'j> Summary<'j> {
         }
         match found {
             Some(found) => found.print(screen),
-            None => screen.line(&format!("{} {}", screen.mark(true), Storms::Clean.text(screen.lang))),
+            None => {
+                screen.line(&format!("{} {}", screen.mark(true), Storms::Clean.text(screen.lang)))
+            }
         }
     }
 
@@ -86,7 +88,8 @@ impl<'j> Summary<'j> {
         let lang = screen.lang;
         let (reached, missed): (Vec<_>, Vec<_>) =
             self.situations.iter().copied().partition(|(_, runs)| *runs > 0);
-        let args = [("reached", reached.len().to_string()), ("all", self.situations.len().to_string())];
+        let args =
+            [("reached", reached.len().to_string()), ("all", self.situations.len().to_string())];
         let width = self.situations.iter().map(|(own, _)| own.name.len()).max().unwrap_or(0);
         for (title, rows) in [(Storms::Reached, reached), (Storms::NotReached, missed)] {
             if !rows.is_empty() {

@@ -57,7 +57,8 @@ pub(super) fn play(
     screen: &Screen,
 ) -> Result<Vec<Option<Played>>, String> {
     let bar = bar(Some(seeds.end() - seeds.start() + 1), Storms::Progress, screen);
-    let show = |reached: usize| bar.set_message(format!("{reached}/{}", storm.kind.situations.len()));
+    let show =
+        |reached: usize| bar.set_message(format!("{reached}/{}", storm.kind.situations.len()));
     show(0);
     let (results, reached) = (BTreeMap::new(), BTreeSet::new());
     let queue = Mutex::new(Queue { seeds: seeds.clone(), results, reached, is_stopped: false });
