@@ -56,6 +56,7 @@ const NEIGHBOURS: &[(&str, &str)] = &[
     ("cli", "dashboard"),
     ("cli", "book"),
     ("cli", "storm"),
+    ("cli", "figures"),
     ("book", "dashboard"),
     ("book", "figures"),
     ("figures", "dashboard"),

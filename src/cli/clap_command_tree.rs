@@ -30,6 +30,7 @@ pub(super) fn tree(lang: Lang) -> clap::Command {
 
 /// What stands for a value in the help, in Turkish and in English.
 const PLACES: &[(&str, &str)] = &[
+    ("DOSYA.svg", "FILE.svg"),
     ("DOSYA", "FILE"),
     ("KLASÖR", "FOLDER"),
     ("AD=DEĞER", "NAME=VALUE"),

@@ -27,7 +27,7 @@ pub(super) fn share(length: i32, part: u64, whole: u64) -> i32 {
 }
 
 /// Text for SVG.
-fn escape(text: &str) -> String {
+pub(super) fn escape(text: &str) -> String {
     let text = crate::texts::terminal_and_shell_escaping::printable(text);
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
@@ -131,6 +131,11 @@ impl Canvas {
         let class = if self.narrow { "narrow" } else { "wide" };
         let (w, h) = (self.page.w + 4, height + 3);
         format!("<svg class=\"{class}\" viewBox=\"0 0 {w} {h}\">{}</svg>", self.out)
+    }
+
+    /// What was drawn, for a document with a root element of its own.
+    pub(super) fn into_elements(self) -> String {
+        self.out
     }
 
     /// The height of the part that grows and shrinks: it never shrinks while a figure plays.

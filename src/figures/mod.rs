@@ -16,6 +16,7 @@
 //! | `map` `map_chains` | the cluster map; its layers for Services, configuration and volumes |
 //! | `architecture` `runtime` `store` | the components; a node's runtime stack; etcd's keys |
 //! | `raft` `chart` `request` | an election and the logs; an autoscaler; a request's three checks |
+//! | `distribution` | cumulative curves and histograms, for `prova sweep --plot` |
 //!
 //! Layer: 7
 //! Imports: api, cluster, course, dashboard, kernel, lab, observe, scenario, tell, texts
@@ -24,6 +25,7 @@ mod architecture;
 mod breaks;
 mod canvas;
 mod chart;
+pub mod distribution;
 mod machines;
 mod map;
 mod map_chains;

@@ -27,6 +27,7 @@ mod packaging;
 mod program;
 #[cfg(unix)]
 mod serve;
+mod sweep;
 
 /// Two pods of one Deployment, ready within seconds.
 const MANIFEST: &str = r#"

@@ -2,6 +2,7 @@
 
 mod input;
 mod json_and_csv;
+mod plot;
 mod series;
 mod text_report;
 
@@ -21,13 +22,15 @@ use crate::texts::Lang;
 use crate::texts::cli_help_and_errors::{Help, Talk};
 use crate::texts::shards::Shards;
 use crate::texts::sweep_plots::Plots;
+use crate::texts::terminal_and_shell_escaping::shell_word;
 use crate::texts::verdict::Sweeps;
 
 use super::Verb;
-use crate::cli::clap_command_tree::{flag, many, number, option, positional, sub};
+use crate::cli::clap_command_tree::{flag, many, number, option, place, positional, sub};
 use crate::cli::exit_codes::Exit;
 use crate::cli::load_and_start_run::{Prepared, load_given};
 use crate::cli::output::console::Screen;
+use crate::cli::output::output_files::{self, Destination};
 use crate::cli::shards::{self, Job, Mode, Shard};
 use crate::cli::{number_format, panic_hook, shared_options};
 use input::Input;
@@ -50,6 +53,10 @@ struct SweepArgs {
     /// Find the fewest steps of the first failure.
     shrink: bool,
     form: Form,
+    /// `--plot` without a file.
+    draws: bool,
+    /// The file of `--plot`.
+    svg: Option<String>,
 }
 
 /// The output format.
@@ -67,7 +74,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(
             positional(lang, "files", "DOSYA", Help::Files)
                 .num_args(1..)
-                .required_unless_present_any(["kustomize", "merge"]),
+                .required_unless_present_any(["kustomize", "merge", "plot"]),
         )
         .arg(option(lang, ("seeds", "tohumlar"), "1..1000", Help::Seeds))
         .arg(many(lang, ("measure", "olcu"), "AD", Help::Measure))
@@ -76,6 +83,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(
             many(lang, ("vary", "degistir"), "AD=DEĞER", Plots::VaryHelp).allow_hyphen_values(true),
         )
+        .arg(option(lang, ("plot", "ciz"), "DOSYA.svg", Plots::PlotHelp).num_args(0..=1))
         .args(shards::args(lang))
         .arg(
             option(lang, ("out", "cikti"), "KLASÖR", Shards::OutHelp)
@@ -96,6 +104,7 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
     } else {
         Form::Text
     };
+    let svg = shared_options::text(matches, "plot");
     let args = SweepArgs {
         files: shared_options::files(matches),
         overrides: shared_options::overrides(matches),
@@ -106,14 +115,37 @@ fn run(matches: &ArgMatches, screen: &mut Screen) -> Exit {
             .and_then(|count| usize::try_from(count).ok()),
         shrink: matches.get_flag("shrink"),
         form,
+        draws: matches.contains_id("plot") && svg.is_none(),
+        svg,
     };
+    if let Some(text) = misuse(&args, matches, screen.lang) {
+        return refuse(&text, Exit::Usage, screen);
+    }
     screen.is_json = form != Form::Text;
     let done = shards::mode(matches, screen).and_then(|mode| match mode {
         Mode::Whole => whole(&args, screen),
         Mode::Shard(shard, folder) => one_shard(&args, (shard, &folder), screen),
-        Mode::Merge(folder) => merged(&args, matches, &folder, screen),
+        Mode::Merge(folder) => merged(&args, &folder, screen),
     });
     done.unwrap_or_else(|exit| exit)
+}
+
+/// What is wrong with the options, where clap cannot tell.
+fn misuse(args: &SweepArgs, matches: &ArgMatches, lang: Lang) -> Option<String> {
+    let is_svg = |name: &str| name == "-" || name.to_ascii_lowercase().ends_with(".svg");
+    let is_given = |name: &&&str| matches.value_source(name) == Some(ValueSource::CommandLine);
+    if let Some(name) = args.svg.as_deref().filter(|name| !is_svg(name)) {
+        Some(Plots::NotSvg.fill(lang, &[("word", name)]))
+    } else if args.draws && args.form != Form::Text {
+        Some(Plots::NeedsFile.text(lang).to_owned())
+    } else if !args.files.is_empty() {
+        None
+    } else if matches.contains_id("merge") {
+        let name = JOB_OPTIONS.iter().find(is_given)?;
+        Some(Plots::NeedsInput.fill(lang, &[("option", format!("--{name}"))]))
+    } else {
+        Some(Talk::Missing.fill(lang, &[("word", format!("<{}>...", place(lang, "DOSYA")))]))
+    }
 }
 
 /// Most seeds of one sweep.
@@ -135,10 +167,11 @@ fn whole(args: &SweepArgs, screen: &mut Screen) -> Result<Exit, Exit> {
     } else {
         Input::of(staged, args, &measures, screen)?.load(screen)?
     };
+    let file = plot_file(args, screen)?;
     for series in &mut all {
         series.seeds = results(&series.staged, seeds.clone(), &measures, args, screen)?;
     }
-    report(all, &measures, args, screen)
+    report(all, &measures, args, file, screen)
 }
 
 /// Plays one shard. The result of a seed is a list with one entry per series.
@@ -156,8 +189,10 @@ fn one_shard(args: &SweepArgs, place: (Shard, &str), screen: &mut Screen) -> Res
         (args.form == Form::Json, " --json"),
         (args.form == Form::Csv, " --csv"),
         (args.shrink, " --shrink"),
+        (args.draws, " --plot"),
     ];
-    let options: String = shown.iter().filter(|own| own.0).map(|own| own.1).collect();
+    let mut options: String = shown.iter().filter(|own| own.0).map(|own| own.1).collect();
+    options.extend(args.svg.iter().map(|name| format!(" --plot {}", shell_word(name))));
     if exit == Exit::Fine && !options.is_empty() {
         let args = [("verb", VERB.name), ("folder", place.1), ("options", &options)];
         screen.talk(&Shards::ShownByMerge.fill(screen.lang, &args));
@@ -166,18 +201,8 @@ fn one_shard(args: &SweepArgs, place: (Shard, &str), screen: &mut Screen) -> Res
 }
 
 /// Shows the results of all shards in a folder.
-fn merged(
-    args: &SweepArgs,
-    matches: &ArgMatches,
-    folder: &str,
-    screen: &mut Screen,
-) -> Result<Exit, Exit> {
+fn merged(args: &SweepArgs, folder: &str, screen: &mut Screen) -> Result<Exit, Exit> {
     let lang = screen.lang;
-    let is_given = |name: &&&str| matches.value_source(name) == Some(ValueSource::CommandLine);
-    if let Some(name) = JOB_OPTIONS.iter().find(is_given).filter(|_| args.files.is_empty()) {
-        let text = Plots::NeedsInput.fill(lang, &[("option", format!("--{name}"))]);
-        return Err(refuse(&text, Exit::Usage, screen));
-    }
     let expected = if args.files.is_empty() { None } else { Some(job(args, screen)?.0) };
     let (job, rows): (Job<Input>, Vec<Vec<SeedResult>>) =
         shards::merge(VERB.name, folder, expected.as_ref(), screen)?;
@@ -187,7 +212,8 @@ fn merged(
     for row in rows {
         all.iter_mut().zip(row).for_each(|(series, result)| series.seeds.push(result));
     }
-    report(all, &measures, args, screen)
+    let file = plot_file(args, screen)?;
+    report(all, &measures, args, file, screen)
 }
 
 fn load(
@@ -228,10 +254,15 @@ fn fewest_steps(series: &Series) -> Result<Option<Vec<usize>>, String> {
         .map_err(|why| why.to_string())
 }
 
+fn plot_file(args: &SweepArgs, screen: &mut Screen) -> Result<Option<Destination>, Exit> {
+    args.svg.as_ref().map(|name| output_files::open_plot(name, screen)).transpose()
+}
+
 fn report(
     mut all: Vec<Series>,
     measures: &[&Measure],
     args: &SweepArgs,
+    file: Option<Destination>,
     screen: &mut Screen,
 ) -> Result<Exit, Exit> {
     for series in all.iter_mut().filter(|_| args.shrink) {
@@ -244,11 +275,21 @@ fn report(
                     screen.line("");
                 }
                 text_report::distributions(series, measures, screen);
+                if args.draws && all.len() == 1 {
+                    plot::to_terminal(&all, measures, screen);
+                }
                 text_report::verdict(series, screen);
+            }
+            if args.draws && all.len() > 1 {
+                screen.line("");
+                plot::to_terminal(&all, measures, screen);
             }
         }
         Form::Json => screen.line(&json_and_csv::to_json(&all, measures, screen.lang).to_string()),
         Form::Csv => json_and_csv::to_csv(&all, measures, screen),
+    }
+    if let Some(file) = args.svg.as_deref().zip(file) {
+        output_files::write_plot(file, &plot::to_svg(&all, measures, screen.lang), screen)?;
     }
     Ok(series::exit_of(&all))
 }

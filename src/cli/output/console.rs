@@ -156,6 +156,11 @@ impl Screen {
         if exit == Exit::Bug { exit } else { Exit::Files }
     }
 
+    /// The columns of the terminal; none for a pipe or a file.
+    pub(in crate::cli) fn width(&self) -> Option<usize> {
+        self.width
+    }
+
     /// Nobody reads any more.
     pub(in crate::cli) fn closed(&self) -> bool {
         self.closed

@@ -9,11 +9,13 @@ use std::path::{Path, PathBuf, is_separator};
 
 use serde::Deserialize;
 
+use crate::figures::distribution::SVG_SIGNATURE;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli_help_and_errors::Talk;
 use crate::texts::minor_commands::Commands;
 use crate::texts::output_files::Output;
+use crate::texts::sweep_plots::Plots;
 
 use crate::cli::commands::run::RunArgs;
 use crate::cli::exercises::learner_workspace::trouble;
@@ -34,6 +36,8 @@ pub(in crate::cli) enum Format {
     Recording,
     /// `--junit`.
     Junit,
+    /// `--plot`.
+    Plot,
 }
 
 /// What receives a recording or a report.
@@ -177,6 +181,30 @@ pub(in crate::cli) fn check_junit_is_no_input<'a>(
     Err(refuse(&text, Exit::Files, screen))
 }
 
+/// Opens the file of `--plot`. This comes before the first seed, so that a refusal wastes no time.
+///
+/// Errors: the exit code, after the reason was shown.
+pub(in crate::cli) fn open_plot(name: &str, screen: &mut Screen) -> Result<Destination, Exit> {
+    if !is_stdout(name) {
+        let found = content(Path::new(name)).map_err(|why| trouble(name)(why).told(screen))?;
+        if !found.is_replaceable_by(Format::Plot) {
+            let text = Plots::NoPlot.fill(screen.lang, &[("file", name)]);
+            return Err(refuse(&text, Exit::Files, screen));
+        }
+    }
+    opened(name, Format::Plot, screen)
+}
+
+/// Errors: the exit code, after the reason was shown.
+pub(in crate::cli) fn write_plot(
+    (name, mut destination): (&str, Destination),
+    svg: &str,
+    screen: &mut Screen,
+) -> Result<(), Exit> {
+    let written = destination.write_all(svg.as_bytes()).and_then(|()| destination.commit());
+    written.map_err(|why| trouble(name)(why).told(screen))
+}
+
 /// Whether a name stands for a file that `--trace` or `--record` wrote.
 pub(in crate::cli) fn is_recording(name: &str) -> bool {
     matches!(content(Path::new(name)), Ok(Content::Recording(_)))
@@ -216,7 +244,9 @@ fn objection(option: &str, name: &str, header: &Header, lang: Lang) -> Option<St
     match content(Path::new(name)) {
         Ok(content) if content.is_replaceable_by(Format::Recording) => None,
         Ok(Content::Recording(version)) => told(Output::LaterRecording, version),
-        Ok(Content::Nothing | Content::Junit | Content::Other) => told(Output::NoRecording, 0),
+        Ok(Content::Nothing | Content::Junit | Content::Plot | Content::Other) => {
+            told(Output::NoRecording, 0)
+        }
         Err(why) => Some(trouble(name)(why).text(lang)),
     }
 }
@@ -229,6 +259,8 @@ enum Content {
     Recording(u64),
     /// A JUnit report that Prova wrote.
     Junit,
+    /// A plot that Prova drew.
+    Plot,
     Other,
 }
 
@@ -240,6 +272,7 @@ impl Content {
                 format == Format::Recording && version <= u64::from(VERSION)
             }
             Content::Junit => format == Format::Junit,
+            Content::Plot => format == Format::Plot,
             Content::Other => false,
         }
     }
@@ -267,6 +300,11 @@ fn content(path: &Path) -> io::Result<Content> {
     let mut start = [0; junit::SIGNATURE.len()];
     if file.read_exact(&mut start).is_ok() && start == junit::SIGNATURE.as_bytes() {
         return Ok(Content::Junit);
+    }
+    file.rewind()?;
+    let mut start = [0; SVG_SIGNATURE.len()];
+    if file.read_exact(&mut start).is_ok() && start == SVG_SIGNATURE.as_bytes() {
+        return Ok(Content::Plot);
     }
     file.rewind()?;
     let mut values = serde_json::Deserializer::from_reader(BufReader::new(file));

@@ -1,0 +1,225 @@
+//! Cumulative curves and histograms as lines of text over one axis. Nothing depends on colour.
+
+use unicode_width::UnicodeWidthStr as _;
+
+use crate::texts::sweep_plots::Plots;
+use crate::texts::terminal_and_shell_escaping::printable;
+use crate::texts::{Key as _, Lang};
+
+use super::axis::Axis;
+use super::{Chart, Sorted, packed, rounded};
+
+/// The columns before the first cell of the axis.
+const GUTTER: usize = 7;
+/// The narrowest and the widest drawing.
+const WIDTHS: (usize, usize) = (20, 120);
+/// The signs of several curves.
+const SIGNS: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
+
+/// The characters of a drawing.
+struct Glyphs {
+    curve: char,
+    guide: char,
+    /// The left edge, the same with a label, the corner, the axis and its tick.
+    frame: [char; 5],
+    pointer: char,
+    /// From empty to full, in eighths of a row.
+    bars: [char; 9],
+    between: &'static str,
+}
+
+const UNICODE: Glyphs = Glyphs {
+    curve: '●',
+    guide: '·',
+    frame: ['│', '┤', '└', '─', '┬'],
+    pointer: '▲',
+    bars: [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'],
+    between: " · ",
+};
+
+const ASCII: Glyphs = Glyphs {
+    curve: 'o',
+    guide: '.',
+    frame: ['|', '+', '+', '-', '+'],
+    pointer: '^',
+    bars: [' ', '.', '.', '.', ':', ':', ':', '#', '#'],
+    between: ", ",
+};
+
+/// The cells 0 to `last` of the axis, as one line.
+#[derive(Clone)]
+struct Row(Vec<char>);
+
+impl Row {
+    fn new(last: i32, fill: char) -> Row {
+        Row((0..=last).map(|_| fill).collect())
+    }
+
+    fn cell(&mut self, cell: i32) -> Option<&mut char> {
+        self.0.get_mut(usize::try_from(cell).ok()?)
+    }
+
+    /// Writes a label if it fits, with a blank on each side; says whether it did.
+    fn label(&mut self, first: i32, text: &str) -> bool {
+        let Ok(first) = usize::try_from(first) else { return false };
+        let end = first + text.chars().count();
+        let mut around = self.0.iter().take(end + 1).skip(first.saturating_sub(1));
+        let fits = end <= self.0.len() && around.all(|own| *own == ' ');
+        if fits {
+            self.0.splice(first..end, text.chars());
+        }
+        fits
+    }
+
+    fn line(&self, label: &str, edge: char) -> String {
+        let cells: String = self.0.iter().collect();
+        format!("{label:>room$}{edge}{cells}", room = GUTTER - 1).trim_end().to_owned()
+    }
+}
+
+struct Drawing<'a> {
+    chart: &'a Chart,
+    axis: &'a Axis,
+    glyphs: &'a Glyphs,
+    last: i32,
+    lang: Lang,
+}
+
+/// The lines of a chart, at most `width` columns wide.
+#[must_use]
+pub fn terminal(chart: &Chart, width: usize, ascii: bool, lang: Lang) -> Vec<String> {
+    let (width, glyphs) = (width.clamp(WIDTHS.0, WIDTHS.1), if ascii { &ASCII } else { &UNICODE });
+    let curves = chart.sorted();
+    let axis = chart.axis(&curves);
+    let last = i32::try_from(width - GUTTER - 1).unwrap_or(1);
+    let drawing = axis.as_ref().map(|axis| Drawing { chart, axis, glyphs, last, lang });
+    let signs: Vec<char> = match curves.len() {
+        1 => vec![glyphs.curve],
+        count => SIGNS.chars().cycle().take(count).collect(),
+    };
+    let entry = |sign: char, parts: &[String]| {
+        let lines = packed(parts, glyphs.between, |line| line.width() <= width - 2);
+        let lines = lines.into_iter().flat_map(move |line| folded(&line, width - 2));
+        let signs = std::iter::once(sign).chain(std::iter::repeat(' '));
+        lines.zip(signs).map(|(line, sign)| format!("{sign} {line}"))
+    };
+    let mut lines = folded(&chart.heading(axis.as_ref(), lang), width);
+    if let Some(drawing) = &drawing {
+        lines.extend(folded(Plots::Share.text(lang), width));
+        lines.extend(drawing.cumulative(&curves, &signs));
+        lines.extend(drawing.scale());
+    }
+    for (curve, sign) in curves.iter().zip(&signs) {
+        lines.extend(entry(*sign, &chart.legend(curve, lang)));
+        let rows = if curves.len() == 1 { 5 } else { 3 };
+        lines.extend(drawing.iter().flat_map(|own| own.histogram(curve, rows)));
+    }
+    for reference in &chart.references {
+        lines.extend(entry('x', &chart.reference_legend(reference, lang)));
+    }
+    lines
+}
+
+/// Breaks a text at blanks, and inside words that are wider than a line.
+fn folded(text: &str, room: usize) -> Vec<String> {
+    let text = printable(text);
+    let pieces = text.split_whitespace().flat_map(|word| {
+        let letters: Vec<String> = word.chars().map(String::from).collect();
+        packed(&letters, "", |piece| piece.width() <= room)
+    });
+    packed(&pieces.collect::<Vec<_>>(), " ", |line| line.width() <= room)
+}
+
+impl Drawing<'_> {
+    /// One row for every ten percent. `*` stands where curves meet.
+    fn cumulative(&self, curves: &[Sorted<'_>], signs: &[char]) -> Vec<String> {
+        let Glyphs { guide, frame: [edge, labelled, ..], .. } = *self.glyphs;
+        let blank = |row: usize| if row == 5 || row == 9 { guide } else { ' ' };
+        let mut rows: Vec<Row> = (0..=10).map(|row| Row::new(self.last, blank(row))).collect();
+        let mut put = |cell: i32, row: i32, sign: char| {
+            let row = usize::try_from(row).ok().and_then(|row| rows.get_mut(row));
+            if let Some(own) = row.and_then(|row| row.cell(cell)) {
+                *own = if [' ', guide, sign].contains(own) { sign } else { '*' };
+            }
+        };
+        for (curve, sign) in curves.iter().zip(signs) {
+            let Some(shape) = &curve.shape else { continue };
+            let mut before = -1;
+            for cell in self.cell(shape.min)..=self.cell(shape.max) {
+                let row = rounded(curve.share(self.axis, cell, self.last) * 10.0);
+                (row.min(before + 1)..=row).for_each(|row| put(cell, row, *sign));
+                before = row;
+            }
+        }
+        for (percent, value) in self.chart.references.iter().flat_map(|own| own.points()) {
+            put(self.cell(value), rounded(percent / 10.0), 'x');
+        }
+        let line = |(number, row): (usize, &Row)| match number {
+            0 | 5 | 9 | 10 => {
+                let percent = [("percent", (number * 10).to_string())];
+                row.line(&Plots::Percent.fill(self.lang, &percent), labelled)
+            }
+            _ => row.line("", edge),
+        };
+        rows.iter().enumerate().rev().map(line).collect()
+    }
+
+    fn cell(&self, value: f64) -> i32 {
+        self.axis.cell(value, self.last)
+    }
+
+    /// The axis and its labels. A tick whose label has no room is left out.
+    fn scale(&self) -> [String; 2] {
+        let [.., corner, line, tick] = self.glyphs.frame;
+        let (mut axis, mut labels) = (Row::new(self.last, line), Row::new(self.last, ' '));
+        for value in &self.axis.ticks {
+            let (cell, text) = (self.cell(*value), self.chart.words(*value, self.lang));
+            let long = i32::try_from(text.len()).unwrap_or(0);
+            let is_labelled =
+                labels.label((cell - long / 2).min(self.last + 1 - long).max(0), &text);
+            if let Some(own) = axis.cell(cell).filter(|_| is_labelled) {
+                *own = tick;
+            }
+        }
+        [axis.line("", corner), labels.line("", ' ')]
+    }
+
+    /// The bin of a place on the axis. A bin is at least two cells wide, and on a linear axis each holds
+    /// equally many whole numbers: otherwise evenly spread values would look like a comb.
+    fn bin(&self, place: f64) -> f64 {
+        let most = f64::from(self.last) / 2.0;
+        if self.axis.is_logarithmic {
+            return (place * most).floor();
+        }
+        let range = self.axis.high - self.axis.low;
+        ((place * range + 0.5) / (range / most).ceil()).floor()
+    }
+
+    /// The bars with the count of the highest, and below them the marked quantiles.
+    fn histogram(&self, curve: &Sorted<'_>, rows: usize) -> Vec<String> {
+        let Some(shape) = &curve.shape else { return Vec::new() };
+        let Glyphs { bars, pointer, frame: [edge, labelled, ..], .. } = *self.glyphs;
+        let bin_of = |value: &u64| self.bin(self.axis.place(*value as f64));
+        let count = |cell: i32| {
+            let bin = self.bin(f64::from(cell) / f64::from(self.last));
+            curve.values.partition_point(|value| bin_of(value) <= bin)
+                - curve.values.partition_point(|value| bin_of(value) < bin)
+        };
+        let counts: Vec<usize> = (0..=self.last).map(count).collect();
+        let peak = counts.iter().copied().max().unwrap_or(0).max(1);
+        let top = if peak < 1_000_000 { peak.to_string() } else { format!("{}k", peak / 1_000) };
+        let line = |row: usize| {
+            let eighths = |count: &usize| (count * rows * 8).div_ceil(peak).saturating_sub(row * 8);
+            let bar = |count: &usize| bars.get(eighths(count).min(8)).copied().unwrap_or(' ');
+            let cells = Row(counts.iter().map(bar).collect());
+            if row + 1 == rows { cells.line(&top, labelled) } else { cells.line("", edge) }
+        };
+        let mut marks = Row::new(self.last, ' ');
+        for (name, value) in [("p50", shape.median), ("p90", shape.p90), ("p99", shape.p99)] {
+            if !marks.label(self.cell(value), &format!("{pointer}{name}")) {
+                marks.label(self.cell(value) - 3, &format!("{name}{pointer}"));
+            }
+        }
+        (0..rows).rev().map(line).chain([marks.line("", ' ')]).collect()
+    }
+}
