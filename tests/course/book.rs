@@ -42,7 +42,9 @@ fn attribute<'t>(html: &'t str, name: &str) -> Option<&'t str> {
 fn every_stage_dial_and_drawing_is_a_figure_with_a_name() {
     let played = &PLAYED.played;
     let counts = [played.stages.len(), played.dials.len(), played.drawings.len()];
-    assert!(counts[0] >= 21 && counts[1] >= 2 && counts[2] >= 15, "{counts:?}");
+    assert!(counts[0] >= 21 && counts[1] >= 2 && counts[2] >= 14, "{counts:?}");
+    // The other diagrams are live figures, which `figures.rs` checks.
+    assert!(played.figures.len() >= 25, "{}", played.figures.len());
     for (id, html) in played.stages.iter().chain(&played.dials).chain(&played.drawings) {
         let (opening, inside) = html.trim().split_once('>').expect(id);
         assert!(opening.starts_with("<figure ") && !opening.contains("role="), "{id}: {opening}");
