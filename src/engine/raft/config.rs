@@ -35,7 +35,9 @@ pub const MAX_UNCOMMITTED_SIZE: Bytes = Bytes::MAX;
 pub struct Config {
     /// This node's own identity.
     pub id: NodeId,
-    /// The election time-out E \[ticks\]; each node waits E ..= 2E-1. Must exceed `heartbeat_tick`.
+    /// The election time-out E \[ticks\]; by default a node waits E ..= 2E-1.
+    ///
+    /// Must exceed `heartbeat_tick`.
     pub election_tick: u32,
     /// The heartbeat interval \[ticks\], at least 1.
     pub heartbeat_tick: u32,

@@ -148,6 +148,14 @@ impl<D: Data, S: Clone> Log<D, S> {
         self.entries.get(self.offset(index)).map(|entry| entry.term)
     }
 
+    pub(super) fn entry(&self, index: Index) -> Option<&Entry<D>> {
+        self.entries.get(usize::try_from(index.checked_sub(self.first_index())?).ok()?)
+    }
+
+    pub(super) fn delivered(&self) -> Index {
+        self.delivered
+    }
+
     pub(super) fn matches(&self, position: Position) -> bool {
         self.term(position.index) == Some(position.term)
     }
@@ -189,7 +197,7 @@ impl<D: Data, S: Clone> Log<D, S> {
         Some(extension)
     }
 
-    fn truncate(&mut self, from: Index) {
+    pub(super) fn truncate(&mut self, from: Index) {
         assert!(from > self.committed, "a committed entry is never truncated");
         let keep = self.offset(from);
         self.entries.truncate(keep);
@@ -235,8 +243,9 @@ impl<D: Data, S: Clone> Log<D, S> {
 
     /// Forgets what the entries after `from` and up to `to` say; their places and terms stay.
     pub(super) fn forget_content(&mut self, from: Index, to: Index) {
-        assert!(to <= self.applied, "what is not applied yet is still needed");
-        if to > self.floor.index {
+        // What is not applied yet is still needed.
+        let to = to.min(self.applied);
+        if to > self.floor.index.max(from) {
             let start = self.offset(from.max(self.floor.index) + 1);
             let end = self.offset(to) + 1;
             self.entries.range_mut(start..end).for_each(Entry::forget_content);
@@ -272,7 +281,7 @@ impl<D: Data, S: Clone> Log<D, S> {
 
     /// Notes that entries up to `index` are on disk.
     pub(super) fn stable_to(&mut self, index: Index) {
-        self.stable = self.stable.max(index);
+        self.stable = self.stable.max(index.min(self.last().index));
     }
 
     /// Notes that the leader's snapshot at `index` is on disk.
@@ -314,7 +323,7 @@ impl<D: Data, S: Clone> Log<D, S> {
 
     /// Replaces the whole log by a leader's snapshot.
     pub(super) fn restore(&mut self, snapshot: Snapshot<S>) {
-        assert!(snapshot.position.index > self.committed, "a snapshot never takes back a commit");
+        self.applied = self.applied.min(snapshot.position.index);
         self.floor = snapshot.position;
         self.entries.clear();
         self.committed = snapshot.position.index;

@@ -42,6 +42,18 @@ pub trait Data: Clone {
     fn changes_members(&self) -> bool {
         false
     }
+
+    /// Whether it is the change that ends a joint configuration.
+    fn leaves_joint(&self) -> bool {
+        false
+    }
+
+    /// The command that ends a joint configuration, for a leader to propose by itself.
+    ///
+    /// Without one, every joint configuration lasts until the application ends it.
+    fn leave_joint() -> Option<Self> {
+        None
+    }
 }
 
 impl<T: Data> Data for Arc<T> {
@@ -51,6 +63,14 @@ impl<T: Data> Data for Arc<T> {
 
     fn changes_members(&self) -> bool {
         self.as_ref().changes_members()
+    }
+
+    fn leaves_joint(&self) -> bool {
+        self.as_ref().leaves_joint()
+    }
+
+    fn leave_joint() -> Option<Self> {
+        T::leave_joint().map(Arc::new)
     }
 }
 
@@ -80,7 +100,7 @@ pub struct Position {
 
 /// The content of one entry.
 ///
-/// A configuration change will be a third case here.
+/// A membership change is a command like any other; see [`Data::changes_members`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Payload<D> {
     /// What a new leader appends first, to be able to commit what its predecessors left.

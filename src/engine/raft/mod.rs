@@ -26,28 +26,36 @@
 //!   others has agreed already. Else a crash could let it be elected twice in one term, with two
 //!   different entries at one index.
 //!
-//! Simplified: no learners and no membership change (their place: a second list in `VoterSet`, a
-//! third case in `Payload`, applied in `Node::applied`); writes may overlap and finish late, but
-//! they finish in order, and applying has no separate acknowledgement message (upstream's
-//! asynchronous storage writes); no lease-based reads; inflight limits count messages, not bytes.
+//! Members change one at a time or through a joint configuration ([`ConfChange`]), and may be
+//! learners. [`Options`] selects lease reads, the range of election time-outs and a [`Bug`].
+//! A node that finds the protocol broken stops instead of panicking ([`Node::failure`]).
+//!
+//! Simplified: writes may overlap and finish late, but they finish in order, and are acknowledged
+//! by calls, not by messages (upstream's asynchronous storage writes); inflight limits count
+//! messages, not bytes.
 //!
 //! Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (extended),
-//! Ongaro's dissertation (pre-vote 9.6, check-quorum 6.2, read index 6.4, transfer 3.10),
+//! Ongaro's dissertation (pre-vote 9.6, check-quorum 6.2, reads 6.4, transfer 3.10, members 4),
 //! etcd-io/raft 3.6 for everything they leave open.
 //!
 //! Imports: nothing
 //! Layer: 0
 
+mod bugs;
+mod conf_change;
 mod config;
 mod follower_progress;
 mod log;
 mod log_value_types;
 mod message;
 mod node;
+mod options;
 mod persistent_state;
 mod quorum;
 mod ready;
 
+pub use bugs::Bug;
+pub use conf_change::{Change, ConfChange, Transition};
 pub use config::{
     Config, ELECTION_TICK, HEARTBEAT_TICK, MAX_INFLIGHT_MSGS, MAX_SIZE_PER_MSG,
     MAX_UNCOMMITTED_SIZE,
@@ -58,6 +66,7 @@ pub use log_value_types::{
 };
 pub use message::{Body, Message, ReadContext, VoteKind};
 pub use node::{Node, ProposalDropped, Proposed};
+pub use options::{Options, ReadOnly};
 pub use persistent_state::Storage;
 pub use quorum::{Tally, VoterSet, Votes};
 pub use ready::{Fact, ReadState, Ready, Role, Write, WriteNumber};

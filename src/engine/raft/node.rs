@@ -3,6 +3,7 @@
 //! What each role does stands in its own file below `node/`. The role is an enum with data, so
 //! that a follower cannot have votes and only a leader has progress.
 
+mod bugs;
 mod candidate;
 mod follower;
 mod leader;
@@ -17,6 +18,7 @@ use super::config::Config;
 use super::log::Log;
 use super::log_value_types::{Data, Index, NodeId, Payload, Term};
 use super::message::{Body, Message, VoteKind};
+use super::options::Options;
 use super::persistent_state::Storage;
 use super::quorum::{VoterSet, Votes};
 use super::ready::{Fact, ReadState, Role};
@@ -30,6 +32,7 @@ use ready_output::Writes;
 #[derive(Debug, Clone)]
 pub struct Node<D, S> {
     config: Config,
+    options: Options,
     voters: VoterSet,
     term: Term,
     vote: Option<NodeId>,
@@ -38,6 +41,9 @@ pub struct Node<D, S> {
     log: Log<D, S>,
     writes: Writes,
     out: Outbox<D, S>,
+    /// Ticks for which a leader may still count on this member not to elect another.
+    lease_promised: u32,
+    failure: Option<&'static str>,
 }
 
 /// The role and what belongs to it alone.
@@ -120,7 +126,11 @@ impl<D: Data, S: Clone> Node<D, S> {
         let commit = hard_state.commit.max(applied);
         let log = Log::restart(snapshot, disk.entries().clone(), commit, applied)?;
         Ok(Self {
+            // It may have answered a heartbeat just before it went down.
+            lease_promised: if hard_state.term > 0 { config.election_tick } else { 0 },
+            failure: None,
             config,
+            options: Options::default(),
             voters: disk.voters().clone(),
             term: hard_state.term,
             vote: hard_state.vote,
@@ -132,21 +142,39 @@ impl<D: Data, S: Clone> Node<D, S> {
         })
     }
 
+    /// Gives a node that has just started other options than the default ones.
+    ///
+    /// Errors: as [`Options::validate`].
+    pub fn with_options(self, options: Options) -> Result<Self, &'static str> {
+        options.validate(&self.config)?;
+        Ok(Self { options, ..self })
+    }
+
+    /// Stops for good, where upstream panics: the protocol was broken, here or elsewhere.
+    fn fail(&mut self, reason: &'static str) {
+        self.failure.get_or_insert(reason);
+    }
+
     /// Lets one tick pass.
     ///
     /// `jitter` is called at most once, with the number of choices n, and answers one of 0 .. n;
-    /// it makes the election time-out uniform in E ..= 2E-1 ticks.
+    /// it makes the election time-out uniform in E ..= 2E-1 ticks, or in the range of the options.
     /// Source: Raft paper 5.2; etcd-io/raft:raft.go `resetRandomizedElectionTimeout`.
     pub fn tick(&mut self, jitter: impl FnOnce(u32) -> u32) {
+        if self.failure.is_some() {
+            return;
+        }
         self.clock.election_elapsed += 1;
+        self.lease_promised = self.lease_promised.saturating_sub(1);
         if matches!(self.state, State::Leader(_)) {
             self.tick_leader();
             return;
         }
         let election_tick = self.config.election_tick;
         let draw = || {
-            let extra = jitter(election_tick);
-            assert!(extra < election_tick, "the jitter is below the bound it was given");
+            let choices = self.options.timeout_choices(&self.config);
+            let extra = jitter(choices);
+            assert!(extra < choices, "the jitter is below the bound it was given");
             election_tick + extra
         };
         let timeout = *self.clock.timeout.get_or_insert_with(draw);
@@ -159,6 +187,9 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// Takes a message from another member.
     pub fn step(&mut self, message: Message<D, S>) {
         let Message { from, term, body, .. } = message;
+        if self.failure.is_some() || self.breaks_read_lease(&body) {
+            return;
+        }
         if !body.is_request_to_leader() && !self.admit(from, term, &body) {
             return;
         }
@@ -172,7 +203,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             }
             Body::Heartbeat { commit, context } => {
                 if self.follow(from) {
-                    self.commit_to(commit);
+                    self.commit_to(self.bug_commit_own_tail(commit, commit));
                     self.send(from, Body::HeartbeatResponse { context });
                 }
             }
@@ -282,12 +313,16 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// Errors: [`ProposalDropped`] when it went nowhere; the caller may try again.
     pub fn propose(&mut self, data: D) -> Result<Proposed, ProposalDropped> {
         match &self.state {
+            // A removed leader that stays in office only finishes what it has begun.
+            State::Leader(_) if !self.voters.is_member(self.config.id) => {
+                Err(ProposalDropped::NoLeader)
+            }
             State::Leader(_) => {
-                // Two changes under way could lead to majorities that do not overlap: the second one
-                // becomes an empty entry, as upstream does it, and its client hears nothing.
-                let clashes = data.changes_members() && self.has_open_change();
-                let payload = if clashes { Payload::Empty } else { Payload::Normal(data) };
-                let index = self.append_own(payload)?;
+                let index = if data.changes_members() {
+                    self.append_change(data)?
+                } else {
+                    self.append_own(Payload::Normal(data))?
+                };
                 Ok(Proposed::Appended { index, term: self.term })
             }
             State::Follower { leader: Some(leader) } => {

@@ -1,8 +1,7 @@
 //! The voter set and majority decisions.
 //!
-//! Knows nothing of roles or logs: it counts. A joint configuration will be a second list in
-//! [`VoterSet`]; then `committed` becomes the minimum of both lists and `tally` needs both, and
-//! nothing outside this file changes.
+//! Knows nothing of roles or logs: it counts. In a joint configuration every decision needs a
+//! majority of each half.
 
 use super::log_value_types::{Index, NodeId};
 
@@ -10,12 +9,21 @@ use super::log_value_types::{Index, NodeId};
 ///
 /// Learners stand beside them: they get the log, and are not asked.
 ///
-/// Simplified: one majority; upstream also has the outgoing half of a joint configuration
-/// (etcd-io/raft:quorum/joint.go, tracker/tracker.go).
+/// Source: etcd-io/raft:quorum/joint.go, tracker/tracker.go.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct VoterSet {
     ids: Vec<NodeId>,
     learners: Vec<NodeId>,
+    /// Boxed because it is rare, and every message is as large as a snapshot's.
+    joint: Option<Box<Joint>>,
+}
+
+/// What only a joint configuration has.
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct Joint {
+    outgoing: Vec<NodeId>,
+    learners_next: Vec<NodeId>,
+    auto_leave: bool,
 }
 
 /// How a vote stands.
@@ -35,13 +43,45 @@ impl VoterSet {
         let mut ids: Vec<NodeId> = ids.into_iter().collect();
         ids.sort_unstable();
         ids.dedup();
-        Self { ids, learners: Vec::new() }
+        Self { ids, learners: Vec::new(), joint: None }
     }
 
     /// The same voters with these learners.
     #[must_use]
     pub fn with_learners(self, ids: impl IntoIterator<Item = NodeId>) -> Self {
         Self { learners: Self::new(ids).ids, ..self }
+    }
+
+    /// The joint configuration that leads from the voters `outgoing` to this one.
+    pub(super) fn joint_with(self, outgoing: &[NodeId], auto_leave: bool) -> Self {
+        let (learners_next, learners) = self.learners.iter().partition(|id| outgoing.contains(id));
+        let joint = Joint { outgoing: outgoing.to_vec(), learners_next, auto_leave };
+        Self { ids: self.ids, learners, joint: Some(Box::new(joint)) }
+    }
+
+    /// Tells whether decisions need a majority of the outgoing voters, too.
+    pub fn is_joint(&self) -> bool {
+        self.joint.is_some()
+    }
+
+    /// Lists the old voters of a joint configuration in ascending order; else nobody.
+    pub fn outgoing(&self) -> &[NodeId] {
+        self.joint.as_ref().map_or(&[], |joint| &joint.outgoing)
+    }
+
+    /// Lists the outgoing voters that become learners when the joint configuration ends.
+    pub fn learners_next(&self) -> &[NodeId] {
+        self.joint.as_ref().map_or(&[], |joint| &joint.learners_next)
+    }
+
+    /// Tells whether this is a joint configuration that the leader ends by itself.
+    pub fn auto_leave(&self) -> bool {
+        self.joint.as_ref().is_some_and(|joint| joint.auto_leave)
+    }
+
+    /// Lists the voters of both halves in ascending order.
+    pub fn all_voters(&self) -> Vec<NodeId> {
+        Self::new(self.ids.iter().chain(self.outgoing()).copied()).ids
     }
 
     /// Lists the learners in ascending order.
@@ -51,7 +91,7 @@ impl VoterSet {
 
     /// Lists voters and learners in ascending order: who gets the log.
     pub fn everybody(&self) -> Vec<NodeId> {
-        Self::new(self.ids.iter().chain(&self.learners).copied()).ids
+        Self::new(self.ids.iter().chain(self.outgoing()).chain(&self.learners).copied()).ids
     }
 
     /// Tells whether `id` gets the log.
@@ -59,48 +99,60 @@ impl VoterSet {
         self.contains(id) || self.learners.binary_search(&id).is_ok()
     }
 
-    /// Lists the voters in ascending order.
+    /// Lists the voters in ascending order; of a joint configuration, the incoming half.
     pub fn ids(&self) -> &[NodeId] {
         &self.ids
     }
 
-    /// Tells whether `id` votes.
+    /// Tells whether `id` votes, in either half.
     pub fn contains(&self, id: NodeId) -> bool {
-        self.ids.binary_search(&id).is_ok()
+        self.ids.binary_search(&id).is_ok() || self.outgoing().contains(&id)
     }
 
     /// Tells whether `id` is alone, so that its own word is a majority.
     pub fn is_only(&self, id: NodeId) -> bool {
-        self.ids == [id]
+        self.ids == [id] && self.outgoing().iter().all(|other| *other == id)
     }
 
-    /// The number of voters that make a majority.
+    /// The number of voters that make a majority of [`VoterSet::ids`].
     pub fn majority(&self) -> usize {
         self.ids.len() / 2 + 1
     }
 
-    /// Finds the highest index that a majority has acknowledged.
+    /// Finds the highest index that a quorum has acknowledged.
     ///
     /// `acked` gives the acknowledged index of each voter. An empty set acknowledges nothing.
-    /// The loop is quadratic on purpose: for five voters it beats sorting, and allocates nothing.
     pub fn committed(&self, acked: impl Fn(NodeId) -> Index) -> Index {
-        let majority = self.majority();
-        let reaches = |index| self.ids.iter().filter(|id| acked(**id) >= index).count() >= majority;
-        self.ids.iter().map(|id| acked(*id)).filter(|index| reaches(*index)).max().unwrap_or(0)
+        let incoming = majority_index(&self.ids, &acked);
+        match &self.joint {
+            Some(joint) => incoming.min(majority_index(&joint.outgoing, &acked)),
+            None => incoming,
+        }
     }
 
     /// Counts votes; `vote` gives each voter's answer, `None` while it is missing.
     pub fn tally(&self, vote: impl Fn(NodeId) -> Option<bool>) -> Tally {
-        let yes = self.ids.iter().filter(|id| vote(**id) == Some(true)).count();
-        let missing = self.ids.iter().filter(|id| vote(**id).is_none()).count();
-        if yes >= self.majority() {
+        if self.is_quorum(|id| vote(id) == Some(true)) {
             Tally::Won
-        } else if yes + missing >= self.majority() {
+        } else if self.is_quorum(|id| vote(id) != Some(false)) {
             Tally::Pending
         } else {
             Tally::Lost
         }
     }
+
+    /// Tells whether the members for which `agrees` holds are a majority of each half.
+    pub fn is_quorum(&self, agrees: impl Fn(NodeId) -> bool) -> bool {
+        let carries =
+            |half: &[NodeId]| half.iter().filter(|id| agrees(**id)).count() > half.len() / 2;
+        carries(&self.ids) && self.joint.as_ref().is_none_or(|joint| carries(&joint.outgoing))
+    }
+}
+
+/// The loop is quadratic on purpose: for five voters it beats sorting, and allocates nothing.
+fn majority_index(half: &[NodeId], acked: &impl Fn(NodeId) -> Index) -> Index {
+    let reaches = |index| half.iter().filter(|id| acked(**id) >= index).count() > half.len() / 2;
+    half.iter().map(|id| acked(*id)).filter(|index| reaches(*index)).max().unwrap_or(0)
 }
 
 /// The answers a candidate has collected, each voter's first one only.

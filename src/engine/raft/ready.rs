@@ -44,7 +44,7 @@ pub struct Write<D, S> {
     pub entries: Vec<Entry<D>>,
     /// Whether the write needs an fsync. A new commit index alone does not: it can be learnt anew.
     ///
-    /// Source: etcd-io/raft:node.go `MustSync`.
+    /// Source: etcd-io/raft:rawnode.go `MustSync`.
     pub must_sync: bool,
 }
 

@@ -16,7 +16,10 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// `transfer` tells the voters that the leader itself wishes this election.
     pub(super) fn campaign_as(&mut self, kind: VoteKind, transfer: bool) {
-        if matches!(self.state, State::Leader(_)) || !self.is_promotable() {
+        if matches!(self.state, State::Leader(_))
+            || !self.is_promotable()
+            || self.has_unapplied_change()
+        {
             return;
         }
         let term = self.term + 1;
@@ -25,8 +28,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             VoteKind::Vote => self.become_candidate(),
         }
         let last = self.log.last();
-        for place in 0..self.voters.ids().len() {
-            let to = self.voters.ids()[place];
+        for to in self.voters.all_voters() {
             if to != self.config.id {
                 self.send_at(term, to, Body::Vote { kind, last, transfer });
             }

@@ -1,14 +1,17 @@
 //! The follower role: follows the leader, appends its entries, and answers vote requests.
 
 use super::{Node, State};
+use crate::raft::bugs::Bug;
 use crate::raft::log::Extension;
 use crate::raft::log_value_types::{Data, Entries, Index, NodeId, Position, Snapshot, Term};
 use crate::raft::message::{Body, VoteKind};
+use crate::raft::options::ReadOnly;
 use crate::raft::ready::Fact;
 
 impl<D: Data, S: Clone> Node<D, S> {
     /// Accepts `from` as this term's leader; answers whether its message may be handled.
     pub(super) fn follow(&mut self, from: NodeId) -> bool {
+        self.lease_promised = self.config.election_tick;
         match &mut self.state {
             State::Follower { leader } => {
                 self.clock.election_elapsed = 0;
@@ -34,13 +37,14 @@ impl<D: Data, S: Clone> Node<D, S> {
         entries: &Entries<D>,
         commit: Index,
     ) {
+        self.bug_truncate_after(prev);
         let committed = self.log.committed();
         if prev.index < committed {
             self.send(from, Body::AppendAccepted { index: committed });
         } else if let Some(extension) = self.log.try_append(prev, entries) {
             self.note_extension(extension, entries);
             // The rest of this log may be a deposed leader's: only what matches is committed.
-            self.commit_to(commit.min(extension.matched));
+            self.commit_to(self.bug_commit_own_tail(commit.min(extension.matched), commit));
             self.send(from, Body::AppendAccepted { index: extension.matched });
         } else {
             let index = prev.index.min(self.log.last().index);
@@ -75,7 +79,9 @@ impl<D: Data, S: Clone> Node<D, S> {
     }
 
     pub(super) fn commit_to(&mut self, index: Index) {
-        if self.log.commit_to(index) {
+        if index > self.log.last().index {
+            self.fail("the leader commits entries that this member acknowledged and no longer has");
+        } else if self.log.commit_to(index) {
             self.note(Fact::Committed { to: index });
         }
     }
@@ -83,17 +89,16 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// Takes a snapshot if it is ahead of what this log can reach alone.
     pub(super) fn handle_snapshot(&mut self, from: NodeId, snapshot: Snapshot<S>) {
         let position = snapshot.position;
-        if position.index > self.log.committed() {
-            if self.log.matches(position) {
-                // The entries are here; the snapshot only tells that they are committed.
-                self.commit_to(position.index);
-            } else if snapshot.voters.is_member(self.config.id) {
-                self.voters = snapshot.voters.clone();
-                self.log.restore(snapshot);
-                self.writes.truncate(0);
-                self.note(Fact::Restored { index: position.index, term: position.term });
-                self.note(Fact::Committed { to: position.index });
-            }
+        let is_known = position.index <= self.log.committed() || self.log.matches(position);
+        if is_known && !self.has_bug(Bug::SnapshotOverwritesLog) {
+            // The entries are here; the snapshot only tells that they are committed.
+            self.commit_to(position.index);
+        } else if snapshot.voters.is_member(self.config.id) {
+            self.voters = snapshot.voters.clone();
+            self.log.restore(snapshot);
+            self.writes.truncate(0);
+            self.note(Fact::Restored { index: position.index, term: position.term });
+            self.note(Fact::Committed { to: position.index });
         }
         self.send(from, Body::AppendAccepted { index: self.log.committed() });
     }
@@ -114,7 +119,9 @@ impl<D: Data, S: Clone> Node<D, S> {
             None => self.leader().is_none(),
         };
         let can_vote = free || (kind == VoteKind::PreVote && term > self.term);
-        if !(can_vote && self.log.is_up_to_date(last)) {
+        let up_to_date = self.log.is_up_to_date(last) || self.has_bug(Bug::NoLogCheck);
+        if !(can_vote && up_to_date) {
+            self.bug_reset_timer();
             self.send(from, Body::VoteResponse { kind, granted: false });
             return;
         }
@@ -130,9 +137,12 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// Stops believing in the leader, so that votes may be given before the time-out.
     ///
     /// For a caller that knows better than the timers that the leader is gone. The election
-    /// timer runs on. Source: etcd-io/raft `MsgForgetLeader`.
+    /// timer runs on. With lease reads it does nothing, since the leader counts on being believed.
+    /// Source: etcd-io/raft `MsgForgetLeader`.
     pub fn forget_leader(&mut self) {
-        if let State::Follower { leader } = &mut self.state {
+        if self.options.read_only == ReadOnly::Safe
+            && let State::Follower { leader } = &mut self.state
+        {
             let before = leader.take();
             let (role, term) = (self.role(), self.term);
             self.note_change(role, before, term);

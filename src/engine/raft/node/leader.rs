@@ -1,10 +1,11 @@
 //! The leader role: orders proposals, counts replicas, and detects the loss of its quorum.
 
 use super::{Node, ProposalDropped, State};
+use crate::raft::bugs::Bug;
 use crate::raft::follower_progress::{Due, Progress};
 use crate::raft::log_value_types::{Bytes, Data, Entry, Index, NodeId, Payload};
-use crate::raft::message::{Body, ReadContext};
-use crate::raft::quorum::{Tally, VoterSet};
+use crate::raft::message::Body;
+use crate::raft::quorum::VoterSet;
 use crate::raft::ready::Fact;
 
 use super::read_index::ReadQueue;
@@ -18,6 +19,8 @@ pub(super) struct Leadership {
     /// The member that shall lead next; proposals are dropped meanwhile.
     pub(super) transferee: Option<NodeId>,
     pub(super) uncommitted: Bytes,
+    /// The last index that may hold a membership change; at first, the end of the inherited log.
+    pub(super) pending_conf: Index,
     /// Whether any progress is owed an append, so that an idle `ready` costs nothing.
     pub(super) due: bool,
 }
@@ -30,6 +33,7 @@ impl Leadership {
             reads: ReadQueue::default(),
             transferee: None,
             uncommitted: 0,
+            pending_conf: last,
             due: false,
         }
     }
@@ -112,9 +116,11 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// Counting replicas of an older entry would be wrong: figure 8 of the paper shows how such
     /// an entry can still be overwritten. Source: Raft paper 5.4.2.
     pub(super) fn commit_by_majority(&mut self) -> bool {
+        let any_term = self.has_bug(Bug::CommitOldTerm);
         let State::Leader(lead) = &mut self.state else { return false };
         let index = self.voters.committed(|id| lead.matched(id));
-        if self.log.term(index) != Some(self.term) || !self.log.commit_to(index) {
+        let counts = self.log.term(index).is_some_and(|term| term == self.term || any_term);
+        if !counts || !self.log.commit_to(index) {
             return false;
         }
         lead.owe_all(Due::Surely);
@@ -134,6 +140,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     pub(super) fn tick_leader(&mut self) {
         self.clock.heartbeat_elapsed += 1;
+        self.age_read_lease();
         if self.clock.election_elapsed >= self.config.election_tick {
             self.clock.election_elapsed = 0;
             if self.config.check_quorum && !self.check_quorum() {
@@ -143,6 +150,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             // A transfer that took an election time-out has failed: lead on.
             self.abort_transfer();
         }
+        self.leave_joint_if_due();
         if self.clock.heartbeat_elapsed >= self.config.heartbeat_tick {
             self.clock.heartbeat_elapsed = 0;
             self.broadcast_heartbeat();
@@ -153,7 +161,7 @@ impl<D: Data, S: Clone> Node<D, S> {
     fn check_quorum(&mut self) -> bool {
         let State::Leader(lead) = &mut self.state else { return false };
         let heard = |id| lead.progress.iter().any(|(other, p)| *other == id && p.recent_active);
-        let active = self.voters.tally(|id| Some(heard(id))) == Tally::Won;
+        let active = self.voters.is_quorum(heard);
         for (id, progress) in &mut lead.progress {
             progress.recent_active = *id == self.config.id;
         }
@@ -162,8 +170,8 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Says "I lead" to everybody, with the count of read requests so far.
     pub(super) fn broadcast_heartbeat(&mut self) {
-        let State::Leader(lead) = &mut self.state else { return };
-        let context: Option<ReadContext> = lead.reads.latest();
+        let State::Leader(lead) = &self.state else { return };
+        let context = self.bug_send_context(lead.reads.latest());
         for place in 0..lead.progress.len() {
             let State::Leader(lead) = &mut self.state else { return };
             let (to, progress) = &mut lead.progress[place];
@@ -174,7 +182,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             // Not more than the follower surely has: its tail may be a deposed leader's.
             let commit = progress.matched.min(self.log.committed());
             progress.commit_sent(commit);
-            self.send(to, Body::Heartbeat { commit, context });
+            self.send(to, Body::Heartbeat { commit: self.bug_announce_commit(commit), context });
         }
     }
 }

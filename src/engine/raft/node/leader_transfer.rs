@@ -8,7 +8,7 @@ use crate::raft::log_value_types::{Data, NodeId};
 use crate::raft::message::{Body, VoteKind};
 
 impl<D: Data, S: Clone> Node<D, S> {
-    /// Wishes that `to` lead; a follower passes the wish on to its leader.
+    /// Wishes that `to` lead; a follower passes the wish on to its leader. A learner is ignored.
     ///
     /// The leader drops proposals until `to` has taken over or an election time-out has passed.
     pub fn transfer_leader(&mut self, to: NodeId) {
@@ -24,7 +24,7 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     fn start_transfer(&mut self, to: NodeId) {
         let State::Leader(lead) = &mut self.state else { return };
-        if lead.get(to).is_none() || lead.transferee == Some(to) {
+        if !self.voters.contains(to) || lead.transferee == Some(to) {
             return;
         }
         // A wish for another member, even for the leader itself, ends the running transfer.
@@ -44,6 +44,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         let State::Leader(lead) = &mut self.state else { return };
         let chosen = lead.transferee == Some(follower);
         if chosen && lead.get(follower).is_some_and(|progress| progress.matched == last) {
+            lead.reads.give_up_lease();
             self.send(follower, Body::TimeoutNow);
         }
     }

@@ -81,6 +81,9 @@ impl<D: Data, S: Clone> Node<D, S> {
         let first = self.log.first_index();
         let State::Leader(lead) = &mut self.state else { return };
         let Some(progress) = lead.get(from) else { return };
+        if index > self.log.last().index {
+            return self.fail("a follower acknowledges entries that its leader does not have");
+        }
         progress.recent_active = true;
         let news = progress.accepted(index);
         let ends_probing = progress.state == ProgressState::Probe && progress.matched == index;
@@ -133,7 +136,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             lead.owe(from, Due::Surely);
         }
         if let Some(context) = context {
-            self.confirm_reads(from, context);
+            self.confirm_reads(from, self.bug_match_context(context));
         }
     }
 

@@ -52,6 +52,9 @@ impl Writes {
 impl<D: Data, S: Clone> Node<D, S> {
     /// Tells whether `ready` would hand out anything.
     pub fn has_ready(&self) -> bool {
+        if self.failure.is_some() {
+            return false;
+        }
         let owed = if let State::Leader(lead) = &self.state { lead.due } else { false };
         owed || !self.out.messages.is_empty()
             || !self.out.promises.is_empty()
@@ -102,7 +105,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         });
         Some(Write {
             number: self.writes.issued,
-            hard_state: changed.then_some(hard_state),
+            hard_state: changed.then_some(self.bug_drop_vote(hard_state)),
             must_sync: voted || snapshot.is_some() || !entries.is_empty(),
             snapshot,
             entries,
@@ -130,7 +133,12 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// The state machine has applied everything up to `index`.
     pub fn applied(&mut self, index: Index) {
+        if index > self.log.delivered() {
+            return self
+                .fail("the state machine has applied entries that the log has not committed");
+        }
         self.log.applied_to(index);
+        self.leave_joint_if_due();
     }
 
     /// Keeps the state machine's image at `index`, to be sent to members that lag too far.

@@ -6,6 +6,7 @@ use crate::raft::follower_progress::Progress;
 use crate::raft::log_value_types::{
     Data, Entry, HardState, Index, NodeId, Position, Snapshot, Term,
 };
+use crate::raft::options::Options;
 use crate::raft::quorum::VoterSet;
 use crate::raft::ready::Role;
 
@@ -18,6 +19,24 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// The settings it runs with.
     pub fn config(&self) -> &Config {
         &self.config
+    }
+
+    /// The options it runs with.
+    pub fn options(&self) -> &Options {
+        &self.options
+    }
+
+    /// Why it has stopped, if it has: it met a state that correct members on sound disks cannot reach.
+    ///
+    /// From then on it ignores ticks and messages, and `has_ready` is false. Upstream panics in
+    /// these states, so the caller should end the member's process.
+    pub fn failure(&self) -> Option<&'static str> {
+        self.failure
+    }
+
+    /// The entry at `index`, as long as the log holds it.
+    pub fn entry(&self, index: Index) -> Option<&Entry<D>> {
+        self.log.entry(index)
     }
 
     /// The members whose votes count.

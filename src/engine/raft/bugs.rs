@@ -1,0 +1,70 @@
+//! The bug switches of the Raft node: classic mistakes, off by default, that checkers must find.
+//!
+//! The wrong code is in `node/bugs.rs`.
+
+/// A mistake that a node can make on purpose; see [`Options::bug`](super::Options::bug).
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Bug {
+    /// A leader commits an entry of an earlier term by counting its replicas (paper, figure 8).
+    CommitOldTerm,
+    /// The vote is left out of the hard state on disk, so a restarted member votes again.
+    VoteNotPersisted,
+    /// A voter does not compare the candidate's log with its own.
+    NoLogCheck,
+    /// A leader answers reads without confirming that it still leads.
+    ReadWithoutQuorum,
+    /// A new leader serves reads before it has committed an entry of its own term.
+    ReadBeforeCommit,
+    /// A follower cuts its log at every append, not only at a conflict.
+    TruncateOnAppend,
+    /// A follower takes the leader's commit index for entries that were not compared.
+    CommitBeyondMatch,
+    /// A voter restarts its election timer when it refuses a vote, too.
+    ResetTimerOnRejectedVote,
+    /// A leader accepts a membership change while another one is not applied yet.
+    OverlappingConfigChanges,
+    /// A follower installs every snapshot, even one that is older than its log.
+    SnapshotOverwritesLog,
+    /// Heartbeats carry the caller's read context, so a late answer confirms a repeated request.
+    ReusedReadContext,
+}
+
+impl Bug {
+    /// Every switch.
+    pub const ALL: [Bug; 11] = [
+        Self::CommitOldTerm,
+        Self::VoteNotPersisted,
+        Self::NoLogCheck,
+        Self::ReadWithoutQuorum,
+        Self::ReadBeforeCommit,
+        Self::TruncateOnAppend,
+        Self::CommitBeyondMatch,
+        Self::ResetTimerOnRejectedVote,
+        Self::OverlappingConfigChanges,
+        Self::SnapshotOverwritesLog,
+        Self::ReusedReadContext,
+    ];
+
+    /// The name by which a scenario switches it on.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::CommitOldTerm => "commit-old-term",
+            Self::VoteNotPersisted => "vote-not-persisted",
+            Self::NoLogCheck => "no-log-check",
+            Self::ReadWithoutQuorum => "read-without-quorum",
+            Self::ReadBeforeCommit => "read-before-commit",
+            Self::TruncateOnAppend => "truncate-on-append",
+            Self::CommitBeyondMatch => "commit-beyond-match",
+            Self::ResetTimerOnRejectedVote => "reset-timer-on-rejected-vote",
+            Self::OverlappingConfigChanges => "overlapping-config-changes",
+            Self::SnapshotOverwritesLog => "snapshot-overwrites-log",
+            Self::ReusedReadContext => "reused-read-context",
+        }
+    }
+
+    /// Finds a switch by its name.
+    pub fn named(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|bug| bug.name() == name)
+    }
+}

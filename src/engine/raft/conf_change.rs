@@ -1,0 +1,152 @@
+//! Membership changes as values, and the configuration that each one leads to.
+//!
+//! Source: dissertation 4.1 and 4.3; etcd-io/raft:raftpb/confchange.go `ConfChangeV2`,
+//! confchange/confchange.go `Changer`.
+
+use super::log_value_types::NodeId;
+use super::quorum::VoterSet;
+
+/// What happens to one member.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Change {
+    /// Adds a voter, or promotes a learner.
+    AddVoter(NodeId),
+    /// Adds a learner, or demotes a voter.
+    AddLearner(NodeId),
+    /// Removes a voter or a learner.
+    Remove(NodeId),
+}
+
+/// Whether a change passes through a joint configuration, and who ends that.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[non_exhaustive]
+pub enum Transition {
+    /// One change takes effect directly; several behave as with `Implicit`.
+    #[default]
+    Auto,
+    /// Joint; the leader proposes to leave as soon as it has applied the change.
+    Implicit,
+    /// Joint until the application proposes [`ConfChange::leave_joint`].
+    Explicit,
+}
+
+/// A change of the configuration, carried by one entry.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ConfChange {
+    /// How the new configuration is reached.
+    pub transition: Transition,
+    /// What happens to the members, in order.
+    pub changes: Vec<Change>,
+}
+
+impl ConfChange {
+    /// Makes all `changes` in one step.
+    pub fn new(transition: Transition, changes: impl IntoIterator<Item = Change>) -> Self {
+        Self { transition, changes: changes.into_iter().collect() }
+    }
+
+    /// The change that ends a joint configuration.
+    pub fn leave_joint() -> Self {
+        Self::new(Transition::Auto, [])
+    }
+
+    /// Tells whether this is [`ConfChange::leave_joint`].
+    pub fn leaves_joint(&self) -> bool {
+        self.transition == Transition::Auto && self.changes.is_empty()
+    }
+}
+
+impl VoterSet {
+    /// Computes the configuration after `change`.
+    ///
+    /// Errors: a sentence when the change does not fit this configuration.
+    pub fn changed(&self, change: &ConfChange) -> Result<Self, &'static str> {
+        let mut voters = self.ids().to_vec();
+        let mut learners = [self.learners(), self.learners_next()].concat();
+        match (self.is_joint(), change.leaves_joint()) {
+            (true, true) => return Ok(Self::new(voters).with_learners(learners)),
+            (true, false) => return Err("the joint configuration must be left first"),
+            (false, true) => return Err("there is no joint configuration to leave"),
+            (false, false) => {}
+        }
+        for step in &change.changes {
+            let (Change::AddVoter(id) | Change::AddLearner(id) | Change::Remove(id)) = *step;
+            voters.retain(|other| *other != id);
+            learners.retain(|other| *other != id);
+            match step {
+                Change::AddVoter(_) => voters.push(id),
+                Change::AddLearner(_) => learners.push(id),
+                Change::Remove(_) => {}
+            }
+        }
+        if voters.is_empty() {
+            return Err("a configuration needs at least one voter");
+        }
+        let target = Self::new(voters).with_learners(learners);
+        if change.transition == Transition::Auto && change.changes.len() == 1 {
+            Ok(target)
+        } else if self.ids().is_empty() {
+            Err("a configuration without voters cannot become joint")
+        } else {
+            Ok(target.joint_with(self.ids(), change.transition != Transition::Explicit))
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Change::{AddLearner, AddVoter, Remove};
+    use super::*;
+    use crate::raft::quorum::Tally;
+
+    fn three() -> VoterSet {
+        VoterSet::new([1, 2, 3].map(NodeId))
+    }
+
+    #[test]
+    fn only_a_single_automatic_change_avoids_the_joint_configuration() {
+        let add = [AddVoter(NodeId(4)), AddVoter(NodeId(5))];
+        let rows = [
+            (Transition::Auto, 1, (false, false)),
+            (Transition::Auto, 2, (true, true)),
+            (Transition::Implicit, 1, (true, true)),
+            (Transition::Explicit, 1, (true, false)),
+        ];
+        for (transition, count, expect) in rows {
+            let next = three().changed(&ConfChange::new(transition, add[..count].to_vec()));
+            assert_eq!(next.map(|next| (next.is_joint(), next.auto_leave())), Ok(expect));
+        }
+    }
+
+    #[test]
+    fn a_demoted_voter_votes_until_the_joint_configuration_ends() {
+        let change = ConfChange::new(Transition::Explicit, [AddLearner(NodeId(3))]);
+        let joint = three().changed(&change).unwrap();
+        assert!(joint.contains(NodeId(3)) && joint.learners().is_empty());
+        assert_eq!(joint.learners_next(), [NodeId(3)]);
+        let after = VoterSet::new([1, 2].map(NodeId)).with_learners([NodeId(3)]);
+        assert_eq!(joint.changed(&ConfChange::leave_joint()), Ok(after));
+    }
+
+    #[test]
+    fn a_joint_decision_needs_a_majority_of_each_half() {
+        let joint = VoterSet::new([3, 4, 5].map(NodeId)).joint_with(three().ids(), false);
+        assert_eq!(joint.committed(|id| id.0), 2);
+        assert_eq!(joint.committed(|id| 6 - id.0), 2);
+        assert_eq!(joint.tally(|id| (id.0 >= 3).then_some(true)), Tally::Pending);
+        assert_eq!(joint.tally(|id| (id.0 <= 3).then_some(true)), Tally::Pending);
+        assert_eq!(joint.tally(|id| (id.0 <= 2).then_some(false)), Tally::Lost);
+        assert_eq!(joint.tally(|id| Some((2..=4).contains(&id.0))), Tally::Won);
+    }
+
+    #[test]
+    fn a_change_that_does_not_fit_is_refused() {
+        let all = ConfChange::new(Transition::Auto, [1, 2, 3].map(|id| Remove(NodeId(id))));
+        let one = ConfChange::new(Transition::Explicit, [Remove(NodeId(1))]);
+        assert!(three().changed(&all).is_err());
+        assert!(three().changed(&ConfChange::leave_joint()).is_err());
+        assert!(three().changed(&one).unwrap().changed(&one).is_err());
+    }
+}

@@ -1,0 +1,74 @@
+//! The optional behaviour of one Raft node: reads, the range of time-outs, removal, bug switches.
+
+use super::bugs::Bug;
+use super::config::Config;
+
+/// How a leader makes sure that it still leads before it answers a read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[non_exhaustive]
+pub enum ReadOnly {
+    /// A quorum answers a heartbeat sent after the read arrived. Needs no clock.
+    #[default]
+    Safe,
+    /// A quorum has answered a heartbeat sent less than an election time-out ago.
+    ///
+    /// Safe only while all members tick at the same rate and none is paused.
+    /// Source: dissertation 6.4.1; etcd-io/raft:raft.go `ReadOnlyLeaseBased`.
+    Lease,
+}
+
+/// What a node does beyond its [`Config`]. Start from `Options::default()` and set fields.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Options {
+    /// How reads are confirmed. `Lease` needs `check_quorum`, and all members must agree on it.
+    pub read_only: ReadOnly,
+    /// The longest election time-out, inclusive \[ticks\]; the shortest is `election_tick`.
+    ///
+    /// Default: none, which means 2E-1.
+    pub max_election_tick: Option<u32>,
+    /// Whether a leader that is removed or demoted becomes a follower at once.
+    ///
+    /// Default: true. Source: etcd-io/raft:raft.go `Config.StepDownOnRemoval`, false there.
+    pub step_down_on_removal: bool,
+    /// Whether a leader refuses a membership change while another one may be unapplied.
+    ///
+    /// Default: true. Without it the state machine must refuse such changes itself.
+    /// Source: etcd-io/raft:raft.go `Config.DisableConfChangeValidation`.
+    pub validate_conf_changes: bool,
+    /// The mistake that this node makes on purpose. Default: none.
+    pub bug: Option<Bug>,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Self {
+            read_only: ReadOnly::Safe,
+            max_election_tick: None,
+            step_down_on_removal: true,
+            validate_conf_changes: true,
+            bug: None,
+        }
+    }
+}
+
+impl Options {
+    /// Checks the options against the configuration that they extend.
+    ///
+    /// Errors: a sentence that names the option.
+    pub fn validate(&self, config: &Config) -> Result<(), &'static str> {
+        if self.read_only == ReadOnly::Lease && !config.check_quorum {
+            Err("lease reads need check_quorum")
+        } else if self.max_election_tick.is_some_and(|max| max < config.election_tick) {
+            Err("max_election_tick must be at least election_tick")
+        } else {
+            Ok(())
+        }
+    }
+
+    /// The number of different election time-outs.
+    pub(super) fn timeout_choices(&self, config: &Config) -> u32 {
+        let min = config.election_tick;
+        self.max_election_tick.map_or(min, |max| max - min + 1)
+    }
+}
