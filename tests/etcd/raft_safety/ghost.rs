@@ -5,24 +5,46 @@
 
 use std::collections::BTreeMap;
 
-use prova::raft::{Fact, Index, NodeId, Ready, Role, Storage, Term};
+use prova::raft::{Entry, Fact, Index, NodeId, Ready, Role, Storage, Term};
 
-use super::{Image, World};
+use super::{Command, Image, World, place};
 
 /// What really happened, remembered outside the nodes.
 #[derive(Default)]
 pub(super) struct Ghost {
+    /// Checks nothing, to see how the nodes go on after a violation.
+    pub(super) is_off: bool,
     pub(super) leaders: BTreeMap<Term, NodeId>,
     pub(super) votes: BTreeMap<(NodeId, Term), NodeId>,
-    pub(super) entries: BTreeMap<(Index, Term), (Option<u64>, Term)>,
+    pub(super) entries: BTreeMap<(Index, Term), (Option<Command>, Term)>,
     /// index -> (term of the entry, term in which it was first seen committed)
     pub(super) committed: BTreeMap<Index, (Term, Term)>,
-    pub(super) applied: BTreeMap<Index, (Term, Option<u64>)>,
+    pub(super) applied: BTreeMap<Index, (Term, Option<Command>)>,
     pub(super) reads: BTreeMap<u64, Index>,
+    /// How many reads were answered.
+    pub(super) answered: usize,
 }
 
 impl World {
-    pub(super) fn check_facts(&mut self, at: usize, ready: &Ready<u64, Image>) {
+    pub(super) fn check_ready(&mut self, at: usize, ready: &Ready<Command, Image>) {
+        if !self.ghost.is_off {
+            self.check_facts(at, ready);
+            self.check_reads(ready);
+        }
+    }
+
+    pub(super) fn check_applied(&mut self, at: usize, entry: &Entry<Command>) {
+        if self.ghost.is_off {
+            return;
+        }
+        let seen = (entry.term, entry.data().copied());
+        let before = self.ghost.applied.entry(entry.index).or_insert(seen);
+        assert_eq!(*before, seen, "5 state machine safety at index {}", entry.index);
+        let durable = self.members[at].disk.last_index() >= entry.index;
+        assert!(durable, "an entry is applied only from the own disk");
+    }
+
+    fn check_facts(&mut self, at: usize, ready: &Ready<Command, Image>) {
         for fact in &ready.facts {
             match *fact {
                 Fact::BecameRole { role, term } => {
@@ -73,15 +95,20 @@ impl World {
         let new: Vec<(Index, Term)> =
             (from..=to).filter_map(|index| Some((index, node.term_at(index)?))).collect();
         for (index, term) in new {
-            let copies = self.members.iter().filter(|m| holds(&m.disk, index, term)).count();
-            assert!(copies > self.members.len() / 2, "6 {index} is committed on {copies} disks");
+            let halves = [node.voters().ids(), node.voters().outgoing()];
+            for half in halves.into_iter().filter(|half| !half.is_empty()) {
+                let disks = half.iter().map(|id| &self.members[place(*id)].disk);
+                let copies = disks.filter(|disk| holds(disk, index, term)).count();
+                assert!(copies > half.len() / 2, "6 {index} is committed on {copies} of {half:?}");
+            }
             self.ghost.committed.insert(index, (term, now));
         }
     }
 
     pub(super) fn check_marks(&mut self, at: usize) {
         let member = &mut self.members[at];
-        let Some(node) = &member.node else { return };
+        let Some(node) = member.node.as_ref().filter(|_| !self.ghost.is_off) else { return };
+        assert_eq!(node.failure(), None, "no member has a reason to stop");
         assert!(node.commit() >= member.commit, "7 the commit index never falls in one life");
         member.commit = node.commit();
         assert!(node.applied_index() <= node.commit() && node.commit() <= node.last().index);
@@ -90,7 +117,8 @@ impl World {
         }
     }
 
-    pub(super) fn check_reads(&self, ready: &Ready<u64, Image>) {
+    fn check_reads(&mut self, ready: &Ready<Command, Image>) {
+        self.ghost.answered += ready.reads.len();
         for read in &ready.reads {
             let floor = self.ghost.reads[&read.context.0];
             assert!(read.index >= floor, "a read would miss what was committed before it");
@@ -101,11 +129,11 @@ impl World {
 impl Ghost {
     pub(super) fn vote(&mut self, voter: NodeId, term: Term, candidate: NodeId) {
         let first = *self.votes.entry((voter, term)).or_insert(candidate);
-        assert_eq!(first, candidate, "7 {voter} votes twice in term {term}");
+        assert!(first == candidate || self.is_off, "7 {voter} votes twice in term {term}");
     }
 }
 
-fn holds(disk: &Storage<u64, Image>, index: Index, term: Term) -> bool {
+fn holds(disk: &Storage<Command, Image>, index: Index, term: Term) -> bool {
     let snapshot = disk.snapshot().map_or(0, |snapshot| snapshot.position.index);
     let entry = disk.entries().iter().rev().find(|entry| entry.index <= index);
     index <= snapshot || entry.is_some_and(|entry| entry.index == index && entry.term == term)

@@ -8,14 +8,19 @@ use std::collections::VecDeque;
 
 use proptest::prelude::*;
 use prova::raft::{
-    Body, Config, Data, Entry, Index, Message, Node, NodeId, Payload, ReadContext, Role, Storage,
-    VoteKind, VoterSet, Write,
+    Body, Bug, Config, Data, Entry, Index, Message, Node, NodeId, Options, Payload, ReadContext,
+    Role, Storage, VoteKind, VoterSet, Write,
 };
 
+mod bugs;
 mod ghost;
+mod lease_reads;
+mod membership;
+mod random_scripts;
 mod reads;
 
 use ghost::Ghost;
+use membership::Command;
 
 /// A state machine that remembers everything in one number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -25,26 +30,26 @@ struct Image {
 }
 
 impl Image {
-    fn apply(&mut self, entry: &Entry<u64>) {
+    fn apply(&mut self, entry: &Entry<Command>) {
         assert_eq!(entry.index, self.index + 1, "entries are applied in order, once");
         self.index = entry.index;
-        let data = entry.data().copied().unwrap_or(0);
+        let data = entry.data().map_or(0, Command::number);
         self.hash = self.hash.rotate_left(7).wrapping_mul(0x9E37_79B9_7F4A_7C15) ^ data;
     }
 }
 
-type Packet = Message<u64, Image>;
+type Packet = Message<Command, Image>;
 
 /// One write under way, with the promises that wait for it.
 struct Pending {
     number: u64,
-    write: Option<Write<u64, Image>>,
+    write: Option<Write<Command, Image>>,
     promises: Vec<Packet>,
 }
 
 struct Member {
-    node: Option<Node<u64, Image>>,
-    disk: Storage<u64, Image>,
+    node: Option<Node<Command, Image>>,
+    disk: Storage<Command, Image>,
     pending: VecDeque<Pending>,
     image: Image,
     role: Role,
@@ -54,6 +59,7 @@ struct Member {
 
 struct World {
     config: Config,
+    options: Options,
     members: Vec<Member>,
     network: Vec<Packet>,
     ghost: Ghost,
@@ -79,13 +85,19 @@ fn place(id: NodeId) -> usize {
 
 impl World {
     fn new(count: u64, config: Config) -> Self {
-        let voters = VoterSet::new((1..=count).map(NodeId));
+        Self::with_options((count, count), config, Options::default())
+    }
+
+    /// Of `count` machines the first `voters` form the cluster; the others wait to be added.
+    fn with_options((voters, count): (u64, u64), config: Config, options: Options) -> Self {
+        let voters = VoterSet::new((1..=voters).map(NodeId));
         let members = (1..=count)
             .map(|id| {
                 let disk = Storage::new(voters.clone());
                 let config = Config { id: NodeId(id), ..config.clone() };
+                let node = Node::start(config, &disk).and_then(|node| node.with_options(options));
                 Member {
-                    node: Some(Node::start(config, &disk).expect("an empty disk")),
+                    node: Some(node.expect("an empty disk")),
                     disk,
                     pending: VecDeque::new(),
                     image: Image::default(),
@@ -95,10 +107,14 @@ impl World {
                 }
             })
             .collect();
-        Self { config, members, network: Vec::new(), ghost: Ghost::default(), next: 0 }
+        Self { config, options, members, network: Vec::new(), ghost: Ghost::default(), next: 0 }
     }
 
-    fn with(&mut self, at: usize, call: impl FnOnce(&mut Node<u64, Image>)) {
+    fn node(&self, at: usize) -> &Node<Command, Image> {
+        self.members[at].node.as_ref().expect("a running member")
+    }
+
+    fn with(&mut self, at: usize, call: impl FnOnce(&mut Node<Command, Image>)) {
         if let Some(node) = &mut self.members[at].node {
             call(node);
             self.pump(at);
@@ -109,8 +125,7 @@ impl World {
     fn pump(&mut self, at: usize) {
         while let Some(node) = self.members[at].node.as_mut().filter(|node| node.has_ready()) {
             let ready = node.ready();
-            self.check_facts(at, &ready);
-            self.check_reads(&ready);
+            self.check_ready(at, &ready);
             self.send(at, ready.messages);
             let member = &mut self.members[at];
             if ready.write.is_some() || !ready.messages_after_write.is_empty() {
@@ -125,18 +140,16 @@ impl World {
         self.check_marks(at);
     }
 
-    fn apply(&mut self, at: usize, entries: &[Entry<u64>]) {
+    fn apply(&mut self, at: usize, entries: &[Entry<Command>]) {
         for entry in entries {
-            let seen = (entry.term, entry.data().copied());
-            let before = self.ghost.applied.entry(entry.index).or_insert(seen);
-            assert_eq!(*before, seen, "5 state machine safety at index {}", entry.index);
-            let durable = self.members[at].disk.last_index() >= entry.index;
-            assert!(durable, "an entry is applied only from the own disk");
-            self.members[at].image.apply(entry);
-        }
-        let index = self.members[at].image.index;
-        if let Some(node) = &mut self.members[at].node {
-            node.applied(index.max(node.applied_index()));
+            self.check_applied(at, entry);
+            let member = &mut self.members[at];
+            member.image.apply(entry);
+            let Some(node) = &mut member.node else { return };
+            if let Some(change) = entry.data().and_then(Command::change) {
+                let _void_on_every_member_alike = node.apply_conf_change(&change);
+            }
+            node.applied(entry.index);
         }
     }
 
@@ -150,10 +163,12 @@ impl World {
                 member.image = snapshot.data;
             }
         }
-        let index = member.image.index;
+        let restored = pending.write.and_then(|write| write.snapshot);
         if let Some(node) = &mut member.node {
             node.persisted(pending.number);
-            node.applied(index);
+            if let Some(snapshot) = restored {
+                node.applied(snapshot.position.index);
+            }
         }
         self.send(at, pending.promises);
         self.pump(at);
@@ -205,6 +220,7 @@ impl World {
         let member = &mut self.members[at];
         if member.node.is_none() {
             let node = Node::start(config, &member.disk).expect("a disk that was saved in order");
+            let node = node.with_options(self.options).expect("options that were valid before");
             assert!(node.term() >= member.disk.hard_state().term, "7 terms survive");
             member.image = member.disk.snapshot().map_or(Image::default(), |s| s.data);
             member.commit = node.commit();
@@ -248,7 +264,10 @@ impl World {
 
     fn propose(&mut self, at: usize) {
         self.next += 1;
-        let data = self.next;
+        self.submit(at, Command::Put(self.next));
+    }
+
+    fn submit(&mut self, at: usize, data: Command) {
         self.with(at, |node| {
             let _dropped_without_leader = node.propose(data);
         });
@@ -376,108 +395,23 @@ impl World {
                 self.propose(leader);
                 let goal = self.members[leader].node.as_ref().map_or(0, |n| n.last().index);
                 self.flow(6);
-                if self.converged(goal) {
+                if self.converged(leader, goal) {
                     return;
                 }
+                // A member that was added after the last snapshot can only use a newer one.
+                self.compact(leader, 0);
             }
+        }
+        if !self.has_electable_member() {
+            return;
         }
         let states: Vec<String> = self.members.iter().map(Member::describe).collect();
         panic!("16 no leader and no convergence after the faults stopped: {states:#?}");
     }
 
-    fn converged(&self, goal: Index) -> bool {
-        let first = self.members[0].image;
-        first.index >= goal && self.members.iter().all(|member| member.image == first)
+    fn converged(&self, leader: usize, goal: Index) -> bool {
+        let image = self.members[leader].image;
+        let members = self.node(leader).voters().everybody();
+        image.index >= goal && members.iter().all(|id| self.members[place(*id)].image == image)
     }
-}
-
-fn run(count: u64, (pre_vote, check_quorum): (bool, bool), script: &[[u8; 3]]) {
-    let config = Config {
-        pre_vote,
-        check_quorum,
-        max_inflight_msgs: 3,
-        max_size_per_msg: 2 * 7_u64.size(),
-        ..Config::new(NodeId(1))
-    };
-    let mut world = World::new(count, config);
-    for step in script {
-        world.act(*step);
-    }
-    world.heal();
-}
-
-proptest! {
-    #![proptest_config(ProptestConfig { cases: 5_000, ..ProptestConfig::default() })]
-
-    #[test]
-    fn three_members_stay_safe_and_come_back(
-        switches in any::<(bool, bool)>(),
-        script in proptest::collection::vec(any::<[u8; 3]>(), 0..700),
-    ) {
-        run(3, switches, &script);
-    }
-
-    #[test]
-    fn a_lone_member_stays_safe_and_comes_back(
-        script in proptest::collection::vec(any::<[u8; 3]>(), 0..200),
-    ) {
-        run(1, (true, true), &script);
-    }
-
-    #[test]
-    fn five_members_stay_safe_and_come_back(
-        switches in any::<(bool, bool)>(),
-        script in proptest::collection::vec(any::<[u8; 3]>(), 0..900),
-    ) {
-        run(5, switches, &script);
-    }
-}
-
-#[test]
-fn votes_asked_for_before_a_crash_do_not_count_for_a_shorter_log() {
-    // A candidate with an entry still on its way to the disk asks for votes, crashes, and stands
-    // again in the same term without that entry; then the old answers arrive.
-    let script = [[2, 20, 55], [162, 31, 13], [114, 4, 37], [83, 0, 0], [98, 4, 0]];
-    run(3, (false, false), &script);
-}
-
-#[test]
-fn a_lone_member_answers_no_read_before_it_knows_its_commit_index() {
-    // It commits entries, crashes before the commit index is on its disk, and leads again.
-    let mut world = World::new(1, Config::new(NodeId(1)));
-    world.tick(0, 10, 0);
-    world.flow(1);
-    world.propose(0);
-    world.persist(0);
-    world.crash(0, 0);
-    world.restart(0);
-    world.tick(0, 10, 0);
-    world.persist(0);
-    assert_eq!(world.members[0].role, Role::Leader);
-    assert!(world.ghost.committed.contains_key(&(world.members[0].commit + 1)));
-    world.read(0);
-    world.heal();
-}
-
-#[test]
-fn the_ghost_is_not_asleep() {
-    // The scripts are worth something only if they lead to elections, commits and snapshots.
-    let mut world = World::new(3, Config::new(NodeId(1)));
-    world.tick(0, 20, 0);
-    world.flow(6);
-    world.propose(0);
-    world.flow(6);
-    assert_eq!(world.ghost.leaders.len(), 1);
-    assert_eq!(world.ghost.committed.len(), 2);
-    world.crash(2, 0);
-    world.propose(0);
-    world.flow(6);
-    world.compact(0, 0);
-    world.restart(2);
-    world.tick(0, 1, 0);
-    world.flow(8);
-    assert_eq!(world.members[2].image, world.members[0].image);
-    assert!(matches!(world.members[0].node.as_ref().map(|node| node.entries().count()), Some(0)));
-    let empty: Payload<u64> = Payload::Empty;
-    assert_ne!(empty, Payload::Normal(0));
 }
