@@ -148,6 +148,8 @@ impl Progress {
 
     /// Notes that `count` entries and the commit index `commit` were sent.
     pub(super) fn sent(&mut self, count: Index, commit: Index) {
+        // A probe leaves `next` where it is, but its entries can be committed all the same.
+        self.sent_commit = self.sent_commit.max(commit.min(self.next - 1 + count));
         match self.state {
             ProgressState::Probe => self.paused = count > 0,
             ProgressState::Replicate => {
@@ -159,12 +161,11 @@ impl Progress {
             }
             ProgressState::Snapshot { .. } => unreachable!("a snapshot pauses appends"),
         }
-        self.commit_sent(commit);
     }
 
     /// Notes a commit index on its way; a follower can use it only up to what it was sent.
     pub(super) fn commit_sent(&mut self, commit: Index) {
-        self.sent_commit = self.sent_commit.max(commit).min(self.next - 1);
+        self.sent_commit = self.sent_commit.max(commit.min(self.next - 1));
     }
 
     /// Tells whether the follower could use a newer commit index than it was sent.

@@ -142,6 +142,18 @@ impl<D, S> Body<D, S> {
         matches!(self, Self::Append { .. } | Self::Heartbeat { .. } | Self::Snapshot(_))
     }
 
+    /// Tells whether it answers a message of its receiver.
+    pub(super) fn is_response(&self) -> bool {
+        matches!(
+            self,
+            Self::AppendAccepted { .. }
+                | Self::AppendRejected { .. }
+                | Self::HeartbeatResponse { .. }
+                | Self::VoteResponse { .. }
+                | Self::ReadIndexResponse { .. }
+        )
+    }
+
     /// Tells whether the term says nothing: a request on its way to whoever leads.
     pub(super) fn is_request_to_leader(&self) -> bool {
         matches!(self, Self::Propose { .. } | Self::ReadIndex { .. })

@@ -187,7 +187,10 @@ impl<D: Data, S: Clone> Node<D, S> {
     /// Takes a message from another member.
     pub fn step(&mut self, message: Message<D, S>) {
         let Message { from, term, body, .. } = message;
-        if self.failure.is_some() || self.breaks_read_lease(&body) {
+        // The late answer of a removed member must not depose a leader with its term.
+        // Source: etcd-io/raft:rawnode.go `ErrStepPeerNotFound`.
+        let is_stray = body.is_response() && !self.voters.is_member(from);
+        if self.failure.is_some() || is_stray || self.breaks_read_lease(&body) {
             return;
         }
         if !body.is_request_to_leader() && !self.admit(from, term, &body) {

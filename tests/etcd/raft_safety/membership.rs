@@ -230,3 +230,13 @@ fn election_timeouts_cover_exactly_the_range_of_the_options() {
         assert!(options.validate(&world.config).is_err());
     }
 }
+
+#[test]
+fn the_late_answer_of_a_removed_member_deposes_no_leader() {
+    let mut world = World::led((3, 3), Options::default());
+    world.submit(0, Command::members(Transition::Auto, &[Change::Remove(NodeId(3))]));
+    world.flow(6);
+    let body = Body::AppendAccepted { index: 0 };
+    world.deliver(Message { from: NodeId(3), to: NodeId(1), term: 9, body });
+    assert_eq!(world.node(0).role(), Role::Leader);
+}

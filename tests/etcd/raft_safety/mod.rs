@@ -389,9 +389,11 @@ impl World {
                 self.tick(at, 1, seed >> 8);
             }
             self.flow(3);
-            let leads = |m: &Member| m.node.as_ref().is_some_and(|n| n.role() == Role::Leader);
-            if round % 20 == 19 && self.members.iter().filter(|m| leads(m)).count() == 1 {
-                let leader = self.members.iter().position(leads).unwrap_or(0);
+            // Without check-quorum, a deposed leader that was removed never learns of either.
+            let leaders =
+                (0..self.members.len()).filter(|at| self.node(*at).role() == Role::Leader);
+            let newest = leaders.max_by_key(|at| self.node(*at).term());
+            if let Some(leader) = newest.filter(|_| round % 20 == 19) {
                 self.propose(leader);
                 let goal = self.members[leader].node.as_ref().map_or(0, |n| n.last().index);
                 self.flow(6);

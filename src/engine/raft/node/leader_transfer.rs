@@ -33,7 +33,9 @@ impl<D: Data, S: Clone> Node<D, S> {
             return;
         }
         lead.transferee = Some(to);
-        lead.owe(to, Due::Surely);
+        if lead.get(to).is_some_and(|progress| progress.matched < self.log.last().index) {
+            lead.owe(to, Due::Surely);
+        }
         self.clock.election_elapsed = 0;
         self.continue_transfer(to);
     }
