@@ -7,6 +7,7 @@ mod etcd_dialogues;
 mod etcd_stage;
 mod etcd_storm;
 mod raft_dialogues;
+mod raft_interactions;
 mod raft_paper;
 mod raft_safety;
 mod store_properties;

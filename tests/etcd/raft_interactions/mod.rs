@@ -1,0 +1,87 @@
+//! Plays etcd-io/raft's interaction files against our node and compares the transcripts.
+//!
+//! The files are not part of this repository; `book/manual/raft.md` says how to run them, and
+//! what is compared. Source: etcd-io/raft:testdata, rafttest (the format and the commands).
+
+mod cluster;
+mod member;
+mod transcript;
+
+use std::fs;
+
+use cluster::Cluster;
+
+/// One command of a file, with the output that upstream recorded for it.
+struct Case<'a> {
+    line: usize,
+    command: &'a str,
+    input: Vec<&'a str>,
+    output: Vec<&'a str>,
+}
+
+fn cases(text: &str) -> Vec<Case<'_>> {
+    let mut lines = text.lines().zip(1..);
+    let mut cases = Vec::new();
+    while let Some((command, line)) = lines.find(|(l, _)| !l.is_empty() && !l.starts_with('#')) {
+        let input = lines.by_ref().map(|(l, _)| l).take_while(|l| *l != "----").collect();
+        let output = lines.by_ref().map(|(l, _)| l).take_while(|l| !l.is_empty()).collect();
+        cases.push(Case { line, command, input, output });
+    }
+    cases
+}
+
+/// Answers how many lines agreed, or the first difference.
+fn play(text: &str) -> Result<usize, String> {
+    let mut cluster = Cluster::default();
+    let mut compared = 0;
+    for Case { line, command, input, output } in cases(text) {
+        let ours = cluster.run(command, &input).map_err(|why| format!("line {line}: {why}"))?;
+        let ours = transcript::comparable(ours.lines());
+        let theirs = transcript::comparable(output.into_iter());
+        if let Some(at) = (0..ours.len().max(theirs.len())).find(|i| ours.get(*i) != theirs.get(*i))
+        {
+            let [ours, theirs] =
+                [ours, theirs].map(|all| all.get(at).copied().unwrap_or("nothing"));
+            return Err(format!("line {line}, `{command}`: upstream `{theirs}`, here `{ours}`"));
+        }
+        compared += theirs.len();
+    }
+    Ok(compared)
+}
+
+#[test]
+#[ignore = "needs etcd-io/raft's testdata in the folder named by PROVA_RAFT_TESTDATA"]
+fn upstream_interaction_files_give_the_same_transcripts() {
+    #[expect(clippy::disallowed_methods, reason = "the files are outside the repository")]
+    let folder = std::env::var("PROVA_RAFT_TESTDATA").expect("PROVA_RAFT_TESTDATA names a folder");
+    let listing = fs::read_dir(&folder).expect("PROVA_RAFT_TESTDATA names a folder");
+    let mut files: Vec<_> = listing.map(|entry| entry.expect("a readable folder").path()).collect();
+    files.retain(|path| path.extension().is_some_and(|extension| extension == "txt"));
+    files.sort();
+    assert!(!files.is_empty(), "{folder} has no .txt file");
+    let (mut agreed, mut lines) = (0, 0);
+    for path in &files {
+        let name = path.file_name().unwrap_or_default().display();
+        match play(&fs::read_to_string(path).expect("a text file")) {
+            Ok(0) => println!("differs {name}: nothing was compared"),
+            Ok(count) => (agreed, lines) = (agreed + 1, lines + count),
+            Err(difference) => println!("differs {name}: {difference}"),
+        }
+    }
+    println!("{agreed} of {} files agree, in {lines} lines", files.len());
+    assert_eq!(agreed, files.len());
+}
+
+#[test]
+fn the_comparison_ignores_log_lines_and_notices_any_other_difference() {
+    let file = "add-nodes 2 voters=(1,2) index=4\n----\nINFO started\n\n\
+        campaign 2\n----\nok\n\n\
+        process-ready 2\n----\nReady MustSync=true:\nLead:0 State:StateCandidate\n\
+        HardState Term:1 Vote:2 Commit:4\nMessages:\n2->1 MsgVote Term:1 Log:1/4\n";
+    assert_eq!(play(file), Ok(4));
+    let changes =
+        [("Vote:2", "Vote:1"), ("1/4", "1/3"), ("campaign", "dance"), ("Messages:", "2->1")];
+    for (right, wrong) in changes {
+        assert!(play(&file.replace(right, wrong)).is_err(), "{wrong}");
+    }
+}

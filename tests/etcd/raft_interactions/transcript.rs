@@ -1,0 +1,142 @@
+//! Writes our values in the notation of upstream's transcripts, and selects the lines to compare.
+
+use prova::raft::{Body, ConfChange, Data, Entry, Message, NodeId, Position, Progress};
+use prova::raft::{ProgressState, Snapshot};
+
+/// A proposal, with its notation.
+#[derive(Debug, Clone)]
+pub(super) struct Command {
+    pub(super) text: String,
+    pub(super) change: Option<ConfChange>,
+}
+
+impl Data for Command {
+    fn size(&self) -> u64 {
+        self.text.size()
+    }
+
+    fn changes_members(&self) -> bool {
+        self.change.is_some()
+    }
+
+    fn leaves_joint(&self) -> bool {
+        self.change.as_ref().is_some_and(ConfChange::leaves_joint)
+    }
+
+    fn leave_joint() -> Option<Self> {
+        Some(Self { text: "EntryConfChangeV2".to_owned(), change: Some(ConfChange::leave_joint()) })
+    }
+}
+
+/// Drops log lines, captions, messages within one node, and headings with nothing below them.
+pub(super) fn comparable<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
+    let mut kept: Vec<&str> = Vec::new();
+    let mut heading = None;
+    let mut in_local_entries = false;
+    for line in lines.map(str::trim) {
+        let route = line.split(' ').next().and_then(|word| word.split_once("->"));
+        let is_local = route.is_some_and(|(from, to)| from == to || line.contains("Thread"));
+        if is_local || in_local_entries {
+            in_local_entries =
+                if is_local { line.ends_with("Entries:[") } else { !line.starts_with(']') };
+        } else if line.starts_with("> ") {
+            heading = Some(line);
+        } else if !is_noise(line) {
+            kept.extend(heading.take());
+            kept.push(line);
+        }
+    }
+    kept
+}
+
+fn is_noise(line: &str) -> bool {
+    const CAPTIONS: [&str; 9] = [
+        "ok",
+        "]",
+        "Messages:",
+        "Processing:",
+        "Responses:",
+        "no messages",
+        "<empty Ready>",
+        "Ready MustSync=false:",
+        // Our `step` drops such a message too, but returns no error.
+        "raft: cannot step as peer not found",
+    ];
+    CAPTIONS.contains(&line)
+        || ["DEBUG ", "INFO ", "WARN ", "ERROR "].iter().any(|level| line.starts_with(level))
+}
+
+/// ` name:value`, or nothing for zero.
+pub(super) fn field(name: &str, value: u64) -> String {
+    if value == 0 { String::new() } else { format!(" {name}:{value}") }
+}
+
+pub(super) fn entries<'a>(entries: impl IntoIterator<Item = &'a Entry<Command>>) -> String {
+    let line = |entry: &Entry<Command>| {
+        let text = entry.data().map_or("EntryNormal \"\"", |command| &command.text);
+        format!("{}/{} {text}\n", entry.term, entry.index)
+    };
+    entries.into_iter().map(line).collect()
+}
+
+pub(super) fn snapshot(Snapshot { position, voters, .. }: &Snapshot<()>) -> String {
+    let list = |ids: &[NodeId]| ids.iter().map(NodeId::to_string).collect::<Vec<_>>().join(" ");
+    format!(
+        "Index:{} Term:{} ConfState:Voters:[{}] VotersOutgoing:[{}] Learners:[{}] \
+         LearnersNext:[{}] AutoLeave:{}",
+        position.index,
+        position.term,
+        list(voters.ids()),
+        list(voters.outgoing()),
+        list(voters.learners()),
+        list(voters.learners_next()),
+        voters.auto_leave(),
+    )
+}
+
+pub(super) fn message(Message { from, to, term, body }: &Message<Command, ()>) -> String {
+    let none = Position::default();
+    let carried = |list: &[Entry<Command>]| match list.len() {
+        0 => String::new(),
+        1 => format!(" Entries:[{}]", entries(list).trim_end()),
+        _ => format!(" Entries:[\n{}]", entries(list)),
+    };
+    let (log, rest) = match body {
+        Body::Append { prev, entries, commit } => {
+            (*prev, field("Commit", *commit) + &carried(entries))
+        }
+        Body::AppendAccepted { index } => (Position { index: *index, term: 0 }, String::new()),
+        Body::AppendRejected { rejected, hint } => (
+            Position { index: *rejected, term: hint.term },
+            format!(" Rejected (Hint: {})", hint.index),
+        ),
+        Body::Heartbeat { commit, .. } => (none, field("Commit", *commit)),
+        Body::Vote { last, .. } => (*last, String::new()),
+        Body::VoteResponse { granted: false, .. } => (none, " Rejected (Hint: 0)".to_owned()),
+        Body::Snapshot(image) => (none, format!("\nSnapshot: {}", snapshot(image))),
+        Body::Propose { data } => (none, format!(" Entries:[0/0 {}]", data.text)),
+        Body::VoteResponse { granted: true, .. }
+        | Body::HeartbeatResponse { .. }
+        | Body::TimeoutNow
+        | Body::TransferLeader { .. }
+        | Body::ReadIndex { .. }
+        | Body::ReadIndexResponse { .. } => (none, String::new()),
+    };
+    format!("{from}->{to} {} Term:{term} Log:{}/{}{rest}\n", body.name(), log.term, log.index)
+}
+
+pub(super) fn progress(id: NodeId, progress: &Progress, is_learner: bool) -> String {
+    let pending =
+        if let ProgressState::Snapshot { pending } = progress.state { pending } else { 0 };
+    let marks = [
+        (is_learner, " learner".to_owned()),
+        (progress.is_paused(), " paused".to_owned()),
+        (pending > 0, format!(" pendingSnap={pending}")),
+        (!progress.recent_active, " inactive".to_owned()),
+        (progress.inflight() > 0, format!(" inflight={}", progress.inflight())),
+        (progress.is_inflight_full(), "[full]".to_owned()),
+    ];
+    let marks: String = marks.into_iter().filter_map(|(is, mark)| is.then_some(mark)).collect();
+    let Progress { state, matched, next, .. } = progress;
+    format!("{id}: {} match={matched} next={next}{marks}\n", state.name())
+}
