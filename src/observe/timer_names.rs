@@ -114,6 +114,9 @@ const fn etcd(timer: &EtcdTimer) -> &'static str {
         EtcdTimer::WatchProgress => "report progress",
         EtcdTimer::ServeAnyway | EtcdTimer::Defragmented => "serve",
         EtcdTimer::Snapshot(_) => "check snapshot",
+        EtcdTimer::LinkHeartbeat | EtcdTimer::PeersConnected => "check peers",
+        EtcdTimer::Delayed(_) => "send late",
+        EtcdTimer::Stop => "shut down",
     }
 }
 

@@ -1,7 +1,8 @@
 //! `--bug`: deliberately injected bugs, which demonstrate that a check finds them.
 //!
-//! Simplified: a bug is a safeguard that is switched off by its real flag; no component's code is
-//! made wrong.
+//! Three are safeguards that a real flag switches off. The others are wrong code in etcd.
+
+use crate::etcd::Bug;
 
 /// A fault by its name, and the setting that makes it.
 const BUGS: &[(&str, &str)] = &[
@@ -15,12 +16,13 @@ const BUGS: &[(&str, &str)] = &[
 
 /// The names of all.
 pub(in crate::cli) fn names() -> Vec<&'static str> {
-    BUGS.iter().map(|(name, _)| *name).collect()
+    BUGS.iter().map(|(name, _)| *name).chain(Bug::all().map(Bug::name)).collect()
 }
 
 /// The setting that makes a bug, as `--set` takes it.
 pub(in crate::cli) fn setting(name: &str) -> Option<String> {
-    BUGS.iter().find(|(own, _)| *own == name).map(|(_, setting)| (*setting).to_owned())
+    let safeguard = BUGS.iter().find(|(own, _)| *own == name).map(|(_, it)| (*it).to_owned());
+    safeguard.or_else(|| Bug::named(name).map(|_| format!("etcd.bug={name}")))
 }
 
 #[cfg(test)]
@@ -29,7 +31,8 @@ mod tests {
 
     #[test]
     fn every_bug_changes_a_setting_that_there_is() {
-        for (name, setting) in BUGS {
+        for name in names() {
+            let setting = setting(name).expect(name);
             let (flag, value) = setting.split_once('=').expect(name);
             let known = crate::scenario::settings::find(flag).expect(name);
             assert!(known.accepts(value).is_ok() && known.default != value, "{name}");

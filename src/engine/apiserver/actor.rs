@@ -179,6 +179,12 @@ impl ApiServer {
         };
     }
 
+    /// The same server for an external etcd, whose members it takes in turn.
+    pub(crate) fn with_external_etcd(mut self) -> Self {
+        self.etcd.rotate();
+        self
+    }
+
     /// Replaces the `EncryptionConfiguration`; the real server reads the file when it starts.
     pub fn set_encryption(&mut self, encryption: Encryption) {
         self.config.encryption = encryption;
@@ -258,6 +264,7 @@ impl ApiServer {
     fn hear_etcd(&mut self, cx: &mut Cx<'_>, from: Slot, reply: EtcdReply) {
         match reply {
             EtcdReply::Response { id, result } => {
+                self.etcd.heard(from, &result);
                 let Some(asker) = self.etcd.answered(cx.now(), id) else { return };
                 match asker {
                     Asker::Call(call) => self.etcd_answered(cx, call, *result),
@@ -315,6 +322,9 @@ impl ApiServer {
         }
         self.look_after_watches(cx);
         self.check_stream(cx);
+        for silent in self.etcd.check_members(cx) {
+            self.member_is_lost(cx, silent);
+        }
         if self.config.registrations || self.config.flow_control {
             let is_idle = |kind: &Kind| self.caches[kind.index()].sync == Sync::Idle;
             let idle: Vec<Kind> = self.special_kinds().filter(is_idle).collect();

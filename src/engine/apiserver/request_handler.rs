@@ -221,7 +221,8 @@ impl ApiServer {
             }
             Ok(_) => {}
             Err(error) => {
-                if error.is_of_the_cluster() && self.etcd.count() > 1 {
+                if error.is_of_the_cluster() && self.etcd.count() > 1 && self.etcd.doubts_watches()
+                {
                     self.etcd_cannot_serve(cx);
                 }
                 self.work(cx, id, |server, cx, id, call| {

@@ -50,7 +50,7 @@ impl ApiServer {
             Ok(EtcdResponse::Range(range)) => range,
             Ok(_) => return,
             Err(error) => {
-                if error.is_of_the_cluster() {
+                if error.is_of_the_cluster() && self.etcd.doubts_watches() {
                     self.etcd_cannot_serve(cx);
                 }
                 return self.list_later(cx, kind);

@@ -171,7 +171,7 @@ impl ApiServer {
         cache.sync = Sync::Watching;
         let range = KeyRange::prefix(etcd_keys::prefix(kind));
         let start_revision = next_after(cache.revision);
-        let create = WatchCreate { watch_id: watch, start_revision, ..WatchCreate::new(range) };
+        let create = wish(watch, range, start_revision);
         self.etcd.watch(cx, WatchRequest::Create(create));
     }
 
@@ -185,12 +185,7 @@ impl ApiServer {
         let namespace = watcher.scope.namespace.as_ref();
         let range = KeyRange::prefix(etcd_keys::list_prefix(*kind, namespace));
         let start_revision = if watcher.version == 0 { 0 } else { next_after(watcher.version) };
-        let create = WatchCreate {
-            watch_id: watch,
-            start_revision,
-            prev_kv: true,
-            ..WatchCreate::new(range)
-        };
+        let create = WatchCreate { prev_kv: true, ..wish(watch, range, start_revision) };
         self.etcd.watch(cx, WatchRequest::Create(create));
     }
 
@@ -311,6 +306,14 @@ impl ApiServer {
 
 fn next_after(version: u64) -> Revision {
     Revision::try_from(version + 1).unwrap_or(Revision::MAX)
+}
+
+/// A watch that ends when its member has no leader, so that another member can take it.
+///
+/// Simplified: the cache then goes on from its revision; upstream lists anew.
+/// Source: kubernetes/apiserver:pkg/storage/etcd3/store.go, `watchContext`.
+fn wish(watch_id: i64, range: KeyRange, start_revision: i64) -> WatchCreate {
+    WatchCreate { watch_id, start_revision, require_leader: true, ..WatchCreate::new(range) }
 }
 
 /// A change as etcd tells it, with what was there before.

@@ -369,12 +369,13 @@ impl Actors<'_> {
         Some(Hosts::new(&Arc::new(plan), &machines, self.counts.slot(Role::Kubectl)))
     }
 
-    /// An API server asks the member on its own machine first.
+    /// An API server asks the member on its own machine first, and external ones in turn.
     fn api_server(&self, n: u32, members: &Arc<[Slot]>) -> ApiServer {
         let mut order = members.to_vec();
         let first = n as usize % order.len();
         order.rotate_left(first);
-        ApiServer::new(self.configs.apiserver.clone(), order)
+        let server = ApiServer::new(self.configs.apiserver.clone(), order);
+        if self.spec.external_etcd { server.with_external_etcd() } else { server }
     }
 
     fn controller_manager(&self, n: u32, balancer: Slot) -> ControllerManager {

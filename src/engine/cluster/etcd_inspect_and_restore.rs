@@ -87,6 +87,12 @@ impl Cluster {
         Ok(())
     }
 
+    /// Keeps a copy of the data directory of the member with this number, from 0.
+    #[doc(hidden)]
+    pub fn copy_etcd_disk(&mut self, member: usize) {
+        self.etcd.copy_disk(member);
+    }
+
     /// Whether a slot is that of an etcd member without a data directory.
     #[must_use]
     pub fn has_lost_its_disk(&self, slot: Slot) -> bool {

@@ -171,7 +171,7 @@ impl World for Cluster {
             (Msg::Api(reply), _) => self.deliver_api(cx, from, reply),
             // A member answers whoever has asked it.
             (Msg::ApiServer(ApiServerIn::Etcd(reply)), Role::Kubectl) => {
-                self.kubectl.hear_etcd(cx, reply);
+                self.kubectl.hear_member(cx, from, reply);
             }
             (Msg::ApiServer(msg), Role::ApiServer(n)) => {
                 self.api_servers[n as usize].handle(cx, from, msg);
@@ -334,10 +334,11 @@ impl World for Cluster {
     /// A dead process on a living machine: the machine refuses the connection, whoever asks.
     fn refused(&mut self, cx: &mut Cx<'_>, event: &Event<Msg>) {
         let (dead, from) = (event.to.slot, event.from.slot);
-        let machine_lives = self
-            .directory
-            .machine_of(dead)
-            .is_some_and(|machine| machine.slots.iter().any(|slot| cx.is_up(*slot)));
+        // `etcd(1)` is a process: a machine that has nothing else outlives it.
+        let is_member = matches!(self.directory.role(dead), Some(Role::Etcd(_)));
+        let machine_lives = self.directory.machine_of(dead).is_some_and(|machine| {
+            is_member && machine.slots.len() == 1 || machine.slots.iter().any(|it| cx.is_up(*it))
+        });
         if !machine_lives {
             return;
         }
@@ -345,11 +346,12 @@ impl World for Cluster {
             (Msg::Api(_), Some(Role::ApiServer(_))) => cx.stream(from, ApiServerIn::Refused(dead)),
             (Msg::ApiServer(_), Some(Role::Balancer)) => cx.stream(from, BalancerIn::Refused(dead)),
             (Msg::ApiServer(ApiServerIn::Etcd(_) | ApiServerIn::Timer(_)), _)
+            | (Msg::Etcd(EtcdIn::PeerRefused), _)
             | (Msg::ApiServer(_), Some(Role::Runtime(_) | Role::Authorizer)) => {}
             (Msg::ApiServer(_) | Msg::Balancer(_), Some(_)) => {
                 cx.stream(from, ApiReply::Refused(dead));
             }
-            (Msg::Etcd(_), Some(Role::ApiServer(_))) => {
+            (Msg::Etcd(_), Some(Role::ApiServer(_) | Role::Kubectl)) => {
                 cx.stream(from, ApiServerIn::Etcd(EtcdReply::Refused));
             }
             (Msg::Etcd(_), Some(Role::Etcd(_))) => cx.stream(from, EtcdIn::PeerRefused),

@@ -1,46 +1,46 @@
 //! The configuration of an etcd member: each default once, with its source.
 
+use crate::etcd::Bug;
 use crate::etcd::request_validation::RequestLimits;
 use crate::etcd::store::StoreConfig;
 use crate::kernel::{Dist, Span};
 use crate::raft;
-use crate::raft::NodeId;
+use crate::raft::{NodeId, ReadOnly};
 use crate::setting;
-use crate::wire::setting_definition::Setting;
+use crate::wire::setting_definition::{Setting, SettingValue};
 
 /// How one member behaves. All members of a cluster should have the same settings.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EtcdConfig {
     /// The length of a Raft tick, which is also the heartbeat interval. Default: 100 ms.
     ///
-    /// Source: etcd-io/etcd:server/embed/config.go, `DefaultTickMs`.
+    /// Source: etcd-io/etcd:server/embed/config.go, `NewConfig`, `TickMs`.
     pub heartbeat_interval: Span,
     /// How long a follower waits for its leader. Default: 1 s, ten ticks.
     ///
-    /// Source: etcd-io/etcd:server/embed/config.go, `DefaultElectionMs`.
+    /// Source: etcd-io/etcd:server/embed/config.go, `NewConfig`, `ElectionMs`.
     pub election_timeout: Span,
     /// Ask before raising the term. Default: true.
     ///
-    /// Source: etcd-io/etcd:server/embed/config.go, `DefaultPreVote`, since 3.5.
+    /// Source: etcd-io/etcd:server/embed/config.go, `NewConfig`, `PreVote`, since 3.5.
     pub pre_vote: bool,
     /// A leader without a majority steps down. Default: true; the real one cannot turn it off.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/bootstrap.go, `raftConfig`.
     pub check_quorum: bool,
-    /// A member that starts lets all but the last ticks of its first time-out pass at once.
-    /// Default: true.
+    /// A member that starts lets all but the last ticks of its first time-out pass as soon as two
+    /// peers are connected. Default: true.
     ///
     /// Source: etcd-io/etcd:server/embed/config.go, `InitialElectionTickAdvance`.
     pub initial_election_tick_advance: bool,
-    /// How long a member that starts keeps its clients waiting for its cluster. Default: 5 s.
-    ///
-    /// Source: etcd-io/etcd:server/embed/config.go, `DefaultWaitClusterReadyTimeout`.
+    /// Has no effect: a member that starts keeps its clients waiting until it has found its cluster.
+    #[doc(hidden)]
     pub wait_cluster_ready_timeout: Span,
     /// After how long an unconfirmed linearizable read asks again. Default: 500 ms.
     ///
-    /// Source: etcd-io/etcd:server/etcdserver/v3_server.go, `readIndexRetryTime`.
+    /// Source: etcd-io/etcd:server/etcdserver/read/read.go, `readIndexRetryTime`.
     pub read_index_retry: Span,
-    /// How many entries are applied between two snapshots. Default: 10,000.
+    /// How many entries are applied between two snapshots on the disk. Default: 10,000.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `DefaultSnapshotCount` (3.6).
     pub snapshot_count: u64,
@@ -65,6 +65,46 @@ pub struct EtcdConfig {
     pub store: StoreConfig,
     /// Limits on requests.
     pub limits: RequestLimits,
+    /// What etcd has no flag for.
+    pub raft: RaftSettings,
+    /// The mistake that the member makes on purpose. Default: none.
+    pub bug: Option<Bug>,
+}
+
+/// The settings of the Raft library that etcd fixes in its code.
+///
+/// Source: etcd-io/etcd:server/etcdserver/bootstrap.go, `raftConfig`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RaftSettings {
+    /// How a leader confirms reads. Default: by a quorum.
+    pub read_only: ReadOnly,
+    /// The most payload in one append message. Unit: bytes. Default: 1 MiB.
+    pub max_size_per_msg: raft::Bytes,
+    /// The most append messages under way to one follower. Default: 512.
+    pub max_inflight_msgs: usize,
+}
+
+impl Default for RaftSettings {
+    fn default() -> Self {
+        RaftSettings {
+            read_only: ReadOnly::Safe,
+            max_size_per_msg: raft::MAX_SIZE_PER_MSG,
+            max_inflight_msgs: raft::MAX_INFLIGHT_MSGS,
+        }
+    }
+}
+
+impl SettingValue for ReadOnly {
+    const EXPECTED: &'static str = "safe (a quorum confirms reads) or lease (the clock does)";
+
+    fn read(text: &str) -> Option<Self> {
+        [ReadOnly::Safe, ReadOnly::Lease].into_iter().find(|option| option.write() == text)
+    }
+
+    fn write(&self) -> String {
+        if *self == ReadOnly::Lease { "lease" } else { "safe" }.to_owned()
+    }
 }
 
 impl Default for EtcdConfig {
@@ -84,6 +124,8 @@ impl Default for EtcdConfig {
             fsync: Dist::LogNormal { median: Span::millis(3), spread_percent: 150 },
             store: StoreConfig::default(),
             limits: RequestLimits::default(),
+            raft: RaftSettings::default(),
+            bug: None,
         }
     }
 }
@@ -112,8 +154,34 @@ impl EtcdConfig {
             election_tick: self.election_ticks(),
             pre_vote: self.pre_vote,
             check_quorum: self.check_quorum,
+            max_size_per_msg: self.raft.max_size_per_msg,
+            max_inflight_msgs: self.raft.max_inflight_msgs,
             ..raft::Config::new(id)
         }
+    }
+
+    /// The options of the member's Raft node.
+    pub(super) fn raft_options(&self) -> raft::Options {
+        let trusts_clock = self.bug == Some(Bug::LeaseReads);
+        raft::Options {
+            read_only: if trusts_clock { ReadOnly::Lease } else { self.raft.read_only },
+            bug: if let Some(Bug::Raft(bug)) = self.bug { Some(bug) } else { None },
+            ..raft::Options::default()
+        }
+    }
+
+    /// The settings of the store. A lease lives at least one and a half election time-outs, rounded
+    /// up to seconds, unless the store's settings name another minimum than their default.
+    ///
+    /// Source: etcd-io/etcd:server/etcdserver/server.go, `NewServer`, `minTTL`.
+    pub(super) fn store_config(&self) -> StoreConfig {
+        if self.store.min_lease_ttl != StoreConfig::default().min_lease_ttl {
+            return self.store;
+        }
+        let least =
+            self.heartbeat_interval.saturating_mul(3 * u64::from(self.election_ticks()) / 2);
+        let seconds = least.as_nanos().div_ceil(Span::secs(1).as_nanos());
+        StoreConfig { min_lease_ttl: i64::try_from(seconds).unwrap_or(i64::MAX), ..self.store }
     }
 }
 
@@ -164,6 +232,22 @@ pub const SETTINGS: &[Setting<EtcdConfig>] = &[
         "etcd:server/embed/config.go",
         "1"
     ),
+    setting!(EtcdConfig, raft.read_only, "raft.read_only", "etcd-io/raft:raft.go"),
+    setting!(
+        EtcdConfig,
+        raft.max_size_per_msg,
+        "raft.max_size_per_msg",
+        "etcd-io/raft:raft.go",
+        "0"
+    ),
+    setting!(
+        EtcdConfig,
+        raft.max_inflight_msgs,
+        "raft.max_inflight_msgs",
+        "etcd-io/raft:raft.go",
+        "1"
+    ),
+    setting!(EtcdConfig, bug, "bug", "prova"),
 ];
 
 #[cfg(test)]

@@ -7,14 +7,14 @@
 //!
 //! Simplified: the store's own file (the "backend") is taken to hold exactly what was applied.
 //! The real one is written every 100 ms or 10,000 operations, and a restart replays the rest from
-//! the log; the state it comes to is the same. Torn and rotten sectors are not modelled yet.
+//! the log; the state it comes to is the same.
 //!
 //! Source: etcd-io/etcd:server/etcdserver/raft.go `start`, server/storage/wal.
 
 use std::sync::Arc;
 
 use crate::kernel::{Dist, Span, Stream};
-use crate::raft::{Index, Storage, VoterSet, Write, WriteNumber};
+use crate::raft::{Index, Snapshot, Storage, VoterSet, Write, WriteNumber};
 use crate::wire::etcd::{Command, Image, PeerMessage};
 
 /// What a member's log carries.
@@ -29,6 +29,17 @@ pub struct Disk {
     fsync: Dist,
     flush: Option<Flush>,
     lost: bool,
+    damage: Damage,
+}
+
+/// What is wrong with the log's file.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Damage {
+    None,
+    /// Its last record is incomplete.
+    Torn,
+    /// A record has a wrong checksum.
+    Corrupt,
 }
 
 /// One fsync under way, and the messages that wait for it.
@@ -50,7 +61,8 @@ pub(super) struct Flushed {
 impl Disk {
     /// An empty disk of a member of a cluster of `voters`.
     pub(super) fn new(voters: VoterSet, fsync: Dist) -> Self {
-        Disk { log: Storage::new(voters), consistent_index: 0, fsync, flush: None, lost: false }
+        let log = Storage::new(voters);
+        Disk { log, consistent_index: 0, fsync, flush: None, lost: false, damage: Damage::None }
     }
 
     /// The write-ahead log as it is on the disk.
@@ -120,6 +132,51 @@ impl Disk {
         });
         self.log.save(&write);
         Some(Flushed { number, messages, snapshot })
+    }
+
+    /// The power fails during the fsync: some of its first entries stay. The hard state follows them in
+    /// the file, so it is lost; a snapshot is a file of its own, which counts only when it is whole.
+    ///
+    /// Source: etcd-io/etcd:server/storage/wal/wal.go, `Save`.
+    pub(super) fn tear(&mut self, stream: &mut Stream) {
+        let Some(Flush { mut write, .. }) = self.flush.take() else { return };
+        let records = write.entries.len() + usize::from(write.hard_state.take().is_some());
+        if write.snapshot.is_none() && records > 0 {
+            write.entries.truncate(stream.index(records));
+            self.log.save(&write);
+        }
+        if self.damage == Damage::None {
+            self.damage = Damage::Torn;
+        }
+    }
+
+    /// Cuts an incomplete last record off; says whether there was one.
+    ///
+    /// Source: etcd-io/etcd:server/storage/wal/repair.go.
+    pub(super) fn repair(&mut self) -> bool {
+        let is_torn = self.damage == Damage::Torn;
+        if is_torn {
+            self.damage = Damage::None;
+        }
+        is_torn
+    }
+
+    pub(super) fn corrupt(&mut self) {
+        self.damage = Damage::Corrupt;
+    }
+
+    pub(super) fn is_corrupt(&self) -> bool {
+        self.damage == Damage::Corrupt
+    }
+
+    /// Whether a write would leave no hole in the log.
+    pub(super) fn can_append(&self, write: &Write<Arc<Command>, Image>) -> bool {
+        let place = |it: &Snapshot<Image>| it.position.index;
+        let (floor, last) = match write.snapshot.as_ref().map(place) {
+            Some(index) => (index, index),
+            None => (self.log.snapshot().map_or(0, place), self.log.last_index()),
+        };
+        write.entries.first().is_none_or(|first| floor < first.index && first.index <= last + 1)
     }
 
     /// Writes what needs no fsync.

@@ -8,40 +8,50 @@
 //! Only the [`Disk`] and the store's file survive a crash; everything else is forgotten, waiting
 //! clients included.
 //!
-//! Simplified: applying takes no time of its own; a connection that broke is noticed only by silence, so the error "possibly due to connection
-//! lost" is never given. The founders' Raft ids are 1, 2, 3 …, not hashes.
+//! Simplified: applying takes no time of its own. The founders' Raft ids are 1, 2, 3 …, not hashes.
 //!
 //! Source: etcd-io/etcd:server/etcdserver/server.go, raft.go, v3_server.go.
 
 mod apply_committed_entries;
+mod bugs;
 mod defragment;
+mod injected_faults;
 mod lease_forwarding;
 mod linearizable_reads;
 mod maintenance_requests;
 mod membership_changes;
+mod peer_connections;
 mod pending_requests;
+mod process_exit;
 mod raft_ready;
+mod watch_streams;
 
 use std::sync::Arc;
 
+use crate::etcd::clock::Clock;
 use crate::etcd::config::EtcdConfig;
 use crate::etcd::disk::Disk;
 use crate::etcd::store::Store;
-use crate::etcd::watch::{Outgoing, PROGRESS_REPORT_INTERVAL, WatchHub};
+use crate::etcd::watch::{PROGRESS_REPORT_INTERVAL, WatchHub};
 use crate::kernel::{Dist, Purpose, SimTime, Slot, Span, Start};
-use crate::raft::{Index, Node, NodeId, Role, VoterSet};
+use crate::raft::{self, Index, Node, NodeId, Role, Storage, VoterSet};
 use crate::wire::Cx;
 use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::etcd::{
     Command, EtcdIn, EtcdReply, EtcdResult, EtcdTimer, Image, MemberInfo, PeerMessage,
-    WatchRequest, member_number,
+    member_number,
 };
 
+use bugs::BugState;
 use defragment::Defragmentation;
+pub use injected_faults::MemberFault;
+use injected_faults::{Delayed, Faults};
 use lease_forwarding::Forwards;
 use linearizable_reads::Reads;
-use membership_changes::Connections;
+use peer_connections::Connections;
 use pending_requests::Requests;
+use process_exit::Exit;
+use watch_streams::{LeaderMonitor, send_watch};
 
 /// The randomised election time-outs.
 const ELECTION: Purpose = Purpose::named("etcd.election");
@@ -78,6 +88,19 @@ pub struct Member {
     removed: bool,
     /// It has joined a cluster and not made itself known yet.
     is_new: bool,
+    leader_monitor: LeaderMonitor,
+    clock: Clock,
+    /// When the next tick is due, by that clock.
+    next_tick: SimTime,
+    /// Why the process ends with the present event.
+    exit: Option<Exit>,
+    /// To whom it hands over before it stops.
+    heir: Option<NodeId>,
+    faults: Faults,
+    delayed: Delayed,
+    /// The member as it was when its data directory was copied.
+    old_disk: Option<Box<Member>>,
+    bugs: BugState,
 }
 
 impl Member {
@@ -86,14 +109,27 @@ impl Member {
     /// Panics when `place` is not one of them or the settings contradict each other.
     #[must_use]
     pub fn new(config: EtcdConfig, peers: Arc<[Slot]>, place: usize) -> Self {
+        let founders = peers.len();
+        Member::with_founders(config, peers, (place, founders))
+    }
+
+    /// The same in a cluster that the first `founders` machines begin; the others are for members
+    /// that [join](Self::joining) later.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_founders(
+        config: EtcdConfig,
+        peers: Arc<[Slot]>,
+        (place, founders): (usize, usize),
+    ) -> Self {
         assert!(place < peers.len(), "a member is one of the members");
         let id = NodeId(place as u64 + 1);
-        let voters = VoterSet::new((1..=peers.len() as u64).map(NodeId));
+        let voters = VoterSet::new((1..=founders as u64).map(NodeId));
         let disk = Disk::new(voters, config.fsync);
-        let mut store = Store::new(config.store);
+        let mut store = Store::new(config.store_config());
         let founder = |id| MemberInfo { id, learner: false, started: true };
-        store.know_members((1..=peers.len() as u64).map(founder));
-        let node = boot(&config, id, &disk, &store);
+        store.know_members((1..=founders as u64).map(founder));
+        let (node, exit) = boot(&config, id, &disk, &store);
         Member {
             id,
             peers,
@@ -112,6 +148,15 @@ impl Member {
             connections: Connections::default(),
             removed: false,
             is_new: false,
+            leader_monitor: LeaderMonitor::default(),
+            clock: Clock::default(),
+            next_tick: SimTime::ZERO,
+            exit,
+            heir: None,
+            faults: Faults::default(),
+            delayed: Delayed::default(),
+            old_disk: None,
+            bugs: BugState::default(),
             config,
         }
     }
@@ -120,7 +165,7 @@ impl Member {
     pub(super) fn anew(&self) -> Self {
         let place = place_of(self.id).expect("a member is one of the members");
         let mut member = Member::new(self.config.clone(), self.peers.clone(), place);
-        member.disk.set_fsync(self.disk.fsync());
+        member.inherit_machine(self);
         member
     }
 
@@ -132,15 +177,19 @@ impl Member {
         if self.removed {
             return;
         }
-        self.connections = Connections::new(self.peers.len(), cx.now());
+        self.open_log(cx);
+        if self.exit.is_some() {
+            // Only the handler of an event can end a process.
+            return cx.after(Span::ZERO, timer(EtcdTimer::Stop));
+        }
         self.requests.begin(self.id, cx.now());
         let interval = self.config.heartbeat_interval;
         let phase = Dist::Uniform { low: Span::ZERO, high: interval };
         let phase = phase.draw(cx.chance(PHASE));
+        self.next_tick = self.now(cx) + phase;
         cx.after(phase, timer(EtcdTimer::Tick));
         cx.after(PROGRESS_REPORT_INTERVAL, timer(EtcdTimer::WatchProgress));
-        cx.after(self.config.wait_cluster_ready_timeout, timer(EtcdTimer::ServeAnyway));
-        self.advance_first_ticks(cx);
+        self.connect(cx);
         self.begin_batch(cx);
         self.drive(cx);
     }
@@ -149,7 +198,8 @@ impl Member {
     pub fn crash(&mut self) {
         self.disk.crash();
         self.store.lessor_mut().demote();
-        self.node = boot(&self.config, self.id, &self.disk, &self.store);
+        self.bug_crash();
+        (self.node, self.exit) = boot(&self.config, self.id, &self.disk, &self.store);
         self.requests = Requests::default();
         self.reads = Reads::default();
         self.forwards = Forwards::default();
@@ -158,6 +208,9 @@ impl Member {
         self.defragmentation = None;
         self.leader = None;
         self.lease_timer = false;
+        self.leader_monitor = LeaderMonitor::default();
+        self.heir = None;
+        self.delayed = Delayed::default();
     }
 
     /// Handles one message.
@@ -169,6 +222,9 @@ impl Member {
             }
             return;
         }
+        if self.exit_if_due(cx) {
+            return;
+        }
         if let Some(lobby) = &mut self.lobby
             && matches!(message, EtcdIn::Client { .. } | EtcdIn::Watch(_))
         {
@@ -176,6 +232,9 @@ impl Member {
         }
         self.take(cx, from, message);
         self.drive(cx);
+        if !self.removed {
+            self.exit_if_due(cx);
+        }
     }
 
     fn take(&mut self, cx: &mut Cx<'_>, from: Slot, message: EtcdIn) {
@@ -190,9 +249,12 @@ impl Member {
             EtcdIn::Peer(message) => {
                 // A peer that lags may still write to this machine's former member.
                 if !self.is_outsider(cx, message.from) && message.to == self.id {
-                    self.connections.heard(message.from, cx.now());
+                    self.connections.heard(message.from, self.now(cx));
                     self.node.step(*message);
                 }
+            }
+            EtcdIn::LinkHeartbeat { from: id, skew_ms, dials } => {
+                self.take_link_heartbeat(cx, (from, NodeId(id)), skew_ms, dials);
             }
             EtcdIn::Forward { id, request } => self.answer_forward(cx, (from, id), &request),
             EtcdIn::Forwarded { id, result } => self.take_forwarded(cx, id, *result),
@@ -205,7 +267,7 @@ impl Member {
     /// Lets the clients in that came too early.
     ///
     /// A member that starts first makes itself known to its cluster, which takes a leader and a
-    /// majority; until then its clients wait.
+    /// majority; until then its clients wait, however long that is.
     /// Simplified: it reads (ReadIndex) where the real one writes its name and addresses.
     /// Source: etcd-io/etcd:server/embed/serve.go, `serve`; server/etcdserver/server.go,
     /// `publishV3`.
@@ -217,14 +279,7 @@ impl Member {
 
     fn ring(&mut self, cx: &mut Cx<'_>, ring: EtcdTimer) {
         match ring {
-            EtcdTimer::Tick => {
-                cx.after(self.config.heartbeat_interval, timer(EtcdTimer::Tick));
-                self.tick(cx);
-                self.send_forwards(cx);
-                if self.is_new {
-                    self.publish();
-                }
-            }
+            EtcdTimer::Tick => self.tick_if_due(cx),
             EtcdTimer::Synced => self.synced(cx),
             EtcdTimer::Requests => self.expire_requests(cx),
             EtcdTimer::ReadRetry(number) => self.retry_read(cx, number),
@@ -234,7 +289,11 @@ impl Member {
                 let out = self.hub.report_progress(&self.store);
                 send_watch(cx, &mut self.hub, out);
             }
-            EtcdTimer::ServeAnyway => self.serve(cx),
+            EtcdTimer::ServeAnyway => {}
+            EtcdTimer::LinkHeartbeat => self.send_link_heartbeats(cx, false),
+            EtcdTimer::PeersConnected => self.advance_if_connected(cx),
+            EtcdTimer::Delayed(number) => self.send_delayed(cx, number),
+            EtcdTimer::Stop => self.stop(cx),
             EtcdTimer::Defragmented => self.defragmented(cx),
             EtcdTimer::Snapshot(to) => self.snapshot_overdue(NodeId(to)),
         }
@@ -247,44 +306,43 @@ impl Member {
         });
     }
 
-    /// A member that starts need not wait its whole first time-out: the leader, if there is one,
-    /// speaks within a tick, and two are left to hear it. A lone member waits for nobody.
-    ///
-    /// Source: etcd-io/etcd:server/etcdserver/server.go, `adjustTicks`.
-    fn advance_first_ticks(&mut self, cx: &mut Cx<'_>) {
-        if self.config.initial_election_tick_advance {
-            let left = if self.peers.len() == 1 { 1 } else { 2 };
-            for _ in left..self.config.election_ticks() {
-                self.tick(cx);
-            }
+    /// However far the clock has jumped, one tick passes: Go's ticker drops those that it missed.
+    fn tick_if_due(&mut self, cx: &mut Cx<'_>) {
+        let (now, interval) = (self.now(cx), self.config.heartbeat_interval);
+        let is_due = self.next_tick <= now;
+        if is_due {
+            self.next_tick = now + interval;
+        }
+        cx.after(self.clock.until(self.next_tick, cx.now(), interval), timer(EtcdTimer::Tick));
+        if !is_due {
+            return;
+        }
+        self.tick(cx);
+        self.send_forwards(cx);
+        self.monitor_leader(cx);
+        self.bug_tick(now);
+        if self.is_new {
+            self.publish();
         }
     }
 
-    fn watch(&mut self, cx: &mut Cx<'_>, client: Slot, request: WatchRequest) {
-        if self.is_learner() {
-            return cx.stream(client, ApiServerIn::Etcd(EtcdReply::Refused));
-        }
-        let out = match request {
-            WatchRequest::Create(wish) => self.hub.create(&self.store, client, wish),
-            WatchRequest::Cancel(id) => self.hub.cancel(&self.store, client, id),
-            WatchRequest::Progress => self.hub.progress(&self.store, client),
-            WatchRequest::CloseStream => {
-                self.hub.close(client);
-                Vec::new()
-            }
-        };
-        send_watch(cx, &mut self.hub, out);
-    }
-
-    /// Answers a client, in the name of this member.
+    /// Answers a client in the name of this member, or a peer that has forwarded a request.
     fn reply(&self, cx: &mut Cx<'_>, (client, id): (Slot, u64), mut result: EtcdResult) {
         if let Ok(response) = &mut result {
             let header = response.header_mut();
             header.member_id = self.number();
             header.raft_term = self.node.term();
         }
+        if self.peers.contains(&client) {
+            return cx.stream(client, EtcdIn::Forwarded { id, result: Box::new(result) });
+        }
         let reply = EtcdReply::Response { id, result: Box::new(result) };
         cx.stream(client, ApiServerIn::Etcd(reply));
+    }
+
+    /// The time on the member's monotonic clock.
+    fn now(&self, cx: &Cx<'_>) -> SimTime {
+        self.clock.at(cx.now())
     }
 
     fn is_leader(&self) -> bool {
@@ -356,6 +414,13 @@ impl Member {
         &self.config
     }
 
+    /// Whether it has found its cluster since it started, and lets clients in.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_serving(&self) -> bool {
+        self.lobby.is_none()
+    }
+
     /// How many requests wait for an answer.
     #[must_use]
     pub fn waiting(&self) -> usize {
@@ -363,12 +428,23 @@ impl Member {
     }
 }
 
-/// What the store's file says of the members is newer than the log's first voters.
-fn boot(config: &EtcdConfig, id: NodeId, disk: &Disk, store: &Store) -> Node<Arc<Command>, Image> {
-    let mut node = Node::restart(config.raft(id), disk.log(), disk.consistent_index())
-        .expect("the settings agree and the disk was written in order");
-    node.reconfigure(store.voters());
-    node
+type RaftNode = Node<Arc<Command>, Image>;
+
+/// The node that a disk holds; or a blank one, and why the process cannot start.
+fn boot(config: &EtcdConfig, id: NodeId, disk: &Disk, store: &Store) -> (RaftNode, Option<Exit>) {
+    let node = Node::restart(config.raft(id), disk.log(), disk.consistent_index());
+    let node = node.map_err(Exit::Panic);
+    match node.and_then(|node| node.with_options(config.raft_options()).map_err(Exit::Fatal)) {
+        Ok(mut node) => {
+            // What the store's file says of the members is newer than the log's first voters.
+            node.reconfigure(store.voters());
+            (node, None)
+        }
+        Err(exit) => {
+            let blank = Node::start(raft::Config::new(id), &Storage::new(VoterSet::default()));
+            (blank.expect("the default settings agree, and the disk is empty"), Some(exit))
+        }
+    }
 }
 
 /// The place, from 0, of the machine of the member with a Raft id.
@@ -378,21 +454,6 @@ fn place_of(id: NodeId) -> Option<usize> {
 
 fn timer(timer: EtcdTimer) -> EtcdIn {
     EtcdIn::Timer(timer)
-}
-
-/// Sends what the hub hands out, each response with its place on its stream. Who speaks on a
-/// stream that this life of the member does not know is refused, as TCP's reset would do it.
-fn send_watch(cx: &mut Cx<'_>, hub: &mut WatchHub<Slot>, out: Outgoing<Slot>) {
-    for (client, mut response) in out {
-        let reply = match hub.next_place(client) {
-            Some(place) => {
-                Arc::make_mut(&mut response).place = place;
-                EtcdReply::Watch(response)
-            }
-            None => EtcdReply::Refused,
-        };
-        cx.stream(client, ApiServerIn::Etcd(reply));
-    }
 }
 
 fn peer(message: PeerMessage) -> EtcdIn {

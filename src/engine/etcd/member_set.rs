@@ -27,6 +27,8 @@ pub struct Members {
     apart: FixedMap<usize, ()>,
     /// Whether they share at all.
     share: bool,
+    /// Whether a bug or an old disk may let them apply different commands, or the same ones again.
+    may_diverge: bool,
     /// What the entries up to here say is forgotten.
     forgotten: Index,
 }
@@ -35,12 +37,14 @@ impl Members {
     /// The members of a new cluster.
     #[must_use]
     pub fn new(members: Vec<Member>) -> Self {
-        let share = members.len() > 1;
+        let may_diverge = members.iter().any(|member| member.config().bug.is_some());
+        let share = members.len() > 1 && !may_diverge;
         Members {
             members: members.into_iter().map(Shared::new).collect(),
             versions: Shared::new(Versions::for_several()),
             apart: FixedMap::default(),
             share,
+            may_diverge,
             forgotten: 0,
         }
     }
@@ -96,7 +100,9 @@ impl Members {
         let unused = |(listed, own): (&MemberInfo, &Member)| {
             listed.id == own.id().0 && !listed.started && own.is_blank()
         };
-        self.is_replaced(number) || self.listed(number).zip(self.get(number)).is_some_and(unused)
+        self.is_replaced(number)
+            || self.listed(number).zip(self.get(number)).is_some_and(unused)
+            || self.get(number).is_some_and(|own| own.bug_trusts(self.iter()))
     }
 
     /// Whether the cluster has added a successor of the member with this number, which may not
@@ -122,6 +128,24 @@ impl Members {
         let member = before.joining(self.listed(number).map_or(before.id(), |it| NodeId(it.id)));
         self.members[number] = Shared::new(member);
         self.apart.insert(number, ());
+    }
+
+    /// Keeps a copy of a member's data directory. Since the member may return to it, each member has
+    /// versions of its own from now on.
+    pub(crate) fn copy_disk(&mut self, number: usize) {
+        if self.share {
+            for other in 0..self.members.len() {
+                let mut own = Versions::default();
+                self.with_versions(other, |member| own = Versions::of(&member.store().image()));
+                *self.members[other].store_mut().versions_mut() = Shared::new(own);
+                self.apart.insert(other, ());
+            }
+            self.versions = Shared::default();
+        }
+        (self.share, self.may_diverge) = (false, true);
+        if let Some(member) = self.get_mut(number) {
+            member.copy_disk();
+        }
     }
 
     /// The same members, each with a store of its own.
@@ -176,7 +200,9 @@ impl Members {
     /// Lets a member do something.
     pub fn with(&mut self, number: usize, act: impl FnOnce(&mut Member)) {
         self.with_versions(number, act);
-        self.forget_content();
+        if !self.may_diverge {
+            self.forget_content();
+        }
     }
 
     /// Forgets what the entries say that every member has applied, so that a write's memory can be

@@ -6,6 +6,8 @@
 //! | `member` | the actor: Raft, disk, clients, each in a file of its own |
 //! | `member_set` | all members of a cluster and their shared data |
 //! | `disk` | durable state and write latency |
+//! | `clock` | the clocks of a member's machine |
+//! | `bugs` | the names of the bug switches |
 //! | `store` | the multi-version store: revisions, ranges, transactions, compaction; pure and deterministic |
 //! | `lease` | leases and their expiry on the leader |
 //! | `watch` | this member's watchers, by key |
@@ -15,6 +17,8 @@
 //! Imports: kernel, raft, wire
 //! Layer: 3
 
+mod bugs;
+mod clock;
 mod config;
 mod disk;
 mod member;
@@ -29,7 +33,10 @@ pub mod watch;
 #[doc(hidden)]
 pub use crate::aliases::etcd::*;
 
-pub use config::{EtcdConfig, SETTINGS};
+pub use bugs::Bug;
+pub use config::{EtcdConfig, RaftSettings, SETTINGS};
 pub use disk::Disk;
 pub use member::Member;
+#[doc(hidden)]
+pub use member::MemberFault;
 pub use member_set::Members;

@@ -29,7 +29,7 @@ pub const WATCH_BATCH_MAX_REVISIONS: usize = 1000;
 
 /// How often a quiet watcher that wants to know hears how far the store has come.
 ///
-/// Source: etcd-io/etcd:server/etcdserver/api/v3rpc/watch.go, `defaultProgressReportInterval`.
+/// Source: etcd-io/etcd:server/etcdserver/api/v3rpc/watch.go, `progressReportInterval`.
 pub const PROGRESS_REPORT_INTERVAL: Span = Span::mins(10);
 
 /// The id in the answer to a watch that could not be created.
@@ -134,7 +134,7 @@ impl<A: Copy + Ord> WatchHub<A> {
             }
         };
         let next = store.revision() + 1;
-        let start = if wish.start_revision <= 0 { next } else { wish.start_revision };
+        let start = if wish.start_revision == 0 { next } else { wish.start_revision };
         let watcher =
             Watcher { client, id, wish, min_revision: start, quiet: true, pending: Vec::new() };
         let place = self.add(watcher);
@@ -157,6 +157,31 @@ impl<A: Copy + Ord> WatchHub<A> {
             ..WatchResponse::default()
         };
         vec![(client, Arc::new(response))]
+    }
+
+    /// Refuses a watcher that requires a leader.
+    pub(super) fn refuse_without_leader(
+        &mut self,
+        store: &Store,
+        client: A,
+        wish: &WatchCreate,
+    ) -> Outgoing<A> {
+        self.streams.entry(client).or_default();
+        vec![(client, without_leader(store, wish.watch_id))]
+    }
+
+    /// Ends the watchers that require a leader.
+    ///
+    /// Simplified: upstream ends their whole stream.
+    pub(super) fn cancel_without_leader(&mut self, store: &Store) -> Outgoing<A> {
+        let mut out = Vec::new();
+        for place in 0..self.watchers.len() {
+            if let Some(it) = self.watchers[place].as_ref().filter(|it| it.wish.require_leader) {
+                out.push((it.client, without_leader(store, it.id)));
+                self.remove(place);
+            }
+        }
+        out
     }
 
     /// Forgets a client with all its watchers.
@@ -310,6 +335,9 @@ impl<A: Copy + Ord> WatchHub<A> {
     fn name(&mut self, client: A, wish: &WatchCreate) -> Result<WatchId, EtcdError> {
         // A refused watch still opens the stream on which its refusal is sent.
         let stream = self.streams.entry(client).or_default();
+        if wish.start_revision < 0 {
+            return Err(EtcdError::Compacted);
+        }
         if wish.range.is_void() {
             return Err(EtcdError::EmptyWatcherRange);
         }
@@ -375,6 +403,16 @@ impl<A: Copy + Ord> WatchHub<A> {
             self.ranges.retain(|(_, places)| !places.is_empty());
         }
     }
+}
+
+fn without_leader(store: &Store, watch_id: WatchId) -> Arc<WatchResponse> {
+    Arc::new(WatchResponse {
+        watch_id,
+        revision: store.revision(),
+        canceled: true,
+        cancel_reason: Some(EtcdError::NoLeader),
+        ..WatchResponse::default()
+    })
 }
 
 /// The watchers of the texts that `key` begins with, the longest first. Every text between two of

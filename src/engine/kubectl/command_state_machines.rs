@@ -121,6 +121,7 @@ impl Stage {
             Command::UseContext { .. }
             | Command::SignIn { .. }
             | Command::Etcdctl { .. }
+            | Command::EtcdctlAt { .. }
             | Command::Flood(_) => done(Ok("ok".into())),
             Command::CreateToken { account, request } => {
                 single(ApiCall::Token { account, request: Box::new(request) })

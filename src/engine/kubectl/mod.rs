@@ -114,7 +114,7 @@ impl Kubectl {
             KubectlIn::Client(timer) => self.client.timer(cx, timer),
             KubectlIn::Do(command) => self.begin(cx, *command),
             KubectlIn::Retry(job) => self.retry(cx, job),
-            KubectlIn::GiveUp(command) => self.etcdctl.give_up(cx, command),
+            KubectlIn::GiveUp(command) => self.etcdctl.wake(cx, command),
         }
         while let Some(incoming) = self.client.next() {
             if let Incoming::Answer { tag, result } = incoming {
@@ -123,17 +123,20 @@ impl Kubectl {
         }
     }
 
-    /// A member of etcd answers.
+    /// A member of etcd answers a command that has one endpoint.
     pub fn hear_etcd(&mut self, cx: &mut Cx<'_>, reply: EtcdReply) {
-        self.etcdctl.hear(cx, reply);
+        self.hear_member(cx, Slot::OUTSIDE, reply);
+    }
+
+    /// The member of etcd at `from` answers.
+    pub(crate) fn hear_member(&mut self, cx: &mut Cx<'_>, from: Slot, reply: EtcdReply) {
+        self.etcdctl.hear(cx, from, reply);
     }
 
     fn begin(&mut self, cx: &mut Cx<'_>, command: Command) {
-        if let Command::Etcdctl { to, request, .. } = &command {
+        if matches!(command, Command::Etcdctl { .. } | Command::EtcdctlAt { .. }) {
             self.last += 1;
-            let text: Str = command.to_string().into();
-            cx.note(|| Note::Kubectl { command: text.clone(), outcome: None });
-            return self.etcdctl.ask(cx, (self.last, text), (*to, request.clone()));
+            return self.etcdctl.begin(cx, self.last, command);
         }
         // Every kubectl is a process of its own and makes a connection of its own.
         if self.jobs.is_empty() && self.floods.is_empty() {

@@ -1,11 +1,21 @@
 //! `etcdctl` commands, which go to etcd directly, bypassing the API server.
 
+mod arguments;
+mod txn;
+
 use std::str::FromStr;
 
 use super::etcd::{
-    AlarmAction, AlarmRequest, CompactRequest, DeleteRangeRequest, EtcdRequest, KeyRange,
-    MemberChange, PutRequest, RangeRequest, Revision,
+    AlarmAction, AlarmRequest, CompactRequest, EtcdRequest, LeaseGrantRequest, LeaseId,
+    LeaseTimeToLiveRequest, MemberChange, NO_LEASE, RequestOp, WatchCreate,
 };
+use crate::kernel::Span;
+
+use arguments::{Arguments, Error, lease_id};
+
+/// What `$lease` stands for until the command runs: the lease that was granted last. `$lease1`, the
+/// first one, is one less, and so on.
+pub(crate) const LAST_LEASE: LeaseId = -1;
 
 /// A command line, read.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,8 +31,7 @@ pub struct Etcdctl {
 /// Which members a command asks.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Endpoints {
-    /// The first that lives; for a change of the members the leader, to which the others would pass it
-    /// on.
+    /// The first that serves; for a change of the members or of the leader, the leader.
     First,
     /// These, numbered from 1: `--endpoints=etcd-1,etcd-3`.
     Members(Vec<u32>),
@@ -31,12 +40,16 @@ pub enum Endpoints {
 }
 
 /// What a command asks for.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum EtcdctlRequest {
     /// Something that the words alone say.
     Plain(EtcdRequest),
     /// `compact $rev`: up to the newest revision, which people put into a variable before.
     CompactAll,
+    /// `watch`, until it is cancelled, or interrupted after so long.
+    Watch(WatchCreate, Option<Span>),
+    /// `lease keep-alive`, until the lease is gone, or interrupted after so long.
+    KeepAlive(LeaseId, Option<Span>),
 }
 
 impl FromStr for Etcdctl {
@@ -48,49 +61,78 @@ impl FromStr for Etcdctl {
     /// What is wrong or missing, in a few words.
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let text = text.trim().trim_start_matches("etcdctl ").trim();
-        let (flags, words): (Vec<&str>, Vec<&str>) =
-            text.split_whitespace().partition(|word| word.starts_with("--"));
-        let mut flags = Flags(flags);
-        let endpoints = flags.endpoints()?;
+        let is_txn = |line: &str| line.split_whitespace().any(|word| word == "txn");
+        let split = ["<<<", "\n"].into_iter().find_map(|mark| text.split_once(mark));
+        let (line, input) = split.filter(|(line, _)| is_txn(line)).unwrap_or((text, ""));
+        let (words, mut flags) = Arguments::read(line)?;
+        let mut text = flags.with_equals_signs(line.trim());
+        let endpoints = endpoints(&mut flags)?;
+        let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let request = match words.as_slice() {
-            ["get", key] => EtcdRequest::Range(flags.get(key)?),
-            ["put", key, value] => EtcdRequest::Put(PutRequest::new(*key, *value)),
-            ["del", key] => EtcdRequest::DeleteRange(DeleteRangeRequest::new(flags.range(key))),
-            ["compact", "$rev"] => {
-                flags.end()?;
-                let request = EtcdctlRequest::CompactAll;
-                return Ok(Etcdctl { text: text.to_owned(), endpoints, request });
+            ["compact" | "compaction", "$rev"] => EtcdctlRequest::CompactAll,
+            ["watch", keys @ ..] => EtcdctlRequest::Watch(flags.watch(keys)?, flags.lasting()?),
+            ["lease", "keep-alive", id] if !flags.has("--once") => {
+                EtcdctlRequest::KeepAlive(lease_id(id)?, flags.lasting()?)
             }
-            ["compact", revision] => {
-                let revision = revision.parse().map_err(|_| "a revision is a number, or $rev")?;
-                EtcdRequest::Compact(CompactRequest { revision, physical: false })
+            ["txn"] => {
+                let lines = txn::lines(input);
+                text = format!("{text} <<< {}", lines.join("; "));
+                EtcdctlRequest::Plain(EtcdRequest::Txn(txn::read(&lines)?))
             }
-            ["defrag"] => EtcdRequest::Defragment,
-            ["alarm", "list"] => alarm(AlarmAction::Get),
-            ["alarm", "disarm"] => alarm(AlarmAction::Deactivate),
-            ["endpoint", "status"] => EtcdRequest::Status,
-            ["move-leader", member] => EtcdRequest::MoveLeader(u64::from(number(member)?)),
-            ["member", "list"] => EtcdRequest::MemberList,
-            ["member", "add", member] => {
-                let _address = flags.value("--peer-urls");
-                let (id, learner) = (u64::from(number(member)?), flags.has("--learner"));
-                EtcdRequest::Member(MemberChange::Add { id, learner })
-            }
-            ["member", "remove", member] => {
-                EtcdRequest::Member(MemberChange::Remove(u64::from(number(member)?)))
-            }
-            ["member", "promote", member] => {
-                EtcdRequest::Member(MemberChange::Promote(u64::from(number(member)?)))
-            }
-            _ => {
-                return Err(
-                    "get, put, del, compact, defrag, alarm, endpoint status, member, move-leader",
-                );
-            }
+            words => EtcdctlRequest::Plain(request(words, &mut flags)?),
         };
         flags.end()?;
-        Ok(Etcdctl { text: text.to_owned(), endpoints, request: EtcdctlRequest::Plain(request) })
+        Ok(Etcdctl { text, endpoints, request })
     }
+}
+
+/// The commands that are one request.
+fn request(words: &[&str], flags: &mut Arguments) -> Result<EtcdRequest, Error> {
+    let member = |name: &str| number(name).map(u64::from);
+    Ok(match words {
+        ["get" | "put" | "del", ..] => match flags.operation(words)? {
+            RequestOp::Range(range) => EtcdRequest::Range(range),
+            RequestOp::Put(put) => EtcdRequest::Put(put),
+            RequestOp::DeleteRange(delete) => EtcdRequest::DeleteRange(delete),
+            RequestOp::Txn(txn) => EtcdRequest::Txn(txn),
+        },
+        ["compact" | "compaction", revision] => {
+            let revision = revision.parse().map_err(|_| "a revision is a number, or $rev")?;
+            EtcdRequest::Compact(CompactRequest { revision, physical: false })
+        }
+        ["lease", "grant", ttl] => {
+            let ttl = ttl.parse().map_err(|_| "a TTL is a number of seconds")?;
+            EtcdRequest::LeaseGrant(LeaseGrantRequest { ttl, id: NO_LEASE })
+        }
+        ["lease", "revoke", id] => EtcdRequest::LeaseRevoke(lease_id(id)?),
+        ["lease", "keep-alive", id] => EtcdRequest::LeaseKeepAlive(lease_id(id)?),
+        ["lease", "timetolive", id] => {
+            let (id, keys) = (lease_id(id)?, flags.has("--keys"));
+            EtcdRequest::LeaseTimeToLive(LeaseTimeToLiveRequest { id, keys })
+        }
+        ["lease", "list"] => EtcdRequest::LeaseLeases,
+        ["lease", ..] => {
+            return Err("lease grant TTL, revoke ID, timetolive ID, keep-alive ID, list");
+        }
+        ["defrag"] => EtcdRequest::Defragment,
+        ["alarm", "list"] => alarm(AlarmAction::Get),
+        ["alarm", "disarm"] => alarm(AlarmAction::Deactivate),
+        ["endpoint", "status"] => EtcdRequest::Status,
+        ["move-leader", name] => EtcdRequest::MoveLeader(member(name)?),
+        ["member", "list"] => EtcdRequest::MemberList,
+        ["member", "add", name] => {
+            let _address = flags.value("--peer-urls");
+            let (id, learner) = (member(name)?, flags.has("--learner"));
+            EtcdRequest::Member(MemberChange::Add { id, learner })
+        }
+        ["member", "remove", name] => EtcdRequest::Member(MemberChange::Remove(member(name)?)),
+        ["member", "promote", name] => EtcdRequest::Member(MemberChange::Promote(member(name)?)),
+        _ => {
+            return Err(
+                "get, put, del, txn, watch, lease, compact, defrag, alarm, endpoint status, member, move-leader",
+            );
+        }
+    })
 }
 
 /// With neither member nor kind of alarm, all are meant.
@@ -104,59 +146,13 @@ fn number(member: &str) -> Result<u32, &'static str> {
     number.ok().filter(|number| *number > 0).ok_or("members are called etcd-1, etcd-2, …")
 }
 
-/// The words that begin with `--`, as far as nobody has asked for them.
-struct Flags<'t>(Vec<&'t str>);
-
-impl<'t> Flags<'t> {
-    fn has(&mut self, name: &str) -> bool {
-        let place = self.0.iter().position(|flag| *flag == name);
-        place.map(|place| self.0.remove(place)).is_some()
+fn endpoints(flags: &mut Arguments) -> Result<Endpoints, Error> {
+    let names = flags.value("--endpoints");
+    if flags.has("--cluster") {
+        return Ok(Endpoints::All);
     }
-
-    fn value(&mut self, name: &str) -> Option<&'t str> {
-        let of = |flag: &'t str| flag.strip_prefix(name)?.strip_prefix('=');
-        let place = self.0.iter().position(|flag| of(flag).is_some())?;
-        of(self.0.remove(place))
-    }
-
-    fn end(&self) -> Result<(), &'static str> {
-        if self.0.is_empty() { Ok(()) } else { Err("this flag is not known here") }
-    }
-
-    fn endpoints(&mut self) -> Result<Endpoints, &'static str> {
-        if self.has("--cluster") {
-            return Ok(Endpoints::All);
-        }
-        match self.value("--endpoints") {
-            None => Ok(Endpoints::First),
-            Some(names) => {
-                names.split(',').map(number).collect::<Result<_, _>>().map(Endpoints::Members)
-            }
-        }
-    }
-
-    fn range(&mut self, key: &str) -> KeyRange {
-        if self.has("--prefix") { KeyRange::prefix(key) } else { KeyRange::single(key) }
-    }
-
-    fn get(&mut self, key: &str) -> Result<RangeRequest, &'static str> {
-        let mut request = RangeRequest::new(self.range(key));
-        request.keys_only = self.has("--keys-only");
-        request.count_only = self.has("--count-only");
-        if let Some(revision) = self.value("--rev") {
-            request.revision =
-                revision.parse::<Revision>().map_err(|_| "a revision is a number")?;
-        }
-        if let Some(limit) = self.value("--limit") {
-            request.limit = limit.parse().map_err(|_| "a limit is a number")?;
-        }
-        request.serializable = match self.value("--consistency") {
-            None | Some("l") => false,
-            Some("s") => true,
-            Some(_) => return Err("--consistency is l (linearizable) or s (serializable)"),
-        };
-        Ok(request)
-    }
+    let Some(names) = names else { return Ok(Endpoints::First) };
+    names.split(',').map(number).collect::<Result<_, _>>().map(Endpoints::Members)
 }
 
 #[cfg(test)]
@@ -176,7 +172,10 @@ mod tests {
         for bad in [
             "",
             "get",
-            "get a b",
+            "get a b c",
+            "txn <<< size(a) = 1",
+            "lease revoke xyz",
+            "put a 'b",
             "defrag --prefix",
             "compact x",
             "get a --consistency=x",

@@ -12,6 +12,7 @@ use crate::kernel::{Digest, Slot, Span};
 use super::api::{ApiReply, ClientTimer};
 use super::credentials::{Login, TokenRequest};
 use super::etcd::EtcdRequest;
+use super::etcdctl_commands::EtcdctlRequest;
 
 /// The inbox of kubectl.
 #[derive(Clone, Debug)]
@@ -161,6 +162,15 @@ pub enum Command {
         kind: Kind,
         /// Which object.
         key: ObjectKey,
+    },
+    /// `etcdctl`: one command, to the first of these members that answers.
+    EtcdctlAt {
+        /// The words behind `etcdctl`.
+        text: Str,
+        /// Where the members live, and their names.
+        endpoints: Vec<(Slot, Str)>,
+        /// What is asked.
+        request: Box<EtcdctlRequest>,
     },
     /// `etcdctl`: one request to one member.
     Etcdctl {
@@ -316,7 +326,9 @@ impl fmt::Display for Command {
                 write!(f, "kubectl label {} {} {label}{value}", lower(kind), name(key))
             }
             Command::Flood(flood) => flooded(f, flood),
-            Command::Etcdctl { text, .. } => write!(f, "etcdctl {text}"),
+            Command::Etcdctl { text, .. } | Command::EtcdctlAt { text, .. } => {
+                write!(f, "etcdctl {text}")
+            }
             Command::Replace { kind, key } => {
                 let (kind, name) = (lower(kind), name(key));
                 write!(f, "kubectl get {kind} {name} -o json | kubectl replace -f -")

@@ -7,12 +7,17 @@ use std::sync::Arc;
 use super::membership_changes::is_change;
 use super::{Member, send_watch, timer};
 use crate::etcd::lease::{LEASE_CHECK_INTERVAL, LEASE_REVOKE_RATE};
-use crate::raft::{Entry, Payload};
+use crate::raft::{Entry, Index, Payload, ProgressState, Snapshot};
 use crate::wire::Cx;
 use crate::wire::etcd::{
-    AlarmAction, AlarmRequest, AlarmType, Command, EtcdTimer, Event, Key, Mutation, Value,
+    AlarmAction, AlarmRequest, AlarmType, Command, EtcdTimer, Event, Image, Key, Mutation, Value,
 };
 use crate::wire::observer_notes::{AppliedRevision, Note, RaftNote};
+
+/// After so many entries the log in memory is cut.
+///
+/// Source: etcd-io/etcd:server/etcdserver/server.go, `memorySnapshotCount`.
+const MEMORY_SNAPSHOT_COUNT: Index = 100;
 
 impl Member {
     /// Applies entries in order, and answers those who wait for them here.
@@ -42,7 +47,7 @@ impl Member {
     }
 
     fn apply_command(&mut self, cx: &mut Cx<'_>, command: &Command) {
-        let applied = self.store.apply(&command.mutation, cx.now());
+        let applied = self.store.apply(&command.mutation, self.now(cx));
         if applied.has_no_space() && !self.store.has_alarm(AlarmType::NoSpace) {
             self.raise_no_space();
         }
@@ -74,7 +79,8 @@ impl Member {
         if !self.is_leader() {
             return;
         }
-        self.store.lessor_mut().promote(self.config.election_timeout, cx.now());
+        let now = self.now(cx);
+        self.store.lessor_mut().promote(self.config.election_timeout, now);
         if !self.lease_timer {
             self.lease_timer = true;
             cx.after(LEASE_CHECK_INTERVAL, timer(EtcdTimer::Leases));
@@ -90,7 +96,8 @@ impl Member {
         }
         cx.after(LEASE_CHECK_INTERVAL, timer(EtcdTimer::Leases));
         // Two looks a second share the rate.
-        let expired = self.store.lessor_mut().take_expired(cx.now(), LEASE_REVOKE_RATE / 2);
+        let now = self.now(cx);
+        let expired = self.store.lessor_mut().take_expired(now, LEASE_REVOKE_RATE / 2);
         for id in expired {
             self.propose_own(Mutation::LeaseRevoke(id));
         }
@@ -105,18 +112,29 @@ impl Member {
         }));
     }
 
-    /// Marks a place in the log from time to time, and forgets the entries far before it.
+    /// Marks a place in the log from time to time, and forgets the entries far before it: often in
+    /// memory, which decides who needs a snapshot, and seldom on the disk.
+    ///
+    /// Source: etcd-io/etcd:server/etcdserver/server.go, `snapshotIfNeededAndCompactRaftLog`.
     fn snapshot_if_due(&mut self) {
         let applied = self.disk.consistent_index();
-        let last = self.node.snapshot().map_or(0, |snapshot| snapshot.position.index);
-        if applied.saturating_sub(last) <= self.config.snapshot_count {
+        let since = |last: Option<&Snapshot<Image>>| {
+            applied.saturating_sub(last.map_or(0, |last| last.position.index))
+        };
+        let to_disk = since(self.disk.log().snapshot()) > self.config.snapshot_count;
+        if !to_disk && since(self.node.snapshot()) <= MEMORY_SNAPSHOT_COUNT {
             return;
         }
-        if let Some(snapshot) = self.node.create_snapshot(applied, None) {
+        let Some(snapshot) = self.node.create_snapshot(applied, None) else { return };
+        let keep_from = applied.saturating_sub(self.config.snapshot_catch_up_entries);
+        if to_disk {
             self.disk.log_mut().save_snapshot(snapshot.clone());
-            let keep_from = applied.saturating_sub(self.config.snapshot_catch_up_entries);
-            self.node.compact(keep_from);
             self.disk.log_mut().compact(keep_from);
+        }
+        // Who receives a snapshot needs the entries behind it next.
+        let mut followers = self.node.progress().iter();
+        if !followers.any(|(_, it)| matches!(it.state, ProgressState::Snapshot { .. })) {
+            self.node.compact(keep_from);
         }
     }
 }

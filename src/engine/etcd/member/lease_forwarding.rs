@@ -1,11 +1,12 @@
-//! Forwards lease time-to-live and renewal requests to the leader, which alone can answer them.
+//! Forwards what only the leader can answer: the life of a lease, its renewal, and a promotion.
 //!
 //! A follower passes them on, as often as it takes, until the request's time is over.
-//! Source: etcd-io/etcd:server/etcdserver/v3_server.go `LeaseRenew`, `LeaseTimeToLive`.
+//! Source: etcd-io/etcd:server/etcdserver/v3_server.go `LeaseRenew`, `LeaseTimeToLive`; server.go
+//! `PromoteMember`.
 
 use super::Member;
 use super::pending_requests::{Client, Wait};
-use crate::kernel::{OrderedMap, Slot};
+use crate::kernel::OrderedMap;
 use crate::raft::NodeId;
 use crate::wire::Cx;
 use crate::wire::etcd::{EtcdError, EtcdIn, EtcdRequest, EtcdResult};
@@ -51,7 +52,7 @@ impl Member {
         if self.forwards.open.is_empty() {
             return;
         }
-        if self.store.lessor().is_primary() {
+        if self.store.lessor().is_primary() && self.is_leader() {
             return self.answer_own(cx);
         }
         let Some(leader) = self.node.leader().filter(|leader| *leader != self.id) else { return };
@@ -68,26 +69,24 @@ impl Member {
     /// This member leads: it answers its own clients.
     fn answer_own(&mut self, cx: &mut Cx<'_>) {
         for forward in std::mem::take(&mut self.forwards.open).into_values() {
-            if let Some(result) = self.store.answer(&forward.request, cx.now()) {
-                self.reply(cx, forward.client, result);
-            }
+            self.answer_as_leader(cx, forward.client, &forward.request);
+        }
+    }
+
+    fn answer_as_leader(&mut self, cx: &mut Cx<'_>, client: Client, request: &EtcdRequest) {
+        if let EtcdRequest::Member(change) = request {
+            self.change_members(cx, client, *change);
+        } else if let Some(result) = self.store.answer(request, self.now(cx)) {
+            self.reply(cx, client, result);
         }
     }
 
     /// Answers another member, if this one leads.
-    pub(super) fn answer_forward(
-        &mut self,
-        cx: &mut Cx<'_>,
-        (from, id): (Slot, u64),
-        request: &EtcdRequest,
-    ) {
-        let result = if self.store.lessor().is_primary() {
-            self.store.answer(request, cx.now())
+    pub(super) fn answer_forward(&mut self, cx: &mut Cx<'_>, peer: Client, request: &EtcdRequest) {
+        if self.store.lessor().is_primary() && self.is_leader() {
+            self.answer_as_leader(cx, peer, request);
         } else {
-            Some(Err(EtcdError::NotLeader))
-        };
-        if let Some(result) = result {
-            cx.stream(from, EtcdIn::Forwarded { id, result: Box::new(result) });
+            self.reply(cx, peer, Err(EtcdError::NotLeader));
         }
     }
 

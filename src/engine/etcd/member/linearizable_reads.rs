@@ -63,9 +63,10 @@ impl Member {
     ///
     /// Source: etcd-io/etcd:server/etcdserver/read/read.go `RequestCurrentIndex`.
     fn ask_for_index(&mut self, cx: &mut Cx<'_>, number: u64) {
+        let reuses = self.bug_reuses_read_context();
         let Some(batch) = &mut self.reads.batch else { return };
         cx.after(self.config.read_index_retry, timer(EtcdTimer::ReadRetry(number)));
-        let is_first = batch.tries.is_empty();
+        let is_first = batch.tries.is_empty() || reuses;
         let context = ReadContext(if is_first { number } else { self.requests.number() });
         // Without a leader nothing is sent, and the timer tries again.
         if self.node.read_index(context).is_ok() {
@@ -95,7 +96,7 @@ impl Member {
         let seen = |batch: &mut Batch| batch.index.is_some_and(|index| index <= applied);
         let Some(batch) = self.reads.batch.take_if(seen) else { return };
         for (client, request) in batch.reads {
-            if let Some(result) = self.store.answer(&request, cx.now()) {
+            if let Some(result) = self.store.answer(&request, self.now(cx)) {
                 self.reply(cx, client, result);
             }
         }

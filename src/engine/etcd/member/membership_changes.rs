@@ -3,14 +3,14 @@
 //! Source: etcd-io/etcd:server/etcdserver/server.go (`mayAddMember`, `mayRemoveMember`,
 //! `mayPromoteMember`, `isLearnerReady`), with `--strict-reconfig-check`, which is on by default.
 
+use super::Member;
 use super::pending_requests::Client;
-use super::{Member, place_of};
-use crate::kernel::{KernelNote, SimTime, Span};
+use crate::kernel::{SimTime, Span};
 use crate::raft::NodeId;
+use crate::wire::Cx;
 use crate::wire::etcd::{
     Command, EtcdError, EtcdIn, EtcdRequest, MemberChange, MemberInfo, Mutation, member_number,
 };
-use crate::wire::{Cx, FaultEffect, Note};
 
 /// For how long the others must have been heard before a voter may be added or removed.
 ///
@@ -22,50 +22,6 @@ const HEALTH_INTERVAL: Span = Span::secs(5);
 /// Source: etcd-io/etcd:server/etcdserver/server.go, `readyPercentThreshold`.
 const READY_PERCENT: u64 = 90;
 
-/// Since when a member hears each other one.
-///
-/// Simplified: followers do not talk to each other here, so each takes the others for connected
-/// until it is refused by one; the leader hears everybody.
-#[derive(Debug, Clone, Default)]
-pub(super) struct Connections {
-    /// By place: since when, and when last; none while nobody listens there.
-    since: Vec<Option<(SimTime, SimTime)>>,
-}
-
-impl Connections {
-    pub(super) fn new(members: usize, now: SimTime) -> Self {
-        Connections { since: vec![Some((now, now)); members] }
-    }
-
-    fn place(&mut self, id: NodeId) -> Option<&mut Option<(SimTime, SimTime)>> {
-        self.since.get_mut(place_of(id)?)
-    }
-
-    pub(super) fn heard(&mut self, id: NodeId, now: SimTime) {
-        let Some(place) = self.place(id) else { return };
-        match place {
-            Some((_, last)) if now.since(*last) < HEALTH_INTERVAL => *last = now,
-            Some(_) | None => *place = Some((now, now)),
-        }
-    }
-
-    pub(super) fn refused(&mut self, id: NodeId) {
-        if let Some(place) = self.place(id) {
-            *place = None;
-        }
-    }
-
-    /// Whether a member is connected, and whether it has been for long enough.
-    fn of(&self, id: u64, leads: bool, now: SimTime) -> (bool, bool) {
-        let found = place_of(NodeId(id)).and_then(|place| self.since.get(place).copied().flatten());
-        let silent = |last: SimTime| leads && now.since(last) >= HEALTH_INTERVAL;
-        match found {
-            Some((since, last)) if !silent(last) => (true, now.since(since) >= HEALTH_INTERVAL),
-            Some(_) | None => (false, false),
-        }
-    }
-}
-
 impl Member {
     /// A client wants to change who belongs to the cluster.
     pub(super) fn change_members(
@@ -74,13 +30,17 @@ impl Member {
         client: Client,
         request: MemberChange,
     ) {
+        // Only the leader knows how far a learner is.
+        if matches!(request, MemberChange::Promote(_)) && !self.is_leader() {
+            return self.forward(cx, client, EtcdRequest::Member(request));
+        }
         let change = if let MemberChange::Add { id: 0, learner } = request {
             let last = self.store.members().map(|member| member_number(member.id)).max();
             MemberChange::Add { id: last.unwrap_or(0) + 1, learner }
         } else {
             request
         };
-        match self.may_change(change, cx.now()) {
+        match self.may_change(change, self.now(cx)) {
             Ok(()) => self.propose(cx, client, Mutation::Member(change)),
             Err(error) => self.reply(cx, client, Err(error)),
         }
@@ -93,7 +53,11 @@ impl Member {
                     return Err(EtcdError::NotEnoughStarted);
                 }
                 let (active, voters) = self.active_voters(now);
-                if active < voters { Err(EtcdError::Unhealthy) } else { Ok(()) }
+                // A majority of the enlarged cluster, which a lone member can never be.
+                // Source: etcd-io/etcd:server/etcdserver/util.go,
+                // `isConnectedToQuorumAfterAddingNewMemberSince`.
+                let is_healthy = voters == 1 || 2 * active > voters + 1;
+                if is_healthy { Ok(()) } else { Err(EtcdError::Unhealthy) }
             }
             MemberChange::Remove(number) => self.may_remove(self.store.id_of(number), now),
             MemberChange::Promote(number) => self.may_promote(self.store.id_of(number)),
@@ -109,7 +73,7 @@ impl Member {
             return Err(EtcdError::NotEnoughStarted);
         }
         // One that is down is no part of the active quorum.
-        if id != self.id.0 && !self.connections.of(id, self.is_leader(), now).0 {
+        if id != self.id.0 && self.connections.active_since(id, now).is_none() {
             return Ok(());
         }
         let (active, voters) = self.active_voters(now);
@@ -118,10 +82,6 @@ impl Member {
     }
 
     fn may_promote(&self, id: u64) -> Result<(), EtcdError> {
-        // Only the leader knows how far the learner is.
-        if !self.is_leader() {
-            return Err(EtcdError::NotLeader);
-        }
         let matched = |wanted: NodeId| {
             let mut all = self.node.progress().iter();
             all.find(|(id, _)| *id == wanted).map(|(_, progress)| progress.matched)
@@ -149,11 +109,12 @@ impl Member {
     /// How many voters have been connected for long enough, this one among them, and how many
     /// there are.
     fn active_voters(&self, now: SimTime) -> (usize, usize) {
-        let voters = self.store.members().filter(|member| !member.learner);
-        let voters: Vec<u64> = voters.map(|member| member.id).collect();
-        let leads = self.is_leader();
-        let active = |id: &&u64| **id == self.id.0 || self.connections.of(**id, leads, now).1;
-        (voters.iter().filter(active).count(), voters.len())
+        let since = now.saturating_sub(HEALTH_INTERVAL);
+        (self.connected_since(self.voter_ids(), since, now), self.voter_ids().count())
+    }
+
+    pub(super) fn voter_ids(&self) -> impl Iterator<Item = u64> {
+        self.store.members().filter(|member| !member.learner).map(|member| member.id)
     }
 
     /// A change came out of the log.
@@ -192,21 +153,6 @@ impl Member {
         outside
     }
 
-    /// The member has learned of its removal, from the log or from a peer: its process exits.
-    pub(super) fn stop_as_removed(&mut self, cx: &mut Cx<'_>) {
-        self.crash();
-        let (slot, number) = (cx.me(), self.number());
-        cx.note(|| Note::Fault {
-            name: "member_removed",
-            effect: FaultEffect::Silences,
-            target: arcstr::format!("etcd-{number}"),
-            actors: [slot].into(),
-            machines: [].into(),
-            pods: [].into(),
-        });
-        cx.note(|| KernelNote::Crashed(slot).into());
-    }
-
     /// Whether it has never written anything, and so has promised nobody anything.
     pub(in crate::etcd) fn is_blank(&self) -> bool {
         let log = self.disk.log();
@@ -220,9 +166,11 @@ impl Member {
     }
 
     /// Puts the log behind a snapshot, so that a new member gets the store and not the past.
-    pub(in crate::etcd) fn cut_log(&mut self) {
+    #[doc(hidden)]
+    pub fn cut_log(&mut self) {
         let applied = self.disk.consistent_index();
-        if let Some(snapshot) = self.node.create_snapshot(applied, None) {
+        self.node.create_snapshot(applied, None);
+        if let Some(snapshot) = self.node.snapshot().filter(|it| it.position.index == applied) {
             self.disk.log_mut().save_snapshot(snapshot.clone());
         }
         self.node.compact(applied);
@@ -231,12 +179,14 @@ impl Member {
 
     /// A member in the place of this one, with an empty data directory, that joins a cluster which
     /// knows of it as `id`.
-    pub(in crate::etcd) fn joining(&self, id: NodeId) -> Self {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn joining(&self, id: NodeId) -> Self {
         let mut member = self.anew();
         member.id = id;
         member.disk = crate::etcd::Disk::new(crate::raft::VoterSet::default(), self.disk.fsync());
         member.store.know_members([]);
-        member.node = super::boot(&member.config, member.id, &member.disk, &member.store);
+        (member.node, member.exit) = super::boot(&member.config, id, &member.disk, &member.store);
         member.is_new = true;
         member
     }

@@ -82,7 +82,7 @@ impl Member {
             Route::Log(mutation) => self.propose(cx, client, mutation),
             Route::Linearizable(read) => self.read(cx, client, read),
             Route::Local(read) => {
-                if let Some(result) = self.store.answer(&read, cx.now()) {
+                if let Some(result) = self.store.answer(&read, self.now(cx)) {
                     self.reply(cx, client, result);
                 }
             }
@@ -97,6 +97,7 @@ impl Member {
         }
         let id = self.requests.number();
         let command = Arc::new(Command::new(id, mutation));
+        self.bug_remember_proposal(&command, self.now(cx));
         match self.node.propose(Arc::clone(&command)) {
             Ok(_) => {}
             Err(ProposalDropped::NoLeader) => self.requests.held.push_back(command),
@@ -169,28 +170,30 @@ impl Member {
     /// Starts the clock of a request.
     pub(super) fn expect(&mut self, cx: &mut Cx<'_>, wait: Wait) {
         let timeout = self.config.request_timeout();
+        let deadline = self.now(cx) + timeout;
         if self.requests.deadlines.is_empty() {
-            cx.after(timeout, timer(EtcdTimer::Requests));
+            cx.after(self.clock.until(deadline, cx.now(), timeout), timer(EtcdTimer::Requests));
         }
-        self.requests.deadlines.push_back((cx.now() + timeout, wait));
+        self.requests.deadlines.push_back((deadline, wait));
     }
 
     /// Ends the requests whose time is over.
     pub(super) fn expire_requests(&mut self, cx: &mut Cx<'_>) {
+        let (now, timeout) = (self.now(cx), self.config.request_timeout());
         while let Some((at, wait)) = self.requests.deadlines.front().copied() {
-            if at > cx.now() && self.is_pending(wait) {
+            if at > now && self.is_pending(wait) {
                 // The timer runs as long as there is a deadline, so it is set anew here.
-                cx.after(at.since(cx.now()), timer(EtcdTimer::Requests));
+                cx.after(self.clock.until(at, cx.now(), timeout), timer(EtcdTimer::Requests));
                 return;
             }
             self.requests.deadlines.pop_front();
-            if at <= cx.now() {
+            if at <= now {
                 self.expire(cx, wait);
             }
         }
     }
 
-    fn is_pending(&self, wait: Wait) -> bool {
+    pub(super) fn is_pending(&self, wait: Wait) -> bool {
         match wait {
             Wait::Proposal(id) => self.requests.proposals.contains(&id),
             Wait::Read(batch) => self.reads.is_pending(batch),
@@ -218,14 +221,17 @@ impl Member {
             Wait::Read(batch) => self.expire_read(cx, batch),
             Wait::Forward(id) => {
                 if let Some(client) = self.forwards.remove(id) {
-                    self.reply(cx, client, Err(EtcdError::Timeout));
+                    // Source: etcd-io/etcd:server/etcdserver/v3_server.go, `waitLeader`.
+                    let error =
+                        self.node.leader().map_or(EtcdError::NoLeader, |_| EtcdError::Timeout);
+                    self.reply(cx, client, Err(error));
                 }
             }
             Wait::Transfer(number) => {
                 let transfers = &mut self.requests.transfers;
                 if let Some(place) = transfers.iter().position(|t| t.0 == number) {
                     let (_, client, _) = transfers.remove(place);
-                    self.reply(cx, client, Err(EtcdError::Timeout));
+                    self.reply(cx, client, Err(EtcdError::TimeoutLeaderTransfer));
                 }
             }
         }
@@ -235,13 +241,21 @@ impl Member {
     ///
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `parseProposeCtxErr`.
     fn timeout_error(&self, cx: &Cx<'_>) -> EtcdError {
-        let asked = cx.now().saturating_sub(self.config.request_timeout());
+        let now = self.now(cx);
+        let asked = now.saturating_sub(self.config.request_timeout());
         let two_elections = self.config.election_timeout + self.config.election_timeout;
         let lost = self.lead_since.saturating_sub(two_elections);
         if lost < asked && asked < self.lead_since {
-            EtcdError::TimeoutDueToLeaderFail
-        } else {
-            EtcdError::Timeout
+            return EtcdError::TimeoutDueToLeaderFail;
         }
+        let all = || self.store.members().map(|member| member.id);
+        let was_connected = match self.node.leader() {
+            None => true,
+            Some(_) if self.is_leader() => {
+                2 * self.connected_since(all(), asked, now) > all().count()
+            }
+            Some(leader) => self.connected_since([leader.0].into_iter(), asked, now) == 1,
+        };
+        if was_connected { EtcdError::Timeout } else { EtcdError::TimeoutDueToConnectionLost }
     }
 }

@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use super::{FSYNC, Member, peer, send_watch, timer};
+use super::{Exit, FSYNC, Member, send_watch, timer};
 use crate::kernel::Slot;
 use crate::raft::{Body, Fact, Index, NodeId, ProgressState, Ready, Role, Snapshot};
 use crate::wire::Cx;
@@ -17,7 +17,7 @@ use crate::wire::observer_notes::{Note, RaftNote, RaftRole};
 impl Member {
     /// Does what Raft asks for, until it has no more wishes or the disk is at work.
     pub(super) fn drive(&mut self, cx: &mut Cx<'_>) {
-        while !self.disk.is_busy() && self.node.has_ready() {
+        while self.exit.is_none() && !self.disk.is_busy() && self.node.has_ready() {
             let ready = self.node.ready();
             self.handle_ready(cx, ready);
         }
@@ -35,7 +35,15 @@ impl Member {
             after.splice(0..0, ready.messages);
         }
         match ready.write {
+            Some(write) if !self.disk.can_append(&write) => {
+                self.exit = Some(Exit::Panic("missing log entry"));
+                return;
+            }
             Some(write) if write.must_sync => {
+                if !self.has_space() {
+                    return;
+                }
+                self.bug_acknowledge_early(cx, &mut after);
                 let span = self.disk.begin(write, after, cx.chance(FSYNC));
                 cx.after(span, timer(EtcdTimer::Synced));
             }
@@ -56,6 +64,9 @@ impl Member {
 
     /// The disk has finished: promises leave, a leader's snapshot replaces the store.
     pub(super) fn synced(&mut self, cx: &mut Cx<'_>) {
+        if self.tears_write(cx) {
+            return;
+        }
         let Some(flushed) = self.disk.end() else { return };
         if let Some((index, image)) = flushed.snapshot {
             let image = image.expect("a snapshot on its way carries the store");
@@ -67,20 +78,24 @@ impl Member {
         }
         self.node.persisted(flushed.number);
         self.node.applied(self.disk.consistent_index());
-        let (member, last) = (self.id.0, self.disk.log().last_index());
-        let term = self.node.term_at(last).unwrap_or(0);
-        cx.note(|| Note::Raft(RaftNote::Persisted { member, index: last, term }));
+        self.note_persisted(cx);
         self.send_all(cx, flushed.messages);
     }
 
-    fn send_all(&mut self, cx: &mut Cx<'_>, messages: Vec<PeerMessage>) {
+    pub(super) fn note_persisted(&self, cx: &mut Cx<'_>) {
+        let (member, last) = (self.id.0, self.disk.log().last_index());
+        let term = self.node.term_at(last).unwrap_or(0);
+        cx.note(|| Note::Raft(RaftNote::Persisted { member, index: last, term }));
+    }
+
+    pub(super) fn send_all(&mut self, cx: &mut Cx<'_>, messages: Vec<PeerMessage>) {
         for mut message in messages {
             let Some(to) = self.slot_of(message.to) else { continue };
             if let Body::Snapshot(snapshot) = &mut message.body {
                 self.fill_snapshot(snapshot);
                 cx.after(self.config.snapshot_timeout, timer(EtcdTimer::Snapshot(message.to.0)));
             }
-            cx.stream(to, peer(message));
+            self.transmit(cx, to, message);
         }
     }
 
@@ -125,7 +140,7 @@ impl Member {
         }
         self.leader = leader;
         if self.is_leader() {
-            self.lead_since = cx.now();
+            self.lead_since = self.now(cx);
         } else {
             self.store.lessor_mut().demote();
         }

@@ -10,6 +10,17 @@ use crate::etcd::lease::Lessor;
 use crate::kernel::{Shared, SimTime};
 use crate::wire::etcd::{Key, KeyValue, Mutation, PutRequest, Revision, StoreImage, Value};
 
+impl Versions {
+    /// The versions in an image, for one member alone.
+    pub(in crate::etcd) fn of(image: &StoreImage) -> Self {
+        let mut versions = Versions::default();
+        image.versions.iter().for_each(|kv| versions.index.restore(Arc::clone(kv)));
+        image.history.iter().for_each(|kv| versions.history.push(Arc::clone(kv)));
+        image.versions.iter().for_each(|kv| versions.hold(kv.lease, &kv.key));
+        versions
+    }
+}
+
 impl Store {
     /// The image of a store in which these pairs stood before the first command of the log.
     #[must_use]
@@ -79,11 +90,7 @@ impl Store {
     /// already, unless it was left behind by them.
     pub fn restore(&mut self, image: &StoreImage) {
         if !self.versions.reach(image.applied) {
-            let mut versions = Versions::default();
-            image.versions.iter().for_each(|kv| versions.index.restore(Arc::clone(kv)));
-            image.history.iter().for_each(|kv| versions.history.push(Arc::clone(kv)));
-            image.versions.iter().for_each(|kv| versions.hold(kv.lease, &kv.key));
-            self.versions = Shared::new(versions);
+            self.versions = Shared::new(Versions::of(image));
         }
         (self.applied, self.revision) = (image.applied, image.revision);
         self.compacted = image.compacted;

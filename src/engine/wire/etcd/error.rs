@@ -98,6 +98,8 @@ pub enum EtcdError {
     TimeoutDueToLeaderFail,
     /// As `Timeout`, and the connection to the leader was lost meanwhile.
     TimeoutDueToConnectionLost,
+    /// The member that shall become leader has not in time.
+    TimeoutLeaderTransfer,
     /// The request found no leader in all its time.
     DeadlineExceeded,
     /// The cluster has not enough healthy members.
@@ -168,6 +170,9 @@ impl EtcdError {
             ),
             Self::TimeoutDueToConnectionLost => {
                 (Unavailable, "etcdserver: request timed out, possibly due to connection lost")
+            }
+            Self::TimeoutLeaderTransfer => {
+                (Unknown, "etcdserver: request timed out, leader transfer took too long")
             }
             Self::DeadlineExceeded => (DeadlineExceeded, "context deadline exceeded"),
             Self::Unhealthy => (Unavailable, "etcdserver: unhealthy cluster"),

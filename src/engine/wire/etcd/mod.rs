@@ -61,6 +61,15 @@ pub enum EtcdIn {
     Watch(Box<WatchRequest>),
     /// Raft, from another member.
     Peer(Box<PeerMessage>),
+    /// Keeps the stream between two members open.
+    LinkHeartbeat {
+        /// The sender's Raft id.
+        from: u64,
+        /// How far the sender's wall clock is ahead of the true time. Unit: milliseconds.
+        skew_ms: i64,
+        /// Whether the sender has just started, and wants an answer.
+        dials: bool,
+    },
     /// A follower passes on what only the leader can answer.
     Forward {
         /// The follower's number for it.
@@ -107,6 +116,7 @@ impl EtcdIn {
             EtcdIn::Client { .. } => "EtcdRequest",
             EtcdIn::Watch(_) => "EtcdWatchRequest",
             EtcdIn::Peer(message) => message.body.name(),
+            EtcdIn::LinkHeartbeat { .. } => "EtcdLinkHeartbeat",
             EtcdIn::Forward { .. } => "EtcdForward",
             EtcdIn::Forwarded { .. } => "EtcdForwarded",
             EtcdIn::PeerRefused => "EtcdPeerRefused",
@@ -129,6 +139,7 @@ impl EtcdIn {
             EtcdIn::Forwarded { id, result } => {
                 digest.fold(id << 8 | 6 | u64::from(result.is_ok()));
             }
+            EtcdIn::LinkHeartbeat { from, .. } => digest.fold(from << 8 | 8),
             EtcdIn::PeerRefused => digest.fold(5),
             EtcdIn::Removed => digest.fold(7),
             EtcdIn::Timer(timer) => timer.digest(digest),

@@ -69,12 +69,21 @@ pub enum EtcdTimer {
     Leases,
     /// Report progress to quiet watchers.
     WatchProgress,
-    /// The member has waited long enough for its cluster: it serves its clients all the same.
+    /// Not used: a member waits for its cluster without a limit.
+    #[doc(hidden)]
     ServeAnyway,
     /// The store's file is rewritten.
     Defragmented,
     /// A snapshot to the member with this Raft id should have arrived by now.
     Snapshot(u64),
+    /// Keep the streams to the peers open.
+    LinkHeartbeat,
+    /// A member that has just started looks whether its peers are connected.
+    PeersConnected,
+    /// The message with this number, which a fault has held back or copied, leaves.
+    Delayed(u64),
+    /// SIGTERM, or the end of the hand-over that follows it.
+    Stop,
 }
 
 /// Folds what tells one Raft message from another.
@@ -113,6 +122,10 @@ impl EtcdTimer {
             EtcdTimer::WatchProgress => 0x15,
             EtcdTimer::ServeAnyway => 0x17,
             EtcdTimer::Defragmented => 0x1d,
+            EtcdTimer::LinkHeartbeat => 0x18,
+            EtcdTimer::PeersConnected => 0x19,
+            EtcdTimer::Delayed(number) => number << 8 | 0x1a,
+            EtcdTimer::Stop => 0x1b,
             EtcdTimer::Snapshot(to) => to << 8 | 0x16,
         });
     }

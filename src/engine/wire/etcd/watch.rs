@@ -28,7 +28,7 @@ pub enum WatchRequest {
 }
 
 /// Which events a watcher does not want.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Hash)]
 pub struct WatchFilters {
     /// No puts.
     pub no_put: bool,
@@ -37,13 +37,13 @@ pub struct WatchFilters {
 }
 
 /// Start a watcher.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct WatchCreate {
     /// The wanted number, unique on the stream; 0 lets the server choose.
     pub watch_id: WatchId,
     /// Which keys.
     pub range: KeyRange,
-    /// The first revision of interest; 0: whatever comes next.
+    /// The first revision of interest; 0: whatever comes next. One below 0 is refused as compacted.
     pub start_revision: Revision,
     /// Send along what was there before each change.
     pub prev_kv: bool,
@@ -51,6 +51,8 @@ pub struct WatchCreate {
     pub filters: WatchFilters,
     /// Send an empty answer now and then while nothing happens.
     pub progress_notify: bool,
+    /// End the watcher when the member has no leader: the client's `WithRequireLeader`.
+    pub require_leader: bool,
 }
 
 impl WatchCreate {
@@ -64,6 +66,7 @@ impl WatchCreate {
             prev_kv: false,
             filters: WatchFilters::default(),
             progress_notify: false,
+            require_leader: false,
         }
     }
 }

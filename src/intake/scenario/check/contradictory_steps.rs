@@ -16,9 +16,11 @@ struct Lasting {
     ends: Option<u64>,
 }
 
-/// Whether a step leaves an etcd member that only `member add` and `recover` bring back.
+/// Whether a step leaves an etcd member that `recover` alone may not bring back.
 fn shuts_a_member_out(action: &Action) -> bool {
-    let Action::Etcdctl(step) = action else { return matches!(action, Action::LoseDisk(_)) };
+    let Action::Etcdctl(step) = action else {
+        return matches!(action, Action::LoseDisk(_) | Action::CorruptDisk(_) | Action::OldDisk(_));
+    };
     step.command.value.parse::<Etcdctl>().is_ok_and(|command| {
         matches!(
             command.request,

@@ -11,7 +11,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Action, Telling};
 use crate::wire::node_machine_messages::RuntimeFault;
 
-use super::StepContext;
+use super::{MemberEnding, StepContext};
 
 /// Something that ends, or goes on, later.
 #[derive(Clone, Debug)]
@@ -39,6 +39,8 @@ pub enum Ending {
     More(EventId, Slot, RuntimeFault),
     /// A machine goes off as soon as its kubelet lets it.
     PowerOff(Off),
+    /// A fault of an etcd member's clock, disk or messages ends.
+    Member(MemberEnding),
 }
 
 /// A machine on its way off.
@@ -60,6 +62,9 @@ const LOOK: Span = Span::millis(500);
 impl Ending {
     pub(super) fn carry_out(self, told: &'static Telling, hands: &mut StepContext<'_>) {
         match self {
+            // A late target meant nobody when the fault began.
+            Ending::Start(slots) | Ending::Resume(slots) if slots.is_empty() => {}
+            Ending::Member(ending) => ending.carry_out(told, hands),
             Ending::Start(slots) => {
                 hands.tell(told, hands.name_of(&slots), &slots);
                 slots.into_iter().for_each(|slot| hands.start(slot));

@@ -5,6 +5,7 @@
 //! run's digest. A fault with a length leaves its end for later.
 
 mod deferred_actions;
+mod etcd_member_faults;
 mod etcd_operations;
 mod resolve_targets;
 
@@ -27,7 +28,7 @@ use crate::kernel::SiteId;
 use crate::kernel::Slot;
 use crate::kernel::Span;
 use crate::kernel::{CutId, OrderedMap};
-use crate::scenario::faults::lose_disk;
+use crate::scenario::faults::{crash, lose_disk};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{Action, Telling};
 use crate::scenario::target::Target;
@@ -42,6 +43,8 @@ use crate::wire::traffic_client_messages::{RateCurve, TrafficIn};
 
 use deferred_actions::Off;
 pub use deferred_actions::{Ending, Later};
+#[doc(hidden)]
+pub use etcd_member_faults::MemberEnding;
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_context::*;
@@ -58,11 +61,13 @@ struct Cut {
     between: String,
 }
 
-/// What steps leave behind for later ones: faults of the network that last, to be ended by name,
+/// What steps leave behind for later ones: faults of the network and of members that last, to be ended by name,
 /// and files with snapshots of etcd.
 #[derive(Clone, Debug, Default)]
 pub struct ActiveFaults {
     cuts: OrderedMap<CutId, Cut>,
+    members: Vec<etcd_member_faults::Lasting>,
+    last_member_fault: u64,
     backups: OrderedMap<String, Backup>,
 }
 
@@ -138,6 +143,10 @@ impl<'r> StepContext<'r> {
     pub fn strike(&mut self, told: &Telling, target: &Target) -> Vec<Slot> {
         let slots = self.processes(target);
         let mut text = target.to_string();
+        if target.is_late() && slots.is_empty() {
+            self.tell(&crash::NOBODY, text, &[]);
+            return slots;
+        }
         if target.is_late() {
             text = format!("{text} = {}", self.name_of(&slots));
         }
@@ -249,8 +258,9 @@ impl<'r> StepContext<'r> {
         cut
     }
 
-    /// Heals every fault of the network with this name; all when none is given.
+    /// Heals every fault of the network or of a member with this name; all when none is given.
     pub fn heal(&mut self, name: Option<&str>) {
+        self.heal_members(name);
         let named = |cut: &Cut| name.is_none() || cut.name.as_deref() == name;
         let all = self.active.cuts.iter();
         let chosen: Vec<CutId> = all.filter(|(_, cut)| named(cut)).map(|(id, _)| *id).collect();
@@ -351,6 +361,9 @@ impl<'r> StepContext<'r> {
         let patience = self.world().shutdown_grace_period();
         if let Some(kubelet) = kubelet {
             self.sim.inject_because(because, kubelet, KubeletIn::ShutDown);
+        }
+        if !patience.is_zero() {
+            slots.iter().for_each(|slot| self.stop_member(*slot));
         }
         let at_latest = self.sim.now() + patience;
         let off = Off { node: node.to_owned(), slots, at_latest, lasting };

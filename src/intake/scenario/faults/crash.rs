@@ -27,11 +27,14 @@ pub struct Crash {
 
 impl Act for Crash {
     const NAME: Pair = Pair { tr: "çökme", en: "crash" };
-    const TOLD: &'static [Telling] = &[Telling {
-        name: "crash",
-        effect: FaultEffect::Silences,
-        text: Pair { tr: "arıza: {target} çöktü", en: "fault: {target} crashed" },
-    }];
+    const TOLD: &'static [Telling] = &[
+        Telling {
+            name: "crash",
+            effect: FaultEffect::Silences,
+            text: Pair { tr: "arıza: {target} çöktü", en: "fault: {target} crashed" },
+        },
+        NOBODY,
+    ];
 
     const ON_PLAIN_MACHINES: bool = true;
 
@@ -102,3 +105,13 @@ impl Fault for Crash {
         call("crash", [arg("target", &self.target), quoted("for", self.lasting)])
     }
 }
+
+/// How it is told that a step aims at a leader, or at the machine of a pod, while there is none.
+pub(in crate::scenario) const NOBODY: Telling = Telling {
+    name: "no_target",
+    effect: FaultEffect::Changes,
+    text: Pair {
+        tr: "adım hiçbir şey yapmadı: {target} şu anda yok",
+        en: "the step did nothing: {target} does not exist at the moment",
+    },
+};

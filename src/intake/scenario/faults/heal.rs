@@ -1,4 +1,4 @@
-//! The step that heals network partitions and slow links.
+//! The step that heals partitions, slow links, and the clocks and messages of etcd members.
 
 use serde::Deserialize;
 
@@ -10,7 +10,8 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
 
-/// `heal` ends every partition and slow link; `heal("name")` ends the one of that name.
+/// `heal` ends every partition, slow link, clock drift and fault of Raft messages; `heal("name")`
+/// ends the one of that name.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Heal {
     /// Which one; without it, all.

@@ -4,26 +4,35 @@
 //! [`crate::scenario::steps`]. Everything else is in the file: its checks, how it strikes, its words,
 //! how it is drawn at random and made smaller.
 
+pub mod clock_drift;
+pub mod clock_jump;
 pub mod container_crash;
+pub mod corrupt_disk;
 pub mod crash;
+pub mod duplicate_messages;
 pub mod fill_disk;
 pub mod fill_inodes;
+pub mod full_etcd_disk;
 pub mod hang;
 pub mod heal;
 pub mod image_pull_failure;
 pub mod lose_disk;
 pub mod memory_leak;
 pub mod not_ready;
+pub mod old_disk;
 pub mod partition;
 pub mod pause;
 pub mod process_leak;
 pub mod random_fault_helpers;
 pub mod recover;
+pub mod reorder_messages;
 pub mod resume;
 pub mod shut_down;
 pub mod slow_app;
 pub mod slow_disk;
 pub mod slow_link;
+pub mod stop_member;
+pub mod torn_write;
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_faults::*;

@@ -44,6 +44,7 @@ impl Act for Recover {
             if matches!(self.target.value, Target::Runtime(_)) {
                 hands.misbehave(EventId::NONE, slot, RuntimeFault::Daemon { up: true });
             } else {
+                hands.prepare_member(slot);
                 hands.start(slot);
             }
         }

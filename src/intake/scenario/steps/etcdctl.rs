@@ -2,7 +2,9 @@
 
 use serde::Deserialize;
 
+use crate::api::Str;
 use crate::cluster::{Group, Role};
+use crate::etcd::Member;
 use crate::kernel::Slot;
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
@@ -15,9 +17,10 @@ use crate::wire::etcdctl_commands::{self, Endpoints, EtcdctlRequest};
 use crate::wire::kubectl_messages::Command;
 
 /// `etcdctl("alarm list")`, `etcdctl("get /registry/pods --prefix --keys-only --consistency=s
-/// --endpoints=etcd-2")`: the words as one would type them. Known are `get`, `put`, `del`, `compact`
-/// (`compact $rev` up to the newest revision), `defrag`, `alarm list`, `alarm disarm`, `endpoint status`,
-/// `member list`, `member add etcd-2 --learner`, `member promote`, `member remove` and `move-leader`; members are called `etcd-1`, `etcd-2`, ….
+/// --endpoints=etcd-2")`: the words as one would type them. Known are `get`, `put`, `del`, `txn`, `watch`,
+/// `lease`, `compact` (`compact $rev` up to the newest revision), `defrag`, `alarm list`, `alarm disarm`,
+/// `endpoint status`, `member list`, `member add etcd-2 --learner`, `member promote`, `member remove` and
+/// `move-leader`; members are called `etcd-1`, `etcd-2`, ….
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Etcdctl {
     /// The words behind `etcdctl`.
@@ -59,25 +62,44 @@ impl Act for Etcdctl {
             }
             Endpoints::First => {
                 let alive = |slot: Slot| hands.serves(slot);
-                let changes = matches!(&request, EtcdctlRequest::Plain(EtcdRequest::Member(_)));
-                let leader = hands.world().leader(Group::Etcd, alive).filter(|_| changes);
-                let lives = all.iter().copied().find(|slot| alive(*slot));
-                leader.or(lives).or(all.first().copied()).into_iter().collect()
+                let needs_leader = matches!(
+                    &request,
+                    EtcdctlRequest::Plain(EtcdRequest::Member(_) | EtcdRequest::MoveLeader(_))
+                );
+                let leader = hands.world().leader(Group::Etcd, alive).filter(|_| needs_leader);
+                let lives = all.iter().copied().filter(|slot| alive(*slot));
+                let waits = |slot: &Slot| !hands.member(*slot).is_some_and(Member::is_serving);
+                leader.or(lives.min_by_key(waits)).or(all.first().copied()).into_iter().collect()
             }
         };
-        let several = asked.len() > 1;
-        for to in asked {
-            let request = match &request {
-                EtcdctlRequest::Plain(request) => request.clone(),
-                EtcdctlRequest::CompactAll => {
-                    let revision = hands.world().etcd_revision();
-                    EtcdRequest::Compact(CompactRequest { revision, physical: false })
-                }
-            };
-            let name = hands.world().directory().name(to);
-            let text = text.replace("--cluster", "").trim().to_owned();
-            let text = if several { format!("{text} --endpoints={name}") } else { text };
-            hands.types(Command::Etcdctl { text: text.into(), to, request: Box::new(request) });
+        let request = if request == EtcdctlRequest::CompactAll {
+            let revision = hands.world().etcd_revision();
+            EtcdctlRequest::Plain(EtcdRequest::Compact(CompactRequest {
+                revision,
+                physical: false,
+            }))
+        } else {
+            request
+        };
+        // Only these are about one member, and go to each endpoint.
+        let is_for_each =
+            matches!(request, EtcdctlRequest::Plain(EtcdRequest::Status | EtcdRequest::Defragment));
+        let named = |slot: Slot| (slot, hands.world().directory().name(slot).to_string().into());
+        let asked: Vec<(Slot, Str)> = asked.into_iter().map(named).collect();
+        let request = Box::new(request);
+        if !is_for_each || asked.len() == 1 {
+            return hands.types(Command::EtcdctlAt {
+                text: text.into(),
+                endpoints: asked,
+                request,
+            });
+        }
+        let chooses = |word: &&str| *word == "--cluster" || word.starts_with("--endpoints=");
+        let words: Vec<&str> = text.split_whitespace().filter(|word| !chooses(word)).collect();
+        for endpoint in asked {
+            let text = format!("{} --endpoints={}", words.join(" "), endpoint.1).into();
+            let (endpoints, request) = (vec![endpoint], request.clone());
+            hands.types(Command::EtcdctlAt { text, endpoints, request });
         }
     }
 

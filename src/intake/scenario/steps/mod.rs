@@ -192,6 +192,15 @@ actions! {
         FillInodes "fill_inodes" (faults::fill_inodes::FillInodes),
         ShutDown "shut_down" (faults::shut_down::ShutDown),
         LoseDisk "lose_disk" (faults::lose_disk::LoseDisk),
+        ClockDrift "clock_drift" (faults::clock_drift::ClockDrift),
+        ClockJump "clock_jump" (faults::clock_jump::ClockJump),
+        TornWrite "torn_write" (faults::torn_write::TornWrite),
+        CorruptDisk "corrupt_disk" (faults::corrupt_disk::CorruptDisk),
+        FullEtcdDisk "full_etcd_disk" (faults::full_etcd_disk::FullEtcdDisk),
+        OldDisk "old_disk" (faults::old_disk::OldDisk),
+        DuplicateMessages "duplicate_messages" (faults::duplicate_messages::DuplicateMessages),
+        ReorderMessages "reorder_messages" (faults::reorder_messages::ReorderMessages),
+        StopMember "stop_member" (faults::stop_member::StopMember),
     }
     steps {
         Recover "recover" (faults::recover::Recover),

@@ -240,6 +240,14 @@ crate::texts! {
             tr: "`calico` (ağ politikalarını uygular) ya da `flannel` (uygulamaz)",
             en: "calico (enforces network policies) or flannel (does not)",
         },
+        ReadOnly {
+            tr: "`safe` (okumayı çoğunluk onaylar) ya da `lease` (saate güvenilir)",
+            en: "safe (a quorum confirms reads) or lease (the clock does)",
+        },
+        Bug {
+            tr: "`none` ya da `prova run --help` çıktısındaki etcd kusurlarından biri, örneğin commit-old-term",
+            en: "none, or a bug of etcd that `prova run --help` lists, such as commit-old-term",
+        },
         Strategy {
             tr: "LeastAllocated, MostAllocated ya da RequestedToCapacityRatio:0=0,100=10 (doluluk=puan, artan sırada)",
             en: "LeastAllocated, MostAllocated, or RequestedToCapacityRatio:0=0,100=10 (utilisation=score, rising)",

@@ -95,12 +95,12 @@ super::codes! {
         help: "örnekler: `get /registry/pods --prefix --keys-only`, `alarm list`, `defrag --cluster`, `compact $rev`",
               "examples: `get /registry/pods --prefix --keys-only`, `alarm list`, `defrag --cluster`, `compact $rev`";
         page: "`etcdctl(\"…\")` adımı, etcd'ye API sunucusundan geçmeden sorar. Sözcükler etcdctl'in \
-               kendisindeki gibidir: get, put, del, compact, defrag, alarm list, alarm disarm, endpoint status, \
-               member list, add, promote, remove, move-leader. Üyelerin adı etcd-1, etcd-2, … olur; `--endpoints` onları seçer, `--cluster` hepsine sorar. \
+               kendisindeki gibidir: get, put, del, txn, watch, lease, compact, defrag, alarm list, alarm disarm, endpoint status, \
+               member list, add, promote, remove, move-leader. Üyelerin adı etcd-1, etcd-2, … olur; `--endpoints` onları seçer, `--cluster` hepsini seçer. \
                Yedek için `snapshot_save` ve `snapshot_restore` adımları vardır.",
               "The step `etcdctl(\"…\")` asks etcd past the API server. The words are etcdctl's own: get, put, \
-               del, compact, defrag, alarm list, alarm disarm, endpoint status, member list, add, promote, remove, move-leader. Members are called \
-               etcd-1, etcd-2, …; `--endpoints` chooses them, `--cluster` asks all. For backups there are the steps \
+               del, txn, watch, lease, compact, defrag, alarm list, alarm disarm, endpoint status, member list, add, promote, remove, move-leader. Members are called \
+               etcd-1, etcd-2, …; `--endpoints` chooses them, `--cluster` chooses all. For backups there are the steps \
                `snapshot_save` and `snapshot_restore`.";
     }
     BAD_KUBECTL = "P0560" {

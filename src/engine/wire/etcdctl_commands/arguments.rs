@@ -1,0 +1,180 @@
+//! The words and flags of an `etcdctl` line, and the key operations that they spell.
+//!
+//! Source: etcd-io/etcd:etcdctl/ctlv3/command/{get,put,del,watch}_command.go.
+
+use super::LAST_LEASE;
+use crate::kernel::Span;
+use crate::wire::etcd::{
+    DeleteRangeRequest, KeyRange, LeaseId, NO_LEASE, PutRequest, RangeRequest, RequestOp,
+    WatchCreate,
+};
+
+/// What is wrong or missing, in a few words.
+pub(super) type Error = &'static str;
+
+/// The flags whose value may be the next word.
+const WITH_VALUE: [&str; 7] =
+    ["--endpoints", "--rev", "--limit", "--consistency", "--lease", "--peer-urls", "--for"];
+
+/// The flags of a line, as far as nobody has asked for them.
+pub(super) struct Arguments {
+    flags: Vec<String>,
+    /// Those whose value was a word of its own.
+    spaced: Vec<String>,
+}
+
+impl Arguments {
+    /// The words of a line that are no flags, and the flags.
+    pub(super) fn read(line: &str) -> Result<(Vec<String>, Arguments), Error> {
+        let mut plain = Vec::new();
+        let mut arguments = Arguments { flags: Vec::new(), spaced: Vec::new() };
+        let mut words = words(line)?.into_iter();
+        while let Some(word) = words.next() {
+            if WITH_VALUE.contains(&word.as_str()) {
+                let value = words.next().ok_or("a flag lacks its value")?;
+                arguments.flags.push(format!("{word}={value}"));
+                arguments.spaced.push(word);
+            } else if word.starts_with("--") {
+                arguments.flags.push(word);
+            } else {
+                plain.push(word);
+            }
+        }
+        Ok((plain, arguments))
+    }
+
+    /// The line with `--rev=3` for `--rev 3`, so that whoever reads it later can tell flags from keys.
+    pub(super) fn with_equals_signs(&self, line: &str) -> String {
+        self.spaced.iter().fold(line.to_owned(), |line, flag| {
+            let Some((before, after)) = line.split_once(&format!("{flag} ")) else { return line };
+            format!("{before}{flag}={}", after.trim_start())
+        })
+    }
+
+    pub(super) fn has(&mut self, name: &str) -> bool {
+        let place = self.flags.iter().position(|flag| flag == name);
+        place.map(|place| self.flags.remove(place)).is_some()
+    }
+
+    pub(super) fn value(&mut self, name: &str) -> Option<String> {
+        let of = |flag: &String| Some(flag.strip_prefix(name)?.strip_prefix('=')?.to_owned());
+        let place = self.flags.iter().position(|flag| of(flag).is_some())?;
+        of(&self.flags.remove(place))
+    }
+
+    pub(super) fn end(&self) -> Result<(), Error> {
+        if self.flags.is_empty() { Ok(()) } else { Err("this flag is not known here") }
+    }
+
+    /// `--for`, which the real tool lacks: when the user presses Ctrl-C.
+    pub(super) fn lasting(&mut self) -> Result<Option<Span>, Error> {
+        let text = self.value("--for");
+        text.map(|text| text.parse().map_err(|_| "--for is a duration such as 20s")).transpose()
+    }
+
+    /// `get`, `put` or `del`.
+    pub(super) fn operation(&mut self, words: &[&str]) -> Result<RequestOp, Error> {
+        Ok(match words {
+            ["get", keys @ ..] => RequestOp::Range(self.get(keys)?),
+            ["put", key, value] => RequestOp::Put(self.put(key, value)?),
+            ["put", key] if self.has("--ignore-value") => {
+                RequestOp::Put(PutRequest { ignore_value: true, ..self.put(key, "")? })
+            }
+            ["put", ..] => return Err("put needs a key and a value"),
+            ["del", keys @ ..] => {
+                let (range, prev_kv) = (self.range(keys)?, self.has("--prev-kv"));
+                RequestOp::DeleteRange(DeleteRangeRequest { range, prev_kv })
+            }
+            _ => return Err("a request in a txn is get, put or del"),
+        })
+    }
+
+    /// Source: etcd-io/etcd:etcdctl/ctlv3/command/watch_command.go, `getWatchChan`.
+    pub(super) fn watch(&mut self, keys: &[&str]) -> Result<WatchCreate, Error> {
+        Ok(WatchCreate {
+            start_revision: self.number("--rev", "a revision is a number")?,
+            prev_kv: self.has("--prev-kv"),
+            progress_notify: self.has("--progress-notify"),
+            require_leader: true,
+            ..WatchCreate::new(self.range(keys)?)
+        })
+    }
+
+    fn number(&mut self, name: &str, error: Error) -> Result<i64, Error> {
+        self.value(name).map_or(Ok(0), |text| text.parse().map_err(|_| error))
+    }
+
+    fn range(&mut self, keys: &[&str]) -> Result<KeyRange, Error> {
+        match (keys, self.has("--prefix"), self.has("--from-key")) {
+            ([key], false, false) => Ok(KeyRange::single(*key)),
+            ([key], true, false) => Ok(KeyRange::prefix(*key)),
+            ([key], false, true) => Ok(KeyRange::from_key(*key)),
+            ([key, end], false, false) => Ok(KeyRange::until(*key, *end)),
+            _ => Err("give a key, and at most one of a range end, --prefix and --from-key"),
+        }
+    }
+
+    fn get(&mut self, keys: &[&str]) -> Result<RangeRequest, Error> {
+        let mut request = RangeRequest::new(self.range(keys)?);
+        request.keys_only = self.has("--keys-only");
+        request.count_only = self.has("--count-only");
+        request.revision = self.number("--rev", "a revision is a number")?;
+        request.limit = self.number("--limit", "a limit is a number")?;
+        request.serializable = match self.value("--consistency").as_deref() {
+            None | Some("l") => false,
+            Some("s") => true,
+            Some(_) => return Err("--consistency is l (linearizable) or s (serializable)"),
+        };
+        Ok(request)
+    }
+
+    fn put(&mut self, key: &str, value: &str) -> Result<PutRequest, Error> {
+        Ok(PutRequest {
+            lease: self.value("--lease").map_or(Ok(NO_LEASE), |id| lease_id(&id))?,
+            prev_kv: self.has("--prev-kv"),
+            ignore_lease: self.has("--ignore-lease"),
+            ..PutRequest::new(key, value)
+        })
+    }
+}
+
+/// A lease's ID in hexadecimal, `$lease` for the newest, or `$lease1` for the first.
+pub(super) fn lease_id(text: &str) -> Result<LeaseId, Error> {
+    let id = match text.strip_prefix("$lease") {
+        Some("") => Some(LAST_LEASE),
+        Some(nth) => nth.parse::<u32>().ok().map(|nth| LAST_LEASE - LeaseId::from(nth)),
+        None => LeaseId::from_str_radix(text, 16).ok().filter(|id| *id >= 0),
+    };
+    id.ok_or("a lease is an ID in hex, $lease for the newest, or $lease1 for the first")
+}
+
+/// Splits a line at white space; a word that begins with a quote ends with the same one.
+///
+/// Source: etcd-io/etcd:etcdctl/ctlv3/command/util.go, `Argify`.
+pub(super) fn words(line: &str) -> Result<Vec<String>, Error> {
+    let mut words = Vec::new();
+    let mut rest = line.trim_start();
+    while !rest.is_empty() {
+        let (word, after) = word(rest, char::is_whitespace)?;
+        words.push(word);
+        rest = after.trim_start();
+    }
+    Ok(words)
+}
+
+/// The first word and what follows it. One without quotes ends before a character that `ends` it.
+pub(super) fn word(text: &str, ends: fn(char) -> bool) -> Result<(String, &str), Error> {
+    let mut letters = text.chars();
+    let Some(quote @ ('"' | '\'')) = letters.next() else {
+        let (word, rest) = text.split_at(text.find(ends).unwrap_or(text.len()));
+        return Ok((word.to_owned(), rest));
+    };
+    let mut word = String::new();
+    loop {
+        match letters.next().ok_or("a quote is not closed")? {
+            letter if letter == quote => return Ok((word, letters.as_str())),
+            '\\' if quote == '"' => word.extend(letters.next()),
+            letter => word.push(letter),
+        }
+    }
+}

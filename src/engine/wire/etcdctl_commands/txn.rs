@@ -1,0 +1,78 @@
+//! The standard input of `etcdctl txn`: comparisons, requests on success, requests on failure.
+//!
+//! An empty line ends each of the three parts. So that it fits in one line, `;` ends a line too.
+//! Source: etcd-io/etcd:etcdctl/ctlv3/command/txn_command.go.
+
+use super::arguments::{Arguments, Error, lease_id, word, words};
+use crate::wire::etcd::{Compare, CompareOp, CompareTarget, RequestOp, TxnRequest};
+
+const MALFORMED: Error =
+    "a comparison is value(\"KEY\") = \"TEXT\", or the same with version, create, mod or lease";
+
+/// The lines of the input, without the empty ones at its end.
+pub(super) fn lines(input: &str) -> Vec<&str> {
+    let (mut quote, mut is_escaped, mut begins_word) = (None, false, true);
+    let ends_line = |letter: char| {
+        let ends = letter == '\n' || letter == ';' && quote.is_none();
+        if ends || quote == Some(letter) && !is_escaped {
+            quote = None;
+        } else if quote.is_none() && begins_word && matches!(letter, '"' | '\'') {
+            quote = Some(letter);
+        }
+        is_escaped = !is_escaped && letter == '\\' && quote == Some('"');
+        begins_word = ends || letter == '(' || letter.is_whitespace();
+        ends
+    };
+    let mut lines: Vec<&str> = input.split(ends_line).map(str::trim).collect();
+    while lines.pop_if(|line| line.is_empty()).is_some() {}
+    lines
+}
+
+pub(super) fn read(lines: &[&str]) -> Result<TxnRequest, Error> {
+    if lines.is_empty() {
+        return Err("txn needs its input: txn <<< value(\"k\") = \"1\"; ; put k 2; ; get k");
+    }
+    let mut parts = lines.split(|line| line.is_empty());
+    let mut part = || parts.next().unwrap_or_default().iter().copied();
+    let txn = TxnRequest {
+        compare: part().map(compare).collect::<Result<_, _>>()?,
+        success: part().map(request).collect::<Result<_, _>>()?,
+        failure: part().map(request).collect::<Result<_, _>>()?,
+    };
+    if parts.next().is_some() {
+        return Err("a txn has three parts: comparisons, success requests, failure requests");
+    }
+    Ok(txn)
+}
+
+/// Source: etcd-io/etcd:etcdctl/ctlv3/command/txn_command.go, `ParseCompare`.
+fn compare(line: &str) -> Result<Compare, Error> {
+    let (field, rest) = line.split_once('(').ok_or(MALFORMED)?;
+    let (key, rest) = word(rest, |letter| letter == ')')?;
+    let rest = words(rest.strip_prefix(')').ok_or(MALFORMED)?)?;
+    let [relation, value] = rest.as_slice() else { return Err(MALFORMED) };
+    let relation = match relation.as_str() {
+        "=" => CompareOp::Equal,
+        "!=" => CompareOp::NotEqual,
+        "<" => CompareOp::Less,
+        ">" => CompareOp::Greater,
+        _ => return Err("a comparison has =, !=, < or >"),
+    };
+    let number = || value.parse().map_err(|_| "a version or a revision is a number");
+    let target = match field {
+        "ver" | "version" => CompareTarget::Version(number()?),
+        "c" | "create" => CompareTarget::Create(number()?),
+        "m" | "mod" => CompareTarget::Mod(number()?),
+        "val" | "value" => CompareTarget::Value(value.as_str().into()),
+        "lease" => CompareTarget::Lease(lease_id(value)?),
+        _ => return Err(MALFORMED),
+    };
+    Ok(Compare::new(key.as_str(), relation, target))
+}
+
+fn request(line: &str) -> Result<RequestOp, Error> {
+    let (words, mut flags) = Arguments::read(line)?;
+    let words: Vec<&str> = words.iter().map(String::as_str).collect();
+    let request = flags.operation(&words)?;
+    flags.end().map(|()| request)
+}

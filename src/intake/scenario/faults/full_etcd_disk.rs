@@ -1,0 +1,77 @@
+//! The fault in which the file system under an etcd member is full.
+
+use serde::Deserialize;
+
+use crate::etcd::MemberFault;
+use crate::kernel::Stream;
+use crate::scenario::check::Check;
+use crate::scenario::context::{Ending, MemberEnding, StepContext};
+use crate::scenario::faults::{Fault, Targets, arg, call, heal, lasting, quoted, shorter};
+use crate::scenario::scalar_types::Duration;
+use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::scenario::target::Target;
+use crate::texts::Pair;
+use crate::wire::FaultEffect;
+
+/// `full_etcd_disk(target: etcd(1), for: "1m")`: the member exits at its next write. That differs from its
+/// quota, at which it goes on and refuses writes. `recover` frees the space and starts it.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[non_exhaustive]
+pub struct FullEtcdDisk {
+    /// Which member.
+    pub target: Spanned<Target>,
+    /// When space is freed and it starts again; without it, at `recover`.
+    #[serde(default, rename = "for")]
+    pub lasting: Option<Duration>,
+}
+
+impl Act for FullEtcdDisk {
+    const NAME: Pair = Pair { tr: "dolu etcd diski", en: "full etcd disk" };
+    const TOLD: &'static [Telling] = &[Telling {
+        name: "full_etcd_disk",
+        effect: FaultEffect::Harms,
+        text: Pair {
+            tr: "arıza: diskte yer kalmadı: {target}",
+            en: "fault: a disk has no space left: {target}",
+        },
+    }];
+
+    fn check(&self, check: &mut Check<'_>) {
+        check.target(&self.target);
+        check.is_a_member(&self.target);
+    }
+
+    fn effect(&self) -> Effect {
+        Effect::Begins { what: "crash", whom: self.target.value.to_string(), lasting: self.lasting }
+    }
+
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
+        for slot in hands.strike(&Self::TOLD[0], &self.target.value) {
+            hands.strike_member(slot, MemberFault::FullDisk(true));
+            let ending = MemberEnding::Disk(slot, MemberFault::FullDisk(false));
+            hands.ends(self.lasting, &heal::OVER, Ending::Member(ending));
+        }
+    }
+
+    fn offers(on: &Chosen) -> Vec<Offer> {
+        let Chosen::Member { number, .. } = on else { return Vec::new() };
+        let words = format!("full_etcd_disk(target: etcd({number}), for: \"30s\")");
+        vec![Offer::new("diskini doldur", "fill its disk", words)]
+    }
+}
+
+impl Fault for FullEtcdDisk {
+    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
+        Some(Self { target: on.member(chance), lasting: lasting(chance) })
+    }
+
+    fn simpler(&self) -> Vec<Self> {
+        let shorter = shorter(self.lasting);
+        shorter.map(|lasting| Self { lasting: Some(lasting), ..self.clone() }).into_iter().collect()
+    }
+
+    fn written(&self) -> String {
+        call("full_etcd_disk", [arg("target", &self.target), quoted("for", self.lasting)])
+    }
+}

@@ -1,0 +1,99 @@
+//! The fault that stops an etcd member in order: `systemctl stop etcd`.
+
+use serde::Deserialize;
+
+use crate::kernel::Stream;
+use crate::scenario::check::Check;
+use crate::scenario::context::{Ending, MemberEnding, StepContext};
+use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted, recover, shorter};
+use crate::scenario::scalar_types::Duration;
+use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::scenario::target::Target;
+use crate::texts::Pair;
+use crate::wire::FaultEffect;
+
+/// `stop_member(target: leader(etcd), for: "30s")`: SIGTERM. A leader hands over first, so nobody waits for an
+/// election time-out.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[non_exhaustive]
+pub struct StopMember {
+    /// Which member.
+    pub target: Spanned<Target>,
+    /// When it starts again; without it, at `recover`.
+    #[serde(default, rename = "for")]
+    pub lasting: Option<Duration>,
+}
+
+impl Act for StopMember {
+    const NAME: Pair = Pair { tr: "üyeyi durdurma", en: "member stop" };
+    const TOLD: &'static [Telling] = &[
+        Telling {
+            name: "stop_member",
+            effect: FaultEffect::Changes,
+            text: Pair { tr: "{target} durduruluyor", en: "{target} is being stopped" },
+        },
+        Telling {
+            name: "member_stopped",
+            effect: FaultEffect::Silences,
+            text: Pair { tr: "{target} düzgünce durdu", en: "{target} has stopped in order" },
+        },
+        Telling {
+            name: "member_exited",
+            effect: FaultEffect::Silences,
+            text: Pair {
+                tr: "etcd süreci bir hatayla sona erdi: {target}",
+                en: "an etcd process has exited with an error: {target}",
+            },
+        },
+        Telling {
+            name: "member_panicked",
+            effect: FaultEffect::Silences,
+            text: Pair {
+                tr: "etcd süreci Raft'ın kurallarının çiğnendiğini gördü ve sona erdi: {target}",
+                en: "an etcd process has found Raft's rules broken and has exited: {target}",
+            },
+        },
+    ];
+
+    fn check(&self, check: &mut Check<'_>) {
+        check.target(&self.target);
+        check.is_a_member(&self.target);
+    }
+
+    fn effect(&self) -> Effect {
+        Effect::Begins { what: "crash", whom: self.target.value.to_string(), lasting: self.lasting }
+    }
+
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
+        for slot in hands.strike(&Self::TOLD[0], &self.target.value) {
+            hands.stop_member(slot);
+            hands.ends(
+                self.lasting,
+                &recover::RECOVERED,
+                Ending::Member(MemberEnding::Start(slot)),
+            );
+        }
+    }
+
+    fn offers(on: &Chosen) -> Vec<Offer> {
+        let Chosen::Member { number, .. } = on else { return Vec::new() };
+        let words = format!("stop_member(target: etcd({number}))");
+        vec![Offer::new("düzgünce durdur", "stop in order", words)]
+    }
+}
+
+impl Fault for StopMember {
+    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
+        Some(Self { target: on.member(chance), lasting: lasting(chance) })
+    }
+
+    fn simpler(&self) -> Vec<Self> {
+        let shorter = shorter(self.lasting);
+        shorter.map(|lasting| Self { lasting: Some(lasting), ..self.clone() }).into_iter().collect()
+    }
+
+    fn written(&self) -> String {
+        call("stop_member", [arg("target", &self.target), quoted("for", self.lasting)])
+    }
+}

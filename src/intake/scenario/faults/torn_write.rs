@@ -1,0 +1,95 @@
+//! The fault in which an etcd member loses power in the middle of a write to its log.
+
+use serde::Deserialize;
+
+use crate::etcd::MemberFault;
+use crate::kernel::Stream;
+use crate::scenario::check::Check;
+use crate::scenario::context::{Ending, MemberEnding, StepContext};
+use crate::scenario::faults::{Fault, Targets, arg, call, heal, lasting, quoted, shorter};
+use crate::scenario::scalar_types::Duration;
+use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::scenario::target::Target;
+use crate::texts::Pair;
+use crate::wire::FaultEffect;
+
+/// `torn_write(target: etcd(1), for: "10s")`: the member crashes during its next write, of which a part reaches
+/// the disk. When it starts again it cuts the broken record off. It had acknowledged none of it.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[non_exhaustive]
+pub struct TornWrite {
+    /// Which member.
+    pub target: Spanned<Target>,
+    /// When it starts again; without it, at `recover`.
+    #[serde(default, rename = "for")]
+    pub lasting: Option<Duration>,
+}
+
+impl Act for TornWrite {
+    const NAME: Pair = Pair { tr: "yarım kalan yazma", en: "torn write" };
+    const TOLD: &'static [Telling] = &[
+        Telling {
+            name: "torn_write",
+            effect: FaultEffect::Harms,
+            text: Pair {
+                tr: "arıza: bir sonraki yazmanın ortasında elektrik kesilecek: {target}",
+                en: "fault: the power will fail in the middle of the next write: {target}",
+            },
+        },
+        Telling {
+            name: "write_torn",
+            effect: FaultEffect::Silences,
+            text: Pair {
+                tr: "{target} bir yazmanın ortasında çöktü; günlüğünün (WAL) son kaydı yarım kaldı",
+                en: "{target} crashed in the middle of a write; the last record of its log (WAL) is torn",
+            },
+        },
+        Telling {
+            name: "log_repaired",
+            effect: FaultEffect::Changes,
+            text: Pair {
+                tr: "{target} yarım kalan kaydı atarak günlüğünü (WAL) onardı",
+                en: "{target} repaired its log (WAL) by cutting the torn record off",
+            },
+        },
+    ];
+
+    fn check(&self, check: &mut Check<'_>) {
+        check.target(&self.target);
+        check.is_a_member(&self.target);
+    }
+
+    fn effect(&self) -> Effect {
+        Effect::Begins { what: "crash", whom: self.target.value.to_string(), lasting: self.lasting }
+    }
+
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
+        for slot in hands.strike(&Self::TOLD[0], &self.target.value) {
+            hands.strike_member(slot, MemberFault::TornWrite(true));
+            let ending = MemberEnding::Disk(slot, MemberFault::TornWrite(false));
+            hands.ends(self.lasting, &heal::OVER, Ending::Member(ending));
+        }
+    }
+
+    fn offers(on: &Chosen) -> Vec<Offer> {
+        let Chosen::Member { number, .. } = on else { return Vec::new() };
+        let words = format!("torn_write(target: etcd({number}), for: \"30s\")");
+        vec![Offer::new("yazarken elektriğini kes", "cut its power during a write", words)]
+    }
+}
+
+impl Fault for TornWrite {
+    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
+        Some(Self { target: on.member(chance), lasting: lasting(chance) })
+    }
+
+    fn simpler(&self) -> Vec<Self> {
+        let shorter = shorter(self.lasting);
+        shorter.map(|lasting| Self { lasting: Some(lasting), ..self.clone() }).into_iter().collect()
+    }
+
+    fn written(&self) -> String {
+        call("torn_write", [arg("target", &self.target), quoted("for", self.lasting)])
+    }
+}
