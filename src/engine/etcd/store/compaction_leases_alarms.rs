@@ -150,7 +150,7 @@ impl Store {
         Ok(HashKvResponse {
             header: ResponseHeader::at(self.revision),
             hash: hash.folded(),
-            compact_revision: self.compacted,
+            compact_revision: self.compacted(),
         })
     }
 

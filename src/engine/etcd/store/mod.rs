@@ -265,9 +265,12 @@ impl Store {
     }
 
     /// The floor of history: the oldest revision that can be read. [`NEVER_COMPACTED`] at first.
+    ///
+    /// Simplified: a committed compaction counts as soon as any member that shares the versions has
+    /// applied it, because the history is gone then.
     #[must_use]
     pub fn compacted(&self) -> Revision {
-        self.compacted
+        self.versions.floor.map_or(self.compacted, |floor| floor.max(self.compacted))
     }
 
     /// The pair under a key, now.

@@ -71,7 +71,7 @@ impl Store {
         let at = if revision <= 0 { current } else { revision };
         if at > current {
             Err(EtcdError::FutureRev)
-        } else if at < self.compacted {
+        } else if at < self.compacted() {
             Err(EtcdError::Compacted)
         } else {
             Ok(at)

@@ -49,6 +49,8 @@ pub struct Versions {
     /// The keys that each lease was given, in that order. Some of them may be gone since, or held
     /// by another lease.
     pub(super) held: OrderedMap<LeaseId, Chunks<Key>>,
+    /// Where they were last compacted, perhaps by a member that is ahead of the reader.
+    pub(super) floor: Option<Revision>,
     steps: Option<Steps>,
 }
 
@@ -153,6 +155,7 @@ impl Versions {
                 steps.before = Some(before);
             }
         }
+        self.floor = Some(floor);
         self.history.compact(floor);
         let mut freed = 0;
         self.index.compact(floor, |kv| freed += version_size(kv));

@@ -68,7 +68,7 @@ impl Store {
         StoreImage {
             applied: self.applied,
             revision: self.revision,
-            compacted: self.compacted,
+            compacted: self.compacted(),
             versions: self.versions.index.versions().filter(known).cloned().collect(),
             history: self.versions.history.since(self.compacted).filter(known).cloned().collect(),
             leases: self.lessor.lives().collect(),
