@@ -122,7 +122,8 @@ pub struct Metrics {
     /// Pods that are bound and neither ready nor ended, and when there was last one.
     unready: u64,
     last_unready_end: Option<SimTime>,
-    /// The longest stretch between two revisions while writes were wanted; see `write_gap`.
+    /// The newest revision of etcd, when it was written, and the longest time between two.
+    revision: i64,
     last_write: Option<SimTime>,
     longest_gap: Span,
 }
@@ -198,9 +199,10 @@ impl Metrics {
                 self.roles.insert(member, (*term, *role, leader));
                 self.role(noted.at, member, *role);
             }
+            Note::Applied(applied) => self.write(noted.at, applied.revision),
+            Note::Restored(restored) => self.revision = restored.revision,
             Note::Kernel(_)
             | Note::Raft(_)
-            | Note::Applied(_)
             | Note::Decision(_)
             | Note::Rules { .. }
             | Note::Hop(_)
@@ -215,8 +217,8 @@ impl Metrics {
             | Note::Warned(_)
             | Note::Audited(_)
             | Note::Fault { .. }
-            | Note::Restored(_)
             | Note::Bookmark(_)
+            | Note::EtcdClient(_)
             | Note::Because(_) => {}
         }
     }
@@ -346,11 +348,17 @@ impl Metrics {
         self.unready += u64::from(is_unready(change.new.as_ref()));
     }
 
+    /// A member has applied a revision; one that catches up repeats old ones.
+    fn write(&mut self, at: SimTime, revision: i64) {
+        if revision > self.revision {
+            self.revision = revision;
+            let gap = self.last_write.replace(at).map_or(Span::ZERO, |last| at.since(last));
+            self.longest_gap = self.longest_gap.max(gap);
+        }
+    }
+
     /// An object changed.
     pub(super) fn change(&mut self, at: SimTime, change: &Change) {
-        if let Some(last) = self.last_write.replace(at) {
-            self.longest_gap = self.longest_gap.max(at.since(last));
-        }
         self.count_unready(at, change);
         let of_system = |object: &Object| Pod::of(object).is_some_and(|pod| is_of_system(pod));
         match (&change.old, &change.new) {

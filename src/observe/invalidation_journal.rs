@@ -20,6 +20,8 @@ pub enum Entry {
     Command,
     /// An API server wrote an audit event.
     Audit(Arc<AuditEvent>),
+    /// A property of etcd broke, or etcd began or ceased to be converged or to serve.
+    Etcd,
     /// A container wrote a file.
     File,
 }

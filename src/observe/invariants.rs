@@ -1,9 +1,9 @@
 //! Invariants that are checked at every step against a history kept outside the actors.
 //!
-//! Raft: at most one leader per term; a leader never cuts its own log; equal (index, term) means
-//! equal entries and equal predecessors; a new leader has every committed entry; nobody applies
-//! another entry at an index than the first one did; commit and apply never go back in a life;
-//! one vote per term, over restarts too. Cluster: pods on a node never ask for more than it has;
+//! Raft, by index and term: at most one leader per term; one vote per term, over restarts too; a leader
+//! never cuts its own log; a new leader has every committed entry; nobody cuts a committed entry, or
+//! commits or applies another one at its index. In the runs that are about etcd, `etcd_checks` takes
+//! their place and checks much more. Cluster: pods on a node never ask for more than it has;
 //! an object's identity never changes under its name without a deletion; no pod changes its node.
 //!
 //! Source: Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", figure 3.
@@ -16,7 +16,7 @@ use crate::api::Str;
 use crate::api::well_known_constants;
 use crate::kernel::Noted;
 use crate::kernel::SimTime;
-use crate::kernel::{EventId, OrderedMap, SharedMap};
+use crate::kernel::{EventId, KernelNote, OrderedMap, SharedMap, Slot};
 use crate::wire::Note;
 use crate::wire::observer_notes::{RaftNote, RaftRole};
 
@@ -42,6 +42,10 @@ pub struct Invariants {
     violations: Vec<Violation>,
     leaders: OrderedMap<u64, u64>,
     votes: OrderedMap<(u64, u64), u64>,
+    /// The vote that each process is writing to its disk: a crash takes it back before anybody hears of it.
+    unsynced: OrderedMap<Slot, (u64, u64)>,
+    /// Whether `etcd_checks` runs.
+    pub(super) skips_raft: bool,
     roles: OrderedMap<u64, (u64, RaftRole)>,
     /// The logs, as members wrote them: index to term.
     logs: OrderedMap<u64, Terms>,
@@ -63,8 +67,16 @@ impl Invariants {
 
     /// A note was taken.
     pub(super) fn note(&mut self, noted: &Noted<Note>) {
+        if self.skips_raft {
+            return;
+        }
         if let Note::Raft(raft) = &noted.note {
             self.raft(noted, raft);
+        }
+        if let Note::Kernel(KernelNote::Crashed(slot)) = &noted.note
+            && let Some(vote) = self.unsynced.remove(slot)
+        {
+            self.votes.remove(&vote);
         }
         if let Note::Restored(_) = &noted.note {
             self.begin_anew();
@@ -82,9 +94,10 @@ impl Invariants {
         match note {
             RaftNote::Role { member, term, role, .. } => self.role(noted, *member, *term, *role),
             RaftNote::Voted { member, term, candidate } => {
+                self.unsynced.insert(noted.actor, (*member, *term));
                 let before = self.votes.insert((*member, *term), *candidate);
                 if let Some(before) = before.filter(|before| before != candidate) {
-                    self.broken("one vote per term", noted, || {
+                    self.broken("one-vote-per-term", noted, || {
                         format!("member {member} voted for {before} and {candidate} in term {term}")
                     });
                 }
@@ -98,7 +111,7 @@ impl Invariants {
             RaftNote::AppliedEntry { member, index, term } => {
                 let decided = self.committed.get(*index);
                 if decided.is_some_and(|decided| decided != *term) {
-                    self.broken("state machine safety", noted, || {
+                    self.broken("state-machine-safety", noted, || {
                         format!("member {member} applied term {term} at {index}, decided was {decided:?}")
                     });
                 }
@@ -108,7 +121,9 @@ impl Invariants {
                 log.forget_to(*index);
                 log.insert(*index, *term);
             }
-            RaftNote::Persisted { .. } => {}
+            RaftNote::Persisted { .. } => {
+                self.unsynced.remove(&noted.actor);
+            }
         }
     }
 
@@ -119,7 +134,7 @@ impl Invariants {
         }
         let other = *self.leaders.entry(term).or_insert(member);
         if other != member {
-            self.broken("election safety", noted, || {
+            self.broken("election-safety", noted, || {
                 format!("members {other} and {member} both lead term {term}")
             });
         }
@@ -130,7 +145,7 @@ impl Invariants {
             Some((index, of))
         });
         if let Some((index, of)) = missing {
-            self.broken("leader completeness", noted, || {
+            self.broken("leader-completeness", noted, || {
                 format!("leader {member} of term {term} lacks entry {index} of term {of}")
             });
         }
@@ -153,13 +168,13 @@ impl Invariants {
             return;
         }
         if leads && cut.first().is_some() {
-            self.broken("leader append-only", noted, || format!("leader {member} cut its log"));
+            self.broken("leader-append-only", noted, || format!("leader {member} cut its log"));
         }
         let decided = cut.from(0).find_map(|(first, last, term)| {
             (first..=last).find(|index| self.committed.get(*index) == Some(term))
         });
         if let Some(index) = decided {
-            self.broken("committed entries stay", noted, || {
+            self.broken("commit-durability", noted, || {
                 format!("member {member} cut the decided entry {index}")
             });
         }
@@ -183,7 +198,7 @@ impl Invariants {
                     self.committed.insert(at, of);
                 }
                 if let Some(decided) = decided.filter(|decided| *decided != of) {
-                    self.broken("state machine safety", noted, || {
+                    self.broken("state-machine-safety", noted, || {
                         format!("member {member} decided term {of} at {at}, others term {decided}")
                     });
                 }

@@ -26,6 +26,7 @@
 //! | `etcd_operation_history` | what clients asked etcd and were told |
 //! | `operating_cost` | commands that people typed, and how long the shop was closed |
 //! | `invariants` `raft_log_terms` | laws of Raft and of the cluster, checked at every step |
+//! | `etcd_checks` | all safety properties of Raft and etcd, in the runs that are about etcd |
 //! | `causal_chain` | chains of causes in answer to "why is this so?" |
 //!
 //! Causes: every event names the event that sent it. Most events are not notable, so each one
@@ -36,11 +37,11 @@
 //! ([`Note::Because`]), not from whatever set the timer.
 //!
 //! Layer: 5
-//! Imports: kernel, api, wire, cluster, raft
+//! Imports: kernel, api, wire, cluster, raft, etcd
 
 // A package of its own, since it hears of every event; its paths are spelled as in the other packages.
 extern crate self as observe;
-use prova_engine::{api, cluster, kernel, raft, wire};
+use prova_engine::{api, cluster, etcd, kernel, raft, wire};
 
 mod aliases;
 mod api_call_boundaries;
@@ -50,6 +51,7 @@ mod causal_chain;
 mod causal_graph;
 mod committed_state;
 mod endpoint_slice_index;
+mod etcd_checks;
 mod etcd_nospace_alarm;
 mod etcd_operation_history;
 mod etcd_prefix_counts;
@@ -77,6 +79,9 @@ pub use audit_log::audit_json;
 pub use availability_stats::{Metrics, RequestCounts};
 pub use causal_chain::{Reason, chain, explain, explain_held};
 pub use committed_state::{Change, Model, is_of_system};
+#[doc(hidden)]
+pub use etcd_checks::{Base, EtcdChecks, Evidence, Inspect, LoadCounts, Marks};
+pub use etcd_checks::{BrokenProperty, Situation};
 #[doc(hidden)]
 pub use etcd_nospace_alarm::ETCD_FULL;
 pub use etcd_operation_history::{History, Operation};
@@ -153,6 +158,9 @@ pub struct Observation {
     changes: u64,
     journal: Journal,
     alarm: etcd_nospace_alarm::Alarm,
+    etcd_checks: Option<Box<EtcdChecks>>,
+    /// The setting that excuses stale reads, for checks that begin later.
+    lease_reads: Option<&'static str>,
 }
 
 impl Observation {
@@ -179,6 +187,8 @@ impl Observation {
             changes: 0,
             journal: Journal::default(),
             alarm: etcd_nospace_alarm::Alarm::default(),
+            etcd_checks: None,
+            lease_reads: None,
         }
     }
 
@@ -334,10 +344,14 @@ impl Observer<Cluster> for Observation {
         self.facts.delivery(event);
         self.tape.before(event);
         self.alarm.before(event);
+        if let Some(checks) = &mut self.etcd_checks {
+            checks.before(event, &self.directory);
+        }
     }
 
     fn after(&mut self, world: &Cluster, notes: &mut Vec<Noted<Note>>) {
         self.journal.trim();
+        self.run_etcd_checks(world, notes);
         for noted in notes.iter() {
             self.take(noted);
         }
@@ -360,6 +374,7 @@ fn matters(note: &Note) -> bool {
         | Note::Audited(_)
         | Note::Request(_) => true,
         Note::Call(_)
+        | Note::EtcdClient(_)
         | Note::Decision(_)
         | Note::Rules { .. }
         | Note::Hop(_)

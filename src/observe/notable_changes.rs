@@ -28,6 +28,7 @@ pub(super) fn is_notable(note: &Note) -> bool {
         | Note::Applied(_)
         | Note::Hop(_)
         | Note::Wrote { .. }
+        | Note::EtcdClient(_)
         | Note::Because(_) => false,
         Note::Decision(_)
         | Note::Leading { .. }

@@ -1,5 +1,6 @@
 //! Raft, the etcd store and whole etcd clusters.
 
+mod checked_properties;
 #[path = "../dialogue/mod.rs"]
 mod dialogue;
 mod etcd_dialogues;

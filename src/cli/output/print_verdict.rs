@@ -13,6 +13,7 @@ use crate::tell::client_names::client_name;
 use crate::tell::verdict as words;
 use crate::texts::Key as _;
 use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::etcd_properties::EtcdWords;
 use crate::texts::verdict::{Compares, Results, Verdict};
 
 use crate::cli::load_and_start_run::Prepared;
@@ -39,6 +40,7 @@ pub(in crate::cli) fn opening(staged: &Prepared, seed: u64, screen: &mut Screen)
         ("seed", seed.to_string()),
     ];
     let stage = if plan.by_hand.is_some() { Verdict::PlainStage } else { Verdict::Stage };
+    let stage = if plan.is_etcd_alone() { EtcdWords::Stage.pair() } else { stage.pair() };
     screen.wrapped("", &stage.fill(lang, &args), Paint::Dim, 0);
     for line in plan.notes.trim().lines() {
         let lead = if line.trim().is_empty() { "" } else { "  " };
@@ -261,7 +263,10 @@ fn counts(plan: &Plan, seen: &Observation, end: &Report, screen: &mut Screen) {
         let downtime = number_format::span(lang, seen.upkeep.downtime(end.end));
         row(screen, Compares::Downtime.text(lang), &downtime);
     } else {
-        cluster(seen, end.end, screen);
+        if !plan.is_etcd_alone() {
+            pods(seen, screen);
+        }
+        etcd(seen, end.end, screen);
     }
     let by_service = seen.metrics.requests.iter().map(|(key, own)| (key.name.as_str(), own));
     let by_client = seen.metrics.clients.iter().map(|(name, own)| (client_name(lang, name), own));
@@ -281,7 +286,7 @@ fn counts(plan: &Plan, seen: &Observation, end: &Report, screen: &mut Screen) {
 }
 
 /// Pods, and what etcd did.
-fn cluster(seen: &Observation, now: SimTime, screen: &mut Screen) {
+fn pods(seen: &Observation, screen: &mut Screen) {
     let lang = screen.lang;
     let number = |number: u64| number_format::count(lang, number);
     let (there, ready) = run_summary::pods(seen, false);
@@ -300,6 +305,11 @@ fn cluster(seen: &Observation, now: SimTime, screen: &mut Screen) {
         let args = [("ready", number(ready as u64)), ("now", number(there as u64))];
         row(screen, Verdict::SystemPods.text(lang), &Verdict::SystemPodsText.fill(lang, &args));
     }
+}
+
+fn etcd(seen: &Observation, now: SimTime, screen: &mut Screen) {
+    let lang = screen.lang;
+    let number = |number: u64| number_format::count(lang, number);
     let leaderless: Span = run_summary::leaderless(seen, now);
     let args = [
         ("revisions", number(u64::try_from(seen.model.writes()).unwrap_or(0))),
@@ -307,6 +317,16 @@ fn cluster(seen: &Observation, now: SimTime, screen: &mut Screen) {
         ("leaderless", number_format::span(lang, leaderless)),
     ];
     row(screen, Verdict::Writes.text(lang), &Verdict::WritesText.fill(lang, &args));
+    let Some(checks) = seen.etcd_checks() else { return };
+    let requests = checks.requests();
+    if requests.answered + requests.failed > 0 {
+        let args = [("answered", number(requests.answered)), ("failed", number(requests.failed))];
+        row(screen, EtcdWords::Load.text(lang), &EtcdWords::LoadCounts.fill(lang, &args));
+    }
+    let reached: Vec<&str> = checks.reached().map(|situation| situation.name()).collect();
+    if !reached.is_empty() {
+        row(screen, EtcdWords::Reached.text(lang), &reached.join(", "));
+    }
 }
 
 fn bookmarks(plan: &Plan, end: &Report, screen: &mut Screen) {

@@ -51,6 +51,20 @@ pub(in crate::cli) fn leaderless(seen: &Observation, now: SimTime) -> Span {
     seen.metrics.leaderless_until(now).map(|(_, span)| span).sum()
 }
 
+/// The properties of etcd that broke.
+fn broken_properties(run: &Run, lang: Lang) -> Vec<Value> {
+    let all = run.broken_properties().iter();
+    all.map(|own| {
+        json!({
+            "property": own.property.name(),
+            "at_ns": own.at.as_nanos(),
+            "excuse": own.excuse,
+            "text": words::broken_property(own, lang),
+        })
+    })
+    .collect()
+}
+
 /// The whole report for programs.
 pub(in crate::cli) fn to_json(staged: &Prepared, run: &Run, report: &Report, lang: Lang) -> Value {
     let plan = run.plan();
@@ -94,6 +108,7 @@ pub(in crate::cli) fn to_json(staged: &Prepared, run: &Run, report: &Report, lan
         "events_delivered": report.delivered,
         "expectations": expectations(run, report, lang),
         "violations": violations,
+        "properties": broken_properties(run, lang),
         "doubts": report.verdict.caveats().map(|doubt| json!({
             "object": doubt.object, "field": doubt.field, "could": words::caveat(doubt, lang),
         })).collect::<Vec<_>>(),

@@ -80,7 +80,7 @@ fn is_ready(run: &Run) -> bool {
     let accounts = cluster.stored(Kind::ServiceAccount);
     let mut names =
         accounts.iter().map(|it| (it.meta().namespace.as_str(), it.meta().name.as_str()));
-    plan.by_hand.is_some()
+    plan.cluster.control_planes == 0
         || cluster.stored(Kind::Node).len() >= plan.cluster.nodes.len()
             && names.any(|name| name == ("default", "default"))
 }

@@ -193,7 +193,8 @@ impl Stage {
     /// Errors: the cluster cannot be built; a checked plan's can.
     pub(super) fn new(opened: Opened) -> Result<Stage, BuildError> {
         let Opened { name, text, plan, lesson } = opened;
-        let view = view_named("metrics").filter(|_| is_about_scaling(&plan)).unwrap_or(0);
+        let raft = view_named("raft").filter(|_| plan.is_etcd_alone());
+        let view = view_named("metrics").filter(|_| is_about_scaling(&plan)).or(raft).unwrap_or(0);
         let lesson_source = (lesson, Lang::Tr);
         let lesson = lesson_for(lesson_source.0.as_deref(), Lang::Tr, short_name(&name), &plan);
         let timeline = Timeline::new(plan, Options::default())?;

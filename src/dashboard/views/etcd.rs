@@ -46,7 +46,8 @@ const fn bytes_max(tier: Tier) -> usize {
 }
 
 fn page(scene: &Scene<'_>) -> Page {
-    folder(scene, ROOT)
+    let of_loads = crate::wire::etcd_load_messages::KEY_PREFIX.trim_end_matches('/');
+    folder(scene, if scene.run.plan().is_etcd_alone() { of_loads } else { ROOT })
 }
 
 /// A folder, or one key.

@@ -10,7 +10,6 @@ use crate::dashboard::view_context::Scene;
 use crate::kernel::{ActorState, EventId};
 use crate::tell::fact_sentence;
 use crate::texts::Key as _;
-use crate::texts::dashboard::views::cluster_picture::Headline as Situation;
 use crate::texts::dashboard::views::headlines::Frame as W;
 
 use super::View;
@@ -29,9 +28,8 @@ pub(super) fn new(says: impl Into<String>, more: impl Into<String>) -> Headline 
 impl View {
     /// The headline of the page that this view made of a scene.
     pub(in crate::dashboard) fn headline(&self, scene: &Scene<'_>, page: &Page) -> Headline {
-        if self.needs_kubernetes && scene.run.plan().by_hand.is_some() {
-            let name = self.name.template(scene.lang);
-            return new(Situation::NoKubernetes.fill(scene.lang, &[("view", name)]), "");
+        if let Some(says) = self.why_empty(scene) {
+            return new(says, "");
         }
         let has_own = matches!(page.blocks.first(), Some(Block::Diagram(_)));
         let of_view = || self.headline.map(|headline| headline(scene));

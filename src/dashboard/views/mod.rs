@@ -81,6 +81,7 @@ pub(crate) use metrics::is_about_scaling;
 pub use why::{known_beside, last_events, last_happened, why};
 
 use crate::texts::dashboard::views::cluster_picture::Headline;
+use crate::texts::etcd_properties::EtcdWords;
 use crate::texts::{Key as _, Pair};
 
 use super::page_model::{Block, Page, Target, Text};
@@ -128,6 +129,9 @@ pub const VIEWS: &[View] = &[
     controllers::VIEW,
     verdict::VIEW,
 ];
+
+/// The views that have something to show in a cluster of etcd alone.
+const OF_ETCD: [&str; 5] = ["raft", "etcd", "events", "messages", "verdict"];
 
 impl View {
     const fn new(
@@ -182,12 +186,21 @@ impl View {
         self.key.map_or_else(|| format!(": {} enter", self.id), String::from)
     }
 
+    /// Why the view has nothing to show in this kind of cluster, if that is so.
+    fn why_empty(&self, scene: &Scene<'_>) -> Option<String> {
+        let (plan, args) = (scene.run.plan(), [("view", self.name.template(scene.lang))]);
+        if plan.is_etcd_alone() && !OF_ETCD.contains(&self.id) {
+            return Some(EtcdWords::NoView.fill(scene.lang, &args));
+        }
+        (self.needs_kubernetes && plan.by_hand.is_some())
+            .then(|| Headline::NoKubernetes.fill(scene.lang, &args))
+    }
+
     /// The page of a scene: what was opened in the view, or else the view itself.
     #[must_use]
     pub fn page(&self, scene: &Scene<'_>) -> Page {
-        if self.needs_kubernetes && scene.run.plan().by_hand.is_some() {
+        if let Some(says) = self.why_empty(scene) {
             let name = self.name.template(scene.lang);
-            let says = Headline::NoKubernetes.fill(scene.lang, &[("view", name)]);
             return Page {
                 title: Text::plain(name),
                 blocks: vec![Block::Prose(vec![Text::plain(says)])],

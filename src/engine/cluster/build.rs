@@ -108,7 +108,7 @@ pub fn build(spec: &ClusterSpec, seed: u64) -> Result<Sim<Cluster>, BuildError> 
         snapshot.lay_out(&mut cluster, first());
     } else if actors.system_pods() {
         kubeadm::lay_out(&mut cluster, spec, &configs, first());
-    } else if spec.by_hand.is_none() {
+    } else if spec.control_planes > 0 {
         Snapshot::default().lay_out(&mut cluster, first());
     }
     let mut sim = Sim::new(cluster, counts.total() as usize, links, seed);
@@ -344,7 +344,7 @@ impl Actors<'_> {
 
     /// Whether the cluster gets the system pods of kubeadm; one that was there before has its own.
     fn system_pods(&self) -> bool {
-        let is_new = self.spec.snapshot.is_none() && self.spec.by_hand.is_none();
+        let is_new = self.spec.snapshot.is_none() && self.spec.control_planes > 0;
         self.configs.kubeadm.system_pods && is_new
     }
 

@@ -168,6 +168,8 @@ impl World for Cluster {
             (msg, Role::Kubectl | Role::Kubelet(_)) if self.hosts.is_some() => {
                 self.deliver_by_hand(cx, from, (msg, role));
             }
+            (Msg::ApiServer(ApiServerIn::Etcd(reply)), Role::Kubectl)
+                if self.kubectl.hear_for_load(cx, from, &reply) => {}
             (Msg::Api(reply), _) => self.deliver_api(cx, from, reply),
             // A member answers whoever has asked it.
             (Msg::ApiServer(ApiServerIn::Etcd(reply)), Role::Kubectl) => {
@@ -254,6 +256,10 @@ impl World for Cluster {
                 | Role::Authorizer
                 | Role::Cloud => return,
             }
+        }
+        // In a cluster of etcd alone nobody looks for an API server.
+        if self.api_servers.is_empty() && self.hosts.is_none() && !matches!(role, Role::Etcd(_)) {
+            return;
         }
         self.wipe_if_fresh(cx, slot, start);
         match role {

@@ -20,7 +20,7 @@ pub struct ClusterSpec {
     /// The version of Kubernetes: it decides the defaults. Default: the newest.
     pub kubernetes: Version,
     /// Control plane machines (each runs an API server, a scheduler and a controller manager).
-    /// Range: 1 ..= 7. Default: 1.
+    /// Range: 1 ..= 7, or 0 without nodes for a cluster of etcd alone. Default: 1.
     pub control_planes: u32,
     /// Members of etcd, on the control plane machines first. Range: 1, 3, 5, 7. Default: 1.
     pub etcd_members: u32,

@@ -13,6 +13,7 @@
 //! | `edits` | `set image`, `rollout`, `create job`, `taint` and `label`, by the rules of the built-in kubectl |
 //! | `three_way_merge` | what an apply makes of three versions of an object |
 //! | `etcdctl` | questions to etcd itself |
+//! | `etcd_load` | clients that put a load on etcd |
 //! | `list_flood` | a careless program on the same machine |
 //!
 //! Layer: 3
@@ -22,6 +23,7 @@ mod apply;
 mod command_state_machines;
 mod drain;
 mod edits;
+mod etcd_load;
 mod etcdctl;
 mod list_flood;
 pub mod three_way_merge;
@@ -64,6 +66,7 @@ pub struct Kubectl {
     again: OrderedMap<u64, ApiCall>,
     etcdctl: Etcdctl,
     floods: OrderedMap<u64, Running>,
+    loads: etcd_load::Loads,
     last: u64,
 }
 
@@ -78,6 +81,7 @@ impl Kubectl {
             again: OrderedMap::new(),
             etcdctl: Etcdctl::default(),
             floods: OrderedMap::new(),
+            loads: etcd_load::Loads::default(),
             last: 0,
         }
     }
@@ -94,6 +98,11 @@ impl Kubectl {
         self.again.clear();
         self.floods.clear();
         self.etcdctl = Etcdctl::default();
+    }
+
+    /// Gives a member's reply to the loads; whether it was theirs.
+    pub(crate) fn hear_for_load(&mut self, cx: &mut Cx<'_>, from: Slot, reply: &EtcdReply) -> bool {
+        self.loads.hear(cx, from, reply)
     }
 
     /// How many commands are not finished yet.
@@ -113,6 +122,7 @@ impl Kubectl {
             KubectlIn::Api(reply) => self.client.handle(cx, from, reply),
             KubectlIn::Client(timer) => self.client.timer(cx, timer),
             KubectlIn::Do(command) => self.begin(cx, *command),
+            KubectlIn::EtcdLoad(message) => self.loads.handle(cx, message),
             KubectlIn::Retry(job) => self.retry(cx, job),
             KubectlIn::GiveUp(command) => self.etcdctl.wake(cx, command),
         }

@@ -23,6 +23,9 @@ pub enum KubectlIn {
     Client(ClientTimer),
     /// From outside: do this.
     Do(Box<Command>),
+    /// For the loads on etcd, whose clients run on the same machine.
+    #[doc(hidden)]
+    EtcdLoad(super::etcd_load_messages::LoadIn),
     /// A command that waits goes on (a drain).
     Retry(u64),
     /// `etcdctl` has waited long enough.
@@ -363,6 +366,7 @@ impl KubectlIn {
             KubectlIn::Api(reply) => reply.label(),
             KubectlIn::Client(_) => "ClientTimer",
             KubectlIn::Do(_) => "kubectl",
+            KubectlIn::EtcdLoad(_) => "EtcdLoad",
             KubectlIn::Retry(_) => "Retry",
             KubectlIn::GiveUp(_) => "GiveUp",
         }
@@ -374,6 +378,7 @@ impl KubectlIn {
             KubectlIn::Api(reply) => reply.digest(digest),
             KubectlIn::Client(timer) => timer.digest(digest),
             KubectlIn::Do(command) => digest.fold_content(command),
+            KubectlIn::EtcdLoad(message) => message.digest(digest),
             KubectlIn::Retry(job) => digest.fold(job << 8 | 0x31),
             KubectlIn::GiveUp(command) => digest.fold(command << 8 | 0x32),
         }

@@ -14,6 +14,7 @@
 //! | `autoscaler_messages` `cloud_provider_messages` | inboxes: the cluster autoscaler and the cloud provider |
 //! | `cri` | messages between kubelet and runtime |
 //! | `dns_records_and_queries` | DNS records, queries and answers for Services |
+//! | `etcd_load_messages` `etcd_properties` | a client load on etcd; the names of etcd's safety properties |
 //! | `etcdctl_commands` | `etcdctl` commands |
 //! | `gateway_routing_table` | Gateway API routing |
 //! | `request_hop` | one machine's routing of a connection: name, rule, pod |
@@ -49,6 +50,9 @@ pub mod credentials;
 pub mod cri;
 pub mod dns_records_and_queries;
 pub mod etcd;
+#[doc(hidden)]
+pub mod etcd_load_messages;
+pub mod etcd_properties;
 pub mod etcd_restore_losses;
 pub mod etcdctl_commands;
 #[doc(hidden)]

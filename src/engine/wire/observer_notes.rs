@@ -25,6 +25,9 @@ pub enum Note {
     Raft(RaftNote),
     /// An etcd member applied a revision. Every member says so for itself; the first one counts.
     Applied(Arc<AppliedRevision>),
+    /// A client of a load on etcd sent or received something.
+    #[doc(hidden)]
+    EtcdClient(Box<super::etcd_load_messages::ClientNote>),
     /// An API server answered a call.
     Call(Box<CallNote>),
     /// The scheduler decided on a pod.

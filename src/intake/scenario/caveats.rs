@@ -378,6 +378,8 @@ impl Caveat {
             | Predicate::Can(_)
             | Predicate::WhoCan(_)
             | Predicate::Answer(_)
+            | Predicate::Holds(_)
+            | Predicate::Etcd(_)
             | Predicate::Linearizable(_)
             | Predicate::Audited(_) => false,
             Predicate::All(parts) | Predicate::Any(parts) => {

@@ -50,6 +50,10 @@ limits! {
     MANUAL_CONTAINERS: usize = 2_000;
     /// Requests per second of one client.
     REQUESTS_PER_SECOND: u64 = 100_000;
+    /// Clients, and watchers, of one `etcd_load`.
+    ETCD_LOAD_CLIENTS: u32 = 1_000;
+    /// Keys of one `etcd_load`.
+    ETCD_LOAD_KEYS: u32 = 100_000;
     /// Hours of virtual time beyond which a warning is given.
     RUN_HOURS_WARNING: u64 = 168;
     /// Seeds of one command.

@@ -180,6 +180,12 @@ impl Plan {
         ends.scan(0, move |begin, end| self.objects.get(std::mem::replace(begin, end)..end))
     }
 
+    /// Whether the cluster has etcd's members and their clients, and nothing else.
+    #[must_use]
+    pub fn is_etcd_alone(&self) -> bool {
+        self.cluster.control_planes == 0 && self.cluster.etcd > 0
+    }
+
     /// Every object that is there or comes.
     fn everything(&self) -> impl Iterator<Item = &Object> {
         let standing = self.cluster.snapshot.iter().flat_map(|before| &before.objects);
@@ -221,6 +227,9 @@ impl Plan {
         }
         steps.sort_by_key(|step| step.at);
         let mut cluster = ClusterPlan::new(scenario.cluster);
+        if cluster.control_planes == 0 {
+            cluster.addons.clear();
+        }
         let by_hand = scenario.before_kubernetes.map(|said| {
             (cluster.control_planes, cluster.etcd) = (0, 0);
             cluster.addons.clear();

@@ -89,9 +89,9 @@ pub struct Cluster {
     /// The version of Kubernetes whose defaults hold. Default: the newest that is known.
     pub kubernetes: Spanned<String>,
     /// How many control plane machines, each with an API server, a scheduler and a controller
-    /// manager. Default: 1.
+    /// manager. With 0 and no nodes the cluster is etcd alone. Default: 1.
     pub control_planes: Spanned<u32>,
-    /// How many etcd members, up to 7. Default: 1.
+    /// How many etcd members, up to 7, or 9 if they are alone. Default: 1.
     pub etcd: Spanned<u32>,
     /// Whether each etcd member has a machine of its own (`external_etcd: true`) or stands on a control
     /// plane machine, as far as there are some. Default: false, the stacked topology.

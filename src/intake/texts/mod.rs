@@ -15,6 +15,8 @@
 pub mod course;
 pub mod diagnostics;
 mod english_plurals;
+#[doc(hidden)]
+pub mod etcd_properties;
 pub mod learner_program;
 pub mod narration;
 pub mod request_path_and_dns;

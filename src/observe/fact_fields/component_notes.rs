@@ -78,6 +78,7 @@ pub(super) fn noted(note: &Note, directory: &Directory) -> Option<FactFields> {
         | Note::Audited(_)
         | Note::Hop(_)
         | Note::Wrote { .. }
+        | Note::EtcdClient(_)
         | Note::Because(_) => return None,
     })
 }

@@ -68,6 +68,7 @@ impl Facts {
             | Note::Fault { .. }
             | Note::Restored(_)
             | Note::Bookmark(_)
+            | Note::EtcdClient(_)
             | Note::Because(_) => Story::Inherited,
         }
     }

@@ -94,6 +94,8 @@ fn price(predicate: &Predicate, seen: &Observation) -> u64 {
         | Predicate::Can(_)
         | Predicate::WhoCan(_)
         | Predicate::Answer(_)
+        | Predicate::Holds(_)
+        | Predicate::Etcd(_)
         | Predicate::Linearizable(_)
         | Predicate::Audited(_)
         | Predicate::Field(_) => 1,

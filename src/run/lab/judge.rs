@@ -104,6 +104,7 @@ impl Index {
             Entry::Leaders => add(Topic::Leaders),
             Entry::Command => add(Topic::Commands),
             Entry::Audit(_) => add(Topic::Audit),
+            Entry::Etcd => add(Topic::Etcd),
             Entry::File => add(Topic::Files),
         }
         found.sort_unstable();

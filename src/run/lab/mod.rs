@@ -9,6 +9,7 @@
 //! | `unfinished_drains` | drains that have not finished |
 //! | `final_health` `final_health_without_kubernetes` | what is down at the end, where nobody wrote expectations; the same without Kubernetes |
 //! | `predicate_evaluation` `linearizability_check` | whether something holds now; whether etcd's answers fit into one order |
+//! | `etcd_properties` | when etcd's safety properties are checked, and what a broken one means |
 //! | `digest_recording` | what a recording holds, and comparing two runs |
 //! | `sweep_measurements` | quantities of a finished run, by name |
 //! | `timeline` `checkpoints` | a run with its past and future; its checkpoints |
@@ -24,7 +25,7 @@
 //! A [`Run`] is a value: a clone is a checkpoint, and stepping a clone is a what-if.
 //!
 //! Layer: 6
-//! Imports: kernel, api, programs, wire, runtime, controllers, cluster, scenario, observe
+//! Imports: kernel, api, programs, wire, runtime, controllers, cluster, scenario, observe, texts
 
 mod action_journal;
 mod api_clients;
@@ -32,6 +33,7 @@ mod branch_on_past_action;
 mod checkpoints;
 mod cluster_spec;
 mod digest_recording;
+pub(crate) mod etcd_properties;
 mod final_health;
 mod final_health_without_kubernetes;
 mod fork;
@@ -62,6 +64,7 @@ pub use cluster_spec::stage;
 pub use digest_recording::{
     CHECKPOINT_EVERY, Checkpoint, Difference, Recording, checkpoint, first_difference, record,
 };
+pub use etcd_properties::LeaderStability;
 pub use final_health::{Failure, Halt, Missing, Why, down, failed, halt};
 pub use final_health_without_kubernetes::{
     HostContainers, HostFailure, aboard, fallen, unanswered,

@@ -81,6 +81,8 @@ pub fn holds(predicate: &Predicate, seen: &Observation) -> (bool, String) {
         Predicate::Linearizable(what) => {
             super::linearizability_check::linearizable(what, seen.history.operations())
         }
+        Predicate::Holds(what) => super::etcd_properties::holds(what, seen),
+        Predicate::Etcd(state) => super::etcd_properties::is_in(*state, seen),
         Predicate::Audited(what) => audited(what, seen),
         Predicate::All(_) | Predicate::Any(_) | Predicate::Not(_) => {
             combine(predicate, &mut |leaf| holds(leaf, seen))

@@ -37,6 +37,7 @@ use super::action_journal::{UserAction, UserActions};
 use super::cluster_spec::{
     has, is_flow_control, is_gateway, is_ingress, is_network_policy, is_registration, stage,
 };
+use super::etcd_properties;
 use super::judge::{Judge, Outcome};
 use super::verdict::{Status, Verdict};
 use in_flight_steps::Requests;
@@ -141,6 +142,10 @@ impl Run {
         }
         if let Some(seen) = seen.as_mut().filter(|_| spec.etcd_members > 0) {
             seen.know(&sim.world().everything());
+            seen.allow_lease_reads(etcd_properties::lease_reads(&plan));
+            if etcd_properties::are_wanted(&plan) {
+                seen.check_etcd(sim.world());
+            }
         }
         sim.boot();
         if let Some(snapshot) = &spec.snapshot {
@@ -288,6 +293,7 @@ impl Run {
         let outcomes = self.outcomes();
         let violations = self.seen.as_ref().map(|seen| seen.invariants.violations().to_vec());
         let mut violations = violations.unwrap_or_default();
+        violations.extend(etcd_properties::violations(self));
         violations.extend(self.sim.standstill().map(|found| self.time_stands_still(found)));
         Report {
             verdict: Arc::new(Verdict::of(self, &outcomes, &violations)),

@@ -12,7 +12,7 @@ mod unknown_objects;
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::observe::Violation;
+use crate::observe::{BrokenProperty, Violation};
 use crate::scenario::caveats::Caveat;
 use crate::scenario::expect::Expectation;
 
@@ -57,6 +57,8 @@ pub enum Cause {
     Expectation(usize),
     /// An invariant of the engine was violated: a bug in Prova.
     Invariant(Violation),
+    /// A safety property of etcd broke under a bug switch or a fault outside Raft's model.
+    Property(BrokenProperty),
     /// A command failed.
     Command(Failure),
     /// A drain has not finished.
@@ -160,6 +162,13 @@ impl Verdict {
         }
         for violation in violations {
             verdict.add(Status::Failed, Cause::Invariant(violation.clone()));
+        }
+        for (status, cause) in super::etcd_properties::causes(run) {
+            if status == Status::Passed {
+                verdict.remarks.push(cause);
+            } else {
+                verdict.add(status, cause);
+            }
         }
         if run.seen().is_none() {
             verdict.add(Status::Inconclusive, Cause::NotObserved);

@@ -4,7 +4,7 @@ use crate::kernel::Span;
 use crate::scenario::expect::count::Events;
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{
-    Access, Answer, Audited, HasCondition, Pods, Predicate, Replicas, WhoCan,
+    Access, Answer, Audited, EtcdState, HasCondition, Pods, Predicate, Replicas, WhoCan,
 };
 use crate::scenario::expect::requests::Requests;
 use crate::scenario::expect::upkeep::Upkeep;
@@ -12,6 +12,7 @@ use crate::scenario::expect::{Demand as _, Expectation};
 use crate::scenario::scalar_types::{Duration, Ratio};
 use crate::texts::Key as _;
 use crate::texts::Lang;
+use crate::texts::etcd_properties::EtcdWords;
 use crate::texts::verdict::{Demands, Verdict};
 
 use super::client_names::client_name;
@@ -109,6 +110,8 @@ fn on(predicate: &Predicate) -> Option<&str> {
         | Predicate::Can(_)
         | Predicate::WhoCan(_)
         | Predicate::Answer(_)
+        | Predicate::Holds(_)
+        | Predicate::Etcd(_)
         | Predicate::Linearizable(_)
         | Predicate::Audited(_) => None,
     }
@@ -259,6 +262,12 @@ fn predicate(that: &Predicate, lang: Lang) -> String {
         }
         Predicate::Answer(what) => answer(what, lang),
         Predicate::Linearizable(what) => Demands::Linearizable.fill(lang, &[("key", &what.key)]),
+        Predicate::Holds(what) => match &what.property {
+            Some(name) => EtcdWords::Holds.fill(lang, &[("property", &name.value)]),
+            None => EtcdWords::AllHold.text(lang).to_owned(),
+        },
+        Predicate::Etcd(EtcdState::Converged) => EtcdWords::Converged.text(lang).to_owned(),
+        Predicate::Etcd(EtcdState::Serving) => EtcdWords::Serving.text(lang).to_owned(),
         Predicate::Audited(what) => audited(what, lang),
         Predicate::All(parts) => joined(parts, Demands::And, lang),
         Predicate::Any(parts) => joined(parts, Demands::Or, lang),

@@ -6,6 +6,7 @@
 use crate::kernel::Span;
 use crate::texts::Key as _;
 use crate::texts::Lang;
+use crate::texts::etcd_properties::EtcdWords;
 use crate::texts::verdict::Sights;
 
 use super::number_format;
@@ -48,6 +49,9 @@ fn counted(seen: &str, lang: Lang) -> Option<String> {
         {
             return Some(key.fill(lang, &[("have", have), ("wanted", wanted)]));
         }
+    }
+    if let Some(name) = seen.strip_prefix("broken ") {
+        return Some(EtcdWords::IsBroken.fill(lang, &[("property", name)]));
     }
     if let Some(name) = seen.strip_prefix("leader ") {
         return Some(Sights::Leader.fill(lang, &[("name", name)]));

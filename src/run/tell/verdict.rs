@@ -4,14 +4,16 @@ mod fold_repeats;
 mod unhealthy_objects;
 
 use crate::lab::{Assumption, Cause, Failure, Halt, Outcome, Reason, Report, Run, Status, Verdict};
+use crate::observe::BrokenProperty;
 use crate::scenario::caveats::{Caveat, Turn};
 use crate::scenario::expect::Expectation;
 use crate::texts::Key as _;
 use crate::texts::Lang;
+use crate::texts::etcd_properties::EtcdWords;
 use crate::texts::verdict::{Results, Verdict as W};
 
 use super::client_names::client_name;
-use super::{expectations, failure_cause, object_state, observed_values};
+use super::{expectations, failure_cause, number_format, object_state, observed_values};
 
 /// The first line of a verdict.
 #[must_use]
@@ -27,6 +29,13 @@ pub fn headline(run: &Run, report: &Report, lang: Lang) -> String {
     let by_hand = run.plan().by_hand.is_some();
     if verdict.status == Status::Inconclusive && verdict.caveats().next().is_none() {
         return format!("{}: {}", Results::Verdict.text(lang), status(verdict.status, lang));
+    }
+    let properties = verdict.reasons.iter().filter(|own| matches!(own.cause, Cause::Property(_)));
+    if let count @ 1.. = properties.count() {
+        return EtcdWords::Failed.fill(lang, &[("count", count.to_string())]);
+    }
+    if run.plan().is_etcd_alone() && verdict.status == Status::Passed && all == 0 {
+        return EtcdWords::Passed.text(lang).to_owned();
     }
     let (key, count) = match verdict.status {
         _ if verdict.found_a_bug() => (W::Broken, report.violations.len()),
@@ -65,6 +74,7 @@ pub fn findings(run: &Run, report: &Report, lang: Lang, in_full: bool) -> Vec<(S
             Cause::Expectation(_) => {}
             Cause::Caveat(_) if !in_full => {}
             other @ (Cause::Invariant(_)
+            | Cause::Property(_)
             | Cause::Command(_)
             | Cause::Drain(_)
             | Cause::Object(..)
@@ -110,7 +120,15 @@ pub fn sentence(cause: &Cause, run: &Run, report: &Report, lang: Lang) -> String
             let args = [("what", title), ("seen", observed_values::sentence(&finding.seen, lang))];
             Results::NotMet.fill(lang, &args)
         }
-        Cause::Invariant(violation) => format!("{}: {}", violation.law, violation.seen),
+        Cause::Invariant(violation) => {
+            let mut all = run.broken_properties().iter();
+            all.find(|own| (own.property.name(), own.at) == (violation.law, violation.at))
+                .map_or_else(
+                    || format!("{}: {}", violation.law, violation.seen),
+                    |broken| broken_property(broken, lang),
+                )
+        }
+        Cause::Property(broken) => broken_property(broken, lang),
         Cause::Command(failed) => W::Refused.fill(lang, &[("why", failure(failed, run, lang))]),
         Cause::Drain(drain) => drain.text(lang),
         Cause::Object(kind, key, why) => {
@@ -143,6 +161,19 @@ pub fn sentence(cause: &Cause, run: &Run, report: &Report, lang: Lang) -> String
         Cause::Caveat(doubt) => caveat(doubt, lang),
         Cause::NotObserved => Results::NotObserved.text(lang).to_owned(),
     }
+}
+
+/// Which property of etcd broke, when, and what was seen.
+#[must_use]
+pub fn broken_property(broken: &BrokenProperty, lang: Lang) -> String {
+    let args = [
+        ("property", broken.property.name().to_owned()),
+        ("at", number_format::moment(lang, broken.at)),
+        ("seen", crate::lab::etcd_properties::evidence(broken, lang)),
+    ];
+    let text = EtcdWords::Broken.fill(lang, &args);
+    let Some(excuse) = broken.excuse else { return text };
+    EtcdWords::Excused.fill(lang, &[("broken", text.as_str()), ("excuse", excuse)])
 }
 
 /// Why a command failed.

@@ -12,6 +12,7 @@ use crate::observe::Observation;
 use crate::scenario::Plan;
 use crate::texts::Key as _;
 use crate::texts::Lang;
+use crate::texts::etcd_properties::EtcdWords;
 use crate::texts::narration::Narration;
 
 use super::fact_group_summaries::{Group, Grown};
@@ -80,6 +81,7 @@ impl Folder {
         Folder {
             lang,
             booted: standing.is_none().then(|| match &plan.by_hand {
+                None if plan.is_etcd_alone() => EtcdWords::Started.fill(lang, &counts),
                 None => Narration::Booted.fill(lang, &counts),
                 Some(own) => {
                     let count = ("count", own.containers.len().to_string());

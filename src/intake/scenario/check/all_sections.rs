@@ -53,6 +53,7 @@ pub(crate) fn scenario(scenario: &Scenario, manifests: &[&Manifest], check: &mut
         }
     }
     by_hand(scenario, check);
+    super::etcd_alone::sections(scenario, manifests, check);
     contradictions(&scenario.steps, check);
     for expectation in &scenario.expect {
         check.here = expectation.span;
@@ -121,6 +122,9 @@ pub(crate) fn cluster(cluster: &Cluster, check: &mut Check<'_>) {
 
 fn members(cluster: &Cluster, check: &mut Check<'_>) {
     let etcd = &cluster.etcd;
+    if super::etcd_alone::members(cluster, check) {
+        return;
+    }
     if !(1..=7).contains(&etcd.value) {
         let found = Diagnostic::error(&unknown_names::ETCD_MEMBERS, check.place(etcd.span));
         check.push(found.arg("found", etcd.value.to_string()));

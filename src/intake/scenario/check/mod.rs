@@ -5,6 +5,7 @@
 
 mod all_sections;
 mod contradictory_steps;
+mod etcd_alone;
 mod etcd_operations;
 mod flags;
 mod interactive_step;

@@ -84,6 +84,9 @@ impl Check<'_> {
                 Diagnostic::error(&times_and_contradictions::NO_SUCH_PART, self.place(target.span));
             return self.push(found.arg("target", target.value.to_string()));
         }
+        if self.refuses_target(target) {
+            return;
+        }
         let (planes, members) = (self.world.control_planes, self.world.etcd);
         match &target.value {
             Target::Node(name)

@@ -88,6 +88,7 @@ fn unique(said: &BeforeKubernetes, check: &mut Check<'_>) {
 impl Check<'_> {
     /// Without Kubernetes only machines, their network and their customers can be told anything.
     pub(crate) fn has_kubernetes(&mut self, action: &Action, span: Span) {
+        self.step_for_etcd(action, span);
         if self.world.by_hand && !action.is_for_plain_machines() {
             self.push(Diagnostic::error(
                 &times_and_contradictions::NO_KUBERNETES,

@@ -57,12 +57,35 @@ pub enum Predicate {
     /// One copy of an etcd key could have given all answers so far. It also holds before the first read
     /// is answered.
     Linearizable(Linearizable),
+    /// A safety property of etcd, or each of them, has not been broken so far.
+    Holds(Holds),
+    /// etcd is in this state.
+    Etcd(EtcdState),
     /// All of these hold.
     All(Vec<Predicate>),
     /// At least one of these holds.
     Any(Vec<Predicate>),
     /// This does not hold.
     Not(Box<Predicate>),
+}
+
+/// A safety property of etcd.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[non_exhaustive]
+pub struct Holds {
+    /// Its name: `linearizability`. Default: all of them.
+    #[serde(default)]
+    pub property: Option<Spanned<String>>,
+}
+
+/// What etcd must come back to when the faults are over.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum EtcdState {
+    /// All members run, follow one leader, and have applied its whole log, with the same data.
+    Converged,
+    /// A write and a linearizable read of a load, sent since a fault last began or ended, have succeeded.
+    Serving,
 }
 
 /// What somebody wants to do.
@@ -257,6 +280,9 @@ pub struct Data {
 impl Predicate {
     /// Checks every name in it.
     pub(in crate::scenario) fn check(&self, check: &mut Check<'_>) {
+        if check.refuses_predicate(self) {
+            return;
+        }
         match self {
             Predicate::Ready(what) | Predicate::Available(what) => check.readiness(&what.of),
             Predicate::RolledOut(what) => check.rolling(&what.of),
@@ -276,6 +302,8 @@ impl Predicate {
                 check.bounds([endpoints.at_least, endpoints.at_most, endpoints.exactly]);
             }
             Predicate::Leader(_) | Predicate::Answer(_) | Predicate::Linearizable(_) => {}
+            Predicate::Holds(what) => what.property.iter().for_each(|name| check.property(name)),
+            Predicate::Etcd(_) => {}
             Predicate::Can(_) | Predicate::WhoCan(_) => check.roles_alone(),
             Predicate::Tainted(tainted) => check.node(&tainted.node),
             Predicate::Cordoned(node) => check.node(node),

@@ -11,6 +11,7 @@ mod dashboard_menu_actions;
 pub mod delete;
 pub mod drain;
 pub mod encryption_config;
+pub mod etcd_load;
 pub mod etcdctl;
 pub mod flood;
 pub mod kubectl;
@@ -234,6 +235,7 @@ actions! {
         EncryptionConfig "encryption_config" (encryption_config::EncryptionConfig),
         Replace "replace" (replace::Replace),
         Etcdctl "etcdctl" (etcdctl::Etcdctl),
+        EtcdLoad "etcd_load" (etcd_load::EtcdLoad),
         PutManifest "put_manifest" (put_manifest::PutManifest),
         RemoveManifest "remove_manifest" (remove_manifest::RemoveManifest),
         Kubectl "kubectl" (kubectl::RunKubectl),

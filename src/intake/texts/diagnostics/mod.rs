@@ -9,6 +9,8 @@ pub mod api_validation;
 pub mod cluster_dump;
 pub mod course;
 pub mod encoding_and_limits;
+#[doc(hidden)]
+pub mod etcd_alone;
 pub mod key_bindings;
 pub mod prerequisite_command_hints;
 pub mod program_catalog;
@@ -77,6 +79,7 @@ pub fn all() -> impl Iterator<Item = &'static CodeText> {
         unknown_names::ALL,
         component_flags::ALL,
         times_and_contradictions::ALL,
+        etcd_alone::ALL,
         cluster_dump::ALL,
         course::ALL,
         key_bindings::ALL,

@@ -175,6 +175,8 @@ super::codes! {
     CONTROL_PLANES = "P0418" {
         "kontrol düzlemi düğümü sayısı 1 ile 7 arasında olmalı; {found} yazılmış",
         "the number of control planes must be between 1 and 7, found {found}";
+        help: "yalnızca etcd'den oluşan bir küme için `control_planes: 0` ile birlikte `nodes: []` yazın",
+              "for a cluster of etcd alone, write `nodes: []` with `control_planes: 0`";
         page: "Her kontrol düzlemi düğümünde bir API sunucusu, bir zamanlayıcı ve bir denetleyici yöneticisi \
                çalışır. API sunucularının hepsi birden çalışır; ötekilerden yalnızca birer lider iş yapar.",
               "Every control plane machine runs an API server, a scheduler and a controller manager. All API \

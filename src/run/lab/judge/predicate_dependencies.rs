@@ -26,6 +26,7 @@ pub(in crate::lab) enum Topic {
     Commands,
     Audit,
     Files,
+    Etcd,
 }
 
 /// What a predicate other than `all`, `any` and `not` reads.
@@ -63,6 +64,7 @@ pub(in crate::lab) fn read_by(predicate: &Predicate) -> Vec<Topic> {
         }
         Predicate::Leader(_) => vec![Topic::Leaders],
         Predicate::Answer(_) | Predicate::Linearizable(_) => vec![Topic::Commands],
+        Predicate::Holds(_) | Predicate::Etcd(_) => vec![Topic::Etcd],
         Predicate::Audited(_) => vec![Topic::Audit],
         Predicate::All(_) | Predicate::Any(_) | Predicate::Not(_) => Vec::new(),
     }
@@ -121,7 +123,9 @@ impl Topic {
             Topic::PodsOf(..) => vec![Kind::Pod, Kind::ReplicaSet, Kind::Job],
             Topic::Endpoints(_) => vec![Kind::EndpointSlice],
             Topic::EventsOf(..) => vec![Kind::Event],
-            Topic::Leaders | Topic::Commands | Topic::Audit | Topic::Files => Vec::new(),
+            Topic::Leaders | Topic::Commands | Topic::Audit | Topic::Files | Topic::Etcd => {
+                Vec::new()
+            }
         }
     }
 }

@@ -35,6 +35,10 @@ pub(in crate::lab) fn label(predicate: &Predicate) -> Option<String> {
         }
         Predicate::Answer(what) => ("answer", what.to.clone()),
         Predicate::Linearizable(what) => ("linearizable", what.key.clone()),
+        Predicate::Holds(what) => {
+            ("holds", what.property.as_ref().map(|it| it.value.clone()).unwrap_or_default())
+        }
+        Predicate::Etcd(state) => ("etcd", format!("{state:?}").to_lowercase()),
         Predicate::Not(part) => ("not", label(part)?),
         Predicate::All(_) | Predicate::Any(_) => return None,
     };

@@ -1,8 +1,10 @@
 //! The scheduled actions of a run: manifests, steps, bookmarks and the ends of faults.
 
 use crate::kernel::SimTime;
+use crate::lab::etcd_properties;
 use crate::scenario::context::Later;
 use crate::scenario::plan::APPLY_AT;
+use crate::scenario::steps::Action;
 
 use super::Run;
 
@@ -64,6 +66,19 @@ impl Run {
         }
     }
 
+    /// Checks all properties of etcd from now on, also if the plan gives no reason to.
+    pub fn check_etcd(&mut self) {
+        if let Some(seen) = &mut self.seen {
+            seen.check_etcd(self.sim.world());
+        }
+    }
+
+    fn check_etcd_for(&mut self, action: &Action) {
+        if etcd_properties::needs_checks(action) {
+            self.check_etcd();
+        }
+    }
+
     pub(super) fn put(&mut self, at: SimTime, due: Due) {
         self.entries += 1;
         self.agenda.insert((at, due.rank(), self.entries), due);
@@ -85,6 +100,7 @@ impl Run {
             }
             Due::Action(number) => {
                 let done = self.actions.get(number).expect("the agenda names what was done");
+                self.check_etcd_for(&done.action);
                 self.begin_request((&done.action, &done.objects), Some(number));
                 self.hands(&done.objects).act(&done.action)
             }

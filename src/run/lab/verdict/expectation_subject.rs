@@ -100,6 +100,8 @@ fn named(predicate: &Predicate) -> Option<&ObjectRef> {
         | Predicate::Can(_)
         | Predicate::WhoCan(_)
         | Predicate::Answer(_)
+        | Predicate::Holds(_)
+        | Predicate::Etcd(_)
         | Predicate::Linearizable(_)
         | Predicate::Audited(_) => None,
     }

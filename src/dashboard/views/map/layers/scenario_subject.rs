@@ -164,6 +164,8 @@ fn of_predicate<'p>(predicate: &'p Predicate, open: &mut Vec<&'p Predicate>) -> 
         Predicate::Tainted(_)
         | Predicate::Cordoned(_)
         | Predicate::Leader(Election::Etcd)
+        | Predicate::Holds(_)
+        | Predicate::Etcd(_)
         | Predicate::Linearizable(_) => {
             return Some(Topic::Machines);
         }

@@ -1,0 +1,147 @@
+//! The step that starts a client load on etcd.
+
+use serde::Deserialize;
+
+use crate::cluster::Role;
+use crate::kernel::Span;
+use crate::scenario::check::Check;
+use crate::scenario::context::StepContext;
+use crate::scenario::limits;
+use crate::scenario::scalar_types::{Duration, Rps};
+use crate::scenario::steps::{Act, Chosen, Offer, Telling};
+use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::texts::Pair;
+use crate::wire::FaultEffect;
+use crate::wire::etcd_load_messages::{Load, Operation};
+
+/// `etcd_load("60s")`, `etcd_load(duration: "1m", clients: 8, rate: 50, mix: (put: 1, get: 1))`: clients
+/// send requests straight to the members, and every answer is checked.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[non_exhaustive]
+pub struct EtcdLoad {
+    /// For how long.
+    pub duration: Duration,
+    /// How many clients send requests. Default: 6.
+    #[serde(default)]
+    pub clients: Option<Spanned<u32>>,
+    /// Operations per second of all clients together. Default: 20.
+    #[serde(default)]
+    pub rate: Option<Spanned<Rps>>,
+    /// How many keys they share. Default: 8.
+    #[serde(default)]
+    pub keys: Option<Spanned<u32>>,
+    /// How many further clients watch the keys. Default: 2.
+    #[serde(default)]
+    pub watchers: Option<Spanned<u32>>,
+    /// How long a client waits for an answer. Default: 2 s.
+    #[serde(default)]
+    pub timeout: Option<Duration>,
+    /// The weights of the operations. Default: some of each.
+    #[serde(default)]
+    pub mix: Option<Spanned<Mix>>,
+}
+
+/// The weights of the operations; one that is not written is 0.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Mix {
+    /// Writes of a unique value.
+    pub put: u32,
+    /// Linearizable reads.
+    pub get: u32,
+    /// Reads of a member's own state.
+    pub serializable_get: u32,
+    /// Deletions.
+    pub delete: u32,
+    /// Compare-and-swap transactions.
+    pub txn: u32,
+    /// Attempts to take a lock with a lease.
+    pub lock: u32,
+    /// Compactions.
+    pub compact: u32,
+}
+
+const MIX: Mix =
+    Mix { put: 30, get: 35, serializable_get: 10, delete: 5, txn: 15, lock: 4, compact: 1 };
+
+impl Mix {
+    fn weights(self) -> Vec<(Operation, u32)> {
+        vec![
+            (Operation::Put, self.put),
+            (Operation::Get, self.get),
+            (Operation::SerializableGet, self.serializable_get),
+            (Operation::Delete, self.delete),
+            (Operation::Txn, self.txn),
+            (Operation::Lock, self.lock),
+            (Operation::Compact, self.compact),
+        ]
+    }
+}
+
+impl Act for EtcdLoad {
+    const NAME: Pair = Pair { tr: "etcd yükü", en: "etcd load" };
+    const TOLD: &'static [Telling] = &[Telling {
+        name: "etcd_load",
+        effect: FaultEffect::Changes,
+        text: Pair {
+            tr: "istemciler etcd'ye istek göndermeye başladı (süre: {target})",
+            en: "clients begin to send requests to etcd, for {target}",
+        },
+    }];
+
+    fn whom(&self) -> String {
+        self.duration.to_string()
+    }
+
+    fn check(&self, check: &mut Check<'_>) {
+        let counts = [
+            ("clients", &self.clients, 1, limits::ETCD_LOAD_CLIENTS),
+            ("watchers", &self.watchers, 0, limits::ETCD_LOAD_CLIENTS),
+            ("keys", &self.keys, 1, limits::ETCD_LOAD_KEYS),
+        ];
+        for (field, count, least, most) in counts {
+            if let Some(count) = count.as_ref().filter(|it| !(least..=most).contains(&it.value)) {
+                check.out_of_range(field, count.span, (least, most));
+            }
+        }
+        // Rates are kept in thousandths.
+        let rates = 1..=limits::REQUESTS_PER_SECOND * 1000;
+        if let Some(rate) = self.rate.as_ref().filter(|rate| !rates.contains(&rate.value.0)) {
+            check.out_of_range("rate", rate.span, ("0.001", limits::REQUESTS_PER_SECOND));
+        }
+        let zeros = [
+            ("mix", self.mix.as_ref().is_some_and(|mix| mix.value == Mix::default())),
+            ("duration", self.duration.0.is_zero()),
+            ("timeout", self.timeout.is_some_and(|timeout| timeout.0.is_zero())),
+        ];
+        for (field, _) in zeros.into_iter().filter(|(_, is_zero)| *is_zero) {
+            check.does_nothing(field);
+        }
+    }
+
+    fn carry_out(&self, hands: &mut StepContext<'_>) {
+        let count = |said: &Option<Spanned<u32>>, usual| said.as_ref().map_or(usual, |it| it.value);
+        let rate = self.rate.as_ref().map_or(20_000, |rate| rate.value.0.max(1));
+        let load = Load {
+            members: hands.of_role(|role| matches!(role, Role::Etcd(_))),
+            clients: count(&self.clients, 6).max(1),
+            watchers: count(&self.watchers, 2),
+            keys: count(&self.keys, 8).max(1),
+            interval: Span::secs(1000) / rate,
+            timeout: self.timeout.map_or(Span::secs(2), |timeout| timeout.0),
+            duration: self.duration.0,
+            mix: self.mix.as_ref().map_or(MIX, |mix| mix.value).weights(),
+        };
+        if !load.members.is_empty() {
+            let event = hands.tell(&Self::TOLD[0], self.whom(), &[]);
+            hands.start_etcd_load(event, load);
+        }
+    }
+
+    fn offers(on: &Chosen) -> Vec<Offer> {
+        let Chosen::Member { .. } = on else { return Vec::new() };
+        let words = "etcd_load(\"60s\")".to_owned();
+        vec![Offer::new("60 s istemci yükü başlat", "start a client load for 60 s", words)]
+    }
+}

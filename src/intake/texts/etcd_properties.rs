@@ -1,0 +1,71 @@
+//! Texts of etcd's safety properties: what was seen when one broke, and the verdict's words.
+
+crate::texts! {
+    /// What was seen when a property broke.
+    pub enum Seen {
+        TwoLeaders { tr: "{term}. dönemin iki lideri var: {first} ve {second}", en: "{first} and {second} both lead term {term}" },
+        TwoVotes { tr: "{member}, {term}. dönemde iki adaya oy verdi: {first} ve {second}", en: "{member} voted for both {first} and {second} in term {term}" },
+        LeaderTruncated { tr: "{term}. dönemin lideri {member}, {index}. kaydı kendi günlüğünden sildi", en: "{member}, the leader of term {term}, removed entry {index} from its own log" },
+        EntriesDiffer { tr: "{member} günlüğündeki {index}. kaydın (dönem {term}) içeriği ya da öncülü başka bir günlüktekinden farklı", en: "entry {index} of term {term} has another content or predecessor on {member} than in another log" },
+        LeaderLacksEntry { tr: "{member}, kesinleşmiş {index}. kayıt günlüğünde yokken {term}. dönemin lideri oldu", en: "{member} became the leader of term {term} without the committed entry {index}" },
+        CommitsDiffer { tr: "{member}, {term}. dönemde {index}. sıraya daha önce kesinleşenden farklı bir kayıt kesinleştirdi", en: "in term {term}, {member} committed another entry at index {index} than the one committed before" },
+        NotOnQuorum { tr: "{member}, {index}. kaydı (dönem {term}) çoğunluğun diskinde değilken kesinleşmiş saydı", en: "{member} committed entry {index} of term {term} while it was not on the disks of a quorum" },
+        CommittedEntryDropped { tr: "{member}, kesinleşmiş {index}. kaydı günlüğünden sildi", en: "{member} removed the committed entry {index} from its log" },
+        CommitBeyondLog { tr: "{member}, {index}. kaydı kesinleşmiş sayıyor; oysa günlüğü {last}. kayıtta bitiyor", en: "{member} takes entry {index} for committed, but its log ends at {last}" },
+        MarkWentBack { tr: "{member} üyesinin `{mark}` değeri geriledi: önce {before}, sonra {after}", en: "`{mark}` of {member} went back from {before} to {after}" },
+        DiskWentBack { tr: "{member} üyesinin diski geriledi (dönem/son kayıt): önce {before}, sonra {after}", en: "the disk of {member} went back from {before} to {after} (term/last index)" },
+        DisjointQuorums { tr: "art arda gelen iki yapılandırmanın kesişmeyen çoğunlukları var: [{before}] ve [{after}]", en: "the consecutive configurations [{before}] and [{after}] have disjoint quorums" },
+        TwoPendingChanges { tr: "{member}, {first}. kayıttaki üyelik değişikliği kesinleşmeden {second}. kayıtta yenisini kabul etti", en: "{member} accepted a membership change at index {second} before the one at {first} was committed" },
+        StoreDiffers { tr: "{member}, {revision}. revizyonda {key} için kesinleşmiş günlüğün verdiğinden farklı bir veri tutuyor", en: "{member} stores other data for {key} at revision {revision} than the committed log gives" },
+        WrongRevision { tr: "{member}, {index}. kayıttan sonra {revision}. revizyonda; kesinleşmiş günlüğe göre doğrusu {expected}", en: "{member} is at revision {revision} after entry {index}; the committed log gives {expected}" },
+        AcknowledgedWriteLost { tr: "istemciye onaylanan {revision}. revizyon {member} üyesinin sürdürdüğü günlükte yok", en: "revision {revision} was acknowledged to a client and is not in the log that {member} continues" },
+        AcknowledgedWriteUnknown { tr: "{member}, {key} yazmasını {revision}. revizyonla onayladı; kesinleşmiş günlükte bu revizyon o yazmaya ait değil", en: "{member} acknowledged a write of {key} with revision {revision}, which the committed log does not give to that write" },
+        LeaseEndedEarly { tr: "{lease} kirası, istemciye söz verilenden {ms} ms önce bitirildi", en: "lease {lease} was revoked {ms} ms before the time promised to its client" },
+        LeaseKeysDiffer { tr: "{member}, {revision}. revizyonda biten kiranın anahtarlarını birlikte silmedi: {key}", en: "{member} did not delete exactly the keys of the lease that ended in revision {revision}: {key}" },
+        Panicked { tr: "{member} bir iç denetim tutmadığı için durdu: {reason}", en: "{member} exited on a failed assertion: {reason}" },
+        StaleAnswer { tr: "{member}, {key} isteğini {revision}. revizyonla yanıtladı; oysa istek gönderilmeden önce bir istemci {floor}. revizyonu görmüştü", en: "{member} answered a request for {key} at revision {revision}, although a client had seen revision {floor} before it was sent" },
+        WrongAnswer { tr: "{member}, {key} isteğine {revision}. revizyonda kesinleşmiş günlükle bağdaşmayan bir yanıt verdi", en: "{member} gave an answer about {key} at revision {revision} that contradicts the committed log" },
+        WrittenTwice { tr: "{key} için gönderilen tek bir yazma iki kez uygulandı: {first}. ve {second}. revizyonlarda", en: "one write of {key} took effect twice, in revisions {first} and {second}" },
+        WrongSnapshotRead { tr: "{member}, {key} okumasını {revision}. revizyonda, istenen revizyondaki durumdan farklı yanıtladı", en: "at revision {revision}, {member} answered a read of {key} with other data than the revision that was read had" },
+        EventOutOfOrder { tr: "bir izleme, {key} anahtarının {revision}. revizyonunu daha yeni bir olaydan sonra iletti", en: "a watch delivered revision {revision} of {key} after a later event" },
+        EventRepeated { tr: "bir izleme, {key} anahtarının {revision}. revizyonunu yeniden iletti", en: "a watch delivered revision {revision} of {key} again" },
+        EventSkipped { tr: "bir izleme, {key} anahtarının {revision}. revizyonunu atladı", en: "a watch skipped revision {revision} of {key}" },
+        EventInvented { tr: "bir izleme, {key} için {revision}. revizyonda kesinleşmemiş bir değişiklik iletti", en: "a watch delivered a change of {key} at revision {revision} that was never committed" },
+        RevisionSplit { tr: "bir izleme, {revision}. revizyonu {key} olayı olmadan iletti", en: "a watch delivered revision {revision} without its event for {key}" },
+        ResumedElsewhere { tr: "kaldığı yerden sürdürülen bir izleme, {key} anahtarının {revision}. revizyonunu iletmedi", en: "a resumed watch did not deliver revision {revision} of {key}" },
+        WrongPrevValue { tr: "bir izleme, {key} anahtarının {revision}. revizyonunda önceki değeri yanlış iletti", en: "a watch delivered a wrong previous value with revision {revision} of {key}" },
+    }
+}
+
+crate::texts! {
+    /// The words of a run about etcd.
+    pub enum EtcdWords {
+        Broken { tr: "{property} bozuldu ({at}): {seen}", en: "{property} broke at {at}: {seen}" },
+        Excused { tr: "{broken}; nedeni `{excuse}`: etcd bu durumda güvence vermez", en: "{broken}; `{excuse}` explains it: etcd gives no guarantee then" },
+        Failed { tr: "Sonuç: etcd'nin {count} özelliği bozuldu", en: "Verdict: {count} propert(y|ies) of etcd broke" },
+        Passed { tr: "Sonuç: etcd verdiği bütün güvenceleri tuttu (beklenti yazılmamış)", en: "Verdict: etcd kept all its guarantees (no expectations were written)" },
+        Stage { tr: "yalnızca etcd · {etcd} üye · tohum {seed}", en: "etcd alone · {etcd} member(s) · seed {seed}" },
+        Started { tr: "etcd başladı: {etcd} üye", en: "etcd has started with {etcd} member(s)" },
+        NoView { tr: "Bu kümede yalnızca etcd var; {view} görünümünün göstereceği bir şey yok. Raft görünümüne bakın.", en: "This cluster is etcd alone, so the view {view} has nothing to show. See the Raft view." },
+        Holds { tr: "`{property}` özelliği geçerli", en: "the property `{property}` holds" },
+        AllHold { tr: "etcd'nin bütün özellikleri geçerli", en: "all properties of etcd hold" },
+        IsBroken { tr: "{property} bozuldu", en: "{property} is broken" },
+        Converged { tr: "bütün etcd üyeleri tek bir lideri izliyor ve aynı kayıtları uygulamış", en: "all etcd members follow one leader and have applied the same entries" },
+        Serving { tr: "etcd son arızadan beri bir yazmayı ve bir okumayı yanıtladı", en: "etcd has answered a write and a read since the last fault" },
+        Load { tr: "etcd yükü", en: "etcd load" },
+        LoadCounts { tr: "{answered} istek yanıtlandı, {failed} istek başarısız oldu", en: "{answered} request(s) answered, {failed} failed" },
+        Reached { tr: "ender durumlar", en: "rare situations" },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::texts::assert_complete;
+
+    #[test]
+    fn both_languages_are_complete() {
+        assert_complete::<Seen>();
+        assert_complete::<EtcdWords>();
+    }
+}

@@ -1,0 +1,99 @@
+//! Whole runs of etcd under load.
+
+use std::sync::Arc;
+
+use prova::kernel::SimTime;
+use prova::lab::{Options, Run, measure};
+use prova::scenario::load::Loaded;
+use prova::scenario::source::Texts;
+use prova::scenario::{Overrides, Plan, load};
+
+const ALONE: &str = "control_planes: 0, etcd: 5, nodes: []";
+
+const FAULTS: &str = r#"
+    (at: "1s", do: etcd_load("34s", rate: 30)),
+    (at: "4s", do: partition([leader(etcd)], [etcd(3), etcd(4), etcd(5)], for: "5s")),
+    (at: "11s", do: crash(leader(etcd), for: "3s")),
+    (at: "16s", do: pause(leader(etcd), for: "4s")),
+    (at: "21s", do: slow_disk(etcd(2), "400ms", for: "3s")),
+    (at: "23s", do: crash(etcd(2), for: "2s")),
+"#;
+
+fn loaded(cluster: &str, steps: &str, expect: &str) -> Loaded<Plan> {
+    let text = format!(
+        r#"(title: "t", until: "36s", cluster: ({cluster}), steps: [{steps}], expect: [{expect}])"#
+    );
+    load(&["t.ron"], &Overrides::default(), &Texts::new().with("t.ron", text))
+}
+
+fn played(loaded: Loaded<Plan>, seed: u64) -> Run {
+    let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
+    let options = Options { seed: Some(seed), observe: true };
+    let mut run = Run::new(Arc::new(plan), options).expect("a checked plan is built");
+    run.finish();
+    run
+}
+
+#[test]
+fn loads_with_crashes_and_partitions_break_nothing_and_converge() {
+    let expect = r#"always(that: holds()),
+        eventually(that: all([etcd(converged), etcd(serving)]), from: "25s", within: "8s"),
+        never(that: etcd(converged), from: "11s", until: "14s")"#;
+    let mut reached = Vec::new();
+    for seed in 1..=3 {
+        let run = played(loaded(ALONE, FAULTS, expect), seed);
+        assert!(run.report().passed(), "seed {seed}: {:?}", run.report());
+        let stability = |from| run.leader_stability(SimTime::from_secs(from)).expect("checks");
+        assert!(stability(0).elections >= 3 && stability(30).elections == 0, "seed {seed}");
+        reached.extend(run.reached_situations().iter().map(|it| it.name()));
+    }
+    for name in ["deposed-leader", "watch-resumed", "txn-conflict", "stale-serializable-read"] {
+        assert!(reached.contains(&name), "{name} is not among {reached:?}");
+    }
+}
+
+#[test]
+fn a_member_that_has_not_applied_a_compaction_serves_no_history_with_holes() {
+    let steps = r#"(at: "1s", do: slow_disk(etcd(2), "300ms")),
+        (at: "2s", do: etcd_load("8s", rate: 100, mix: (put: 1, serializable_get: 8, compact: 1)))"#;
+    let run = played(loaded("control_planes: 0, etcd: 3, nodes: []", steps, ""), 1);
+    assert_eq!(run.broken_properties(), []);
+}
+
+#[test]
+fn a_load_follows_from_its_seed_with_and_without_observers() {
+    let plan = || loaded(ALONE, r#"(at: "2s", do: etcd_load("5s"))"#, "");
+    let digest = |seed| played(plan(), seed).report().digest;
+    let options = Options { seed: Some(1), observe: false };
+    let mut quiet = Run::new(Arc::new(plan().value.expect("a plan")), options).expect("a run");
+    assert_eq!(quiet.finish().digest, digest(1));
+    assert_ne!(digest(1), digest(2));
+}
+
+#[test]
+fn the_write_gap_is_between_committed_writes_of_any_key() {
+    let gap = |fault: &str| {
+        let steps =
+            format!(r#"(at: "3s", do: etcd_load("8s", watchers: 0, mix: (put: 1))), {fault}"#);
+        measure("write-gap").expect("a measure").of(&played(loaded(ALONE, &steps, ""), 1))[0]
+    };
+    assert!((1..200).contains(&gap("")), "{}", gap(""));
+    assert!(gap(r#"(at: "6s", do: crash(leader(etcd)))"#) > 800);
+}
+
+#[test]
+fn etcd_alone_refuses_what_needs_kubernetes() {
+    let codes = |cluster, step: &str, expect| -> Vec<&'static str> {
+        let found = loaded(cluster, &format!(r#"(at: "6s", do: {step})"#), expect).diagnostics;
+        found.iter().map(|own| own.code.code).collect()
+    };
+    let load = r#"etcd_load("1s")"#;
+    assert_eq!(codes("control_planes: 0, etcd: 9, nodes: []", load, ""), [""; 0]);
+    assert_eq!(codes("control_planes: 0, etcd: 10, nodes: []", load, ""), ["P0583"]);
+    assert_eq!(codes("control_planes: 0", load, ""), ["P0418"]);
+    assert_eq!(codes(ALONE, r#"kubectl("get pods")"#, ""), ["P0580"]);
+    assert_eq!(codes(ALONE, "crash(apiserver(1))", ""), ["P0580"]);
+    assert_eq!(codes(ALONE, load, "always(that: leader(scheduler))"), ["P0581"]);
+    assert_eq!(codes(ALONE, load, r#"always(that: holds("linear"))"#), ["P0582"]);
+    assert_eq!(codes(ALONE, r#"etcd_load("1s", clients: 0)"#, ""), ["P0583"]);
+}
