@@ -98,7 +98,7 @@ impl Loads {
         }
     }
 
-    /// Takes a member's reply; whether it was for a load.
+    /// Takes a member's reply; whether it concerns nobody else.
     pub(super) fn hear(&mut self, cx: &mut Cx<'_>, from: Slot, reply: &EtcdReply) -> bool {
         if let EtcdReply::Response { id, result } = reply {
             let Some(load) = load_of(*id) else { return false };
@@ -110,11 +110,11 @@ impl Loads {
         if expected != Some(response.place) {
             self.all.iter_mut().for_each(|it| it.stream_broke(cx, from));
         }
-        let Some(load) = u64::try_from(response.watch_id).ok().and_then(load_of) else {
-            return false;
-        };
-        self.with(load, |it| it.watched(cx, from, response));
-        true
+        if let Some(load) = u64::try_from(response.watch_id).ok().and_then(load_of) {
+            self.with(load, |it| it.watched(cx, from, response));
+        }
+        // `etcdctl watch` counts the responses on the same stream.
+        false
     }
 
     fn with(&mut self, load: u32, act: impl FnOnce(&mut Running)) {

@@ -100,7 +100,7 @@ impl Kubectl {
         self.etcdctl = Etcdctl::default();
     }
 
-    /// Gives a member's reply to the loads; whether it was theirs.
+    /// Gives a member's reply to the loads; whether it concerns nobody else.
     pub(crate) fn hear_for_load(&mut self, cx: &mut Cx<'_>, from: Slot, reply: &EtcdReply) -> bool {
         self.loads.hear(cx, from, reply)
     }

@@ -18,7 +18,10 @@ use super::reference_store::Base;
 /// and exits, and one with a lost disk comes back under a new id, so those two excuse nothing.
 const OLD_DISK: &str = "old_disk";
 
-const CLOCK_FAULTS: [&str; 2] = ["clock_drift", "clock_jump"];
+/// The faults of clocks, each with its name in traces when it strikes the monotonic clock, by which etcd
+/// measures leases.
+const CLOCK_FAULTS: [(&str, &str); 2] =
+    [("clock_drift", "clock_drift"), ("clock_jump", "monotonic_jump")];
 
 /// What a member reports when it exits where etcd panics.
 const PANICKED: &str = "member_panicked";
@@ -64,7 +67,7 @@ impl EtcdChecks {
     /// Whether a fault with this name lies outside the model that Raft and leases assume.
     #[must_use]
     pub fn is_beyond_the_model(fault: &str) -> bool {
-        fault == OLD_DISK || CLOCK_FAULTS.contains(&fault)
+        fault == OLD_DISK || CLOCK_FAULTS.iter().any(|(word, _)| *word == fault)
     }
 
     /// Takes the state of the member that has applied most for the truth so far.
@@ -183,8 +186,8 @@ impl EtcdChecks {
         view.is_new_life |= view.is_down;
         if name.starts_with(OLD_DISK) {
             view.damage = Some(OLD_DISK);
-        } else if CLOCK_FAULTS.contains(&name) {
-            view.wrong_clock = Some(name);
+        } else if let Some((word, _)) = CLOCK_FAULTS.iter().find(|(_, told)| *told == name) {
+            view.wrong_clock = Some(word);
         }
     }
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use prova::kernel::SimTime;
-use prova::lab::{Options, Run, measure};
+use prova::lab::{Options, Outcome, Run, measure};
 use prova::scenario::load::Loaded;
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, Plan, load};
@@ -58,6 +58,20 @@ fn a_member_that_has_not_applied_a_compaction_serves_no_history_with_holes() {
         (at: "2s", do: etcd_load("8s", rate: 100, mix: (put: 1, serializable_get: 8, compact: 1)))"#;
     let run = played(loaded("control_planes: 0, etcd: 3, nodes: []", steps, ""), 1);
     assert_eq!(run.broken_properties(), []);
+}
+
+#[test]
+fn a_bug_switch_fails_the_run_unless_the_scenario_expects_it() {
+    let cluster = format!(r#"{ALONE}, settings: {{"etcd.bug": "watch-skips-revision"}}"#);
+    let run = |expect| played(loaded(&cluster, r#"(at: "2s", do: etcd_load("15s"))"#, expect), 1);
+    let failed = run("");
+    let report = failed.report();
+    assert!(!report.passed() && !report.verdict.found_a_bug(), "{report:?}");
+    let first = &failed.broken_properties()[0];
+    assert_eq!((first.property.name(), first.excuse), ("watch-resumable", None));
+    assert!(run(r#"eventually(that: not(holds("watch-resumable")))"#).report().passed());
+    let outcome = run(r#"always(that: holds("watch-resumable"))"#).report().outcomes[0].clone();
+    assert!(matches!(outcome, Outcome::Broken(finding) if finding.at == first.at));
 }
 
 #[test]
