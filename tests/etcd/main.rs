@@ -1,5 +1,6 @@
 //! Raft, the etcd store and whole etcd clusters.
 
+mod checked_properties;
 #[path = "../dialogue/mod.rs"]
 mod dialogue;
 mod etcd_dialogues;
@@ -7,6 +8,7 @@ mod etcd_dialogues;
 mod etcd_stage;
 mod etcd_storm;
 mod raft_dialogues;
+mod raft_interactions;
 mod raft_paper;
 mod raft_safety;
 mod store_properties;

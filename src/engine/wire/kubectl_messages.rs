@@ -12,6 +12,7 @@ use crate::kernel::{Digest, Slot, Span};
 use super::api::{ApiReply, ClientTimer};
 use super::credentials::{Login, TokenRequest};
 use super::etcd::EtcdRequest;
+use super::etcdctl_commands::EtcdctlRequest;
 
 /// The inbox of kubectl.
 #[derive(Clone, Debug)]
@@ -22,6 +23,9 @@ pub enum KubectlIn {
     Client(ClientTimer),
     /// From outside: do this.
     Do(Box<Command>),
+    /// For the loads on etcd, whose clients run on the same machine.
+    #[doc(hidden)]
+    EtcdLoad(super::etcd_load_messages::LoadIn),
     /// A command that waits goes on (a drain).
     Retry(u64),
     /// `etcdctl` has waited long enough.
@@ -161,6 +165,15 @@ pub enum Command {
         kind: Kind,
         /// Which object.
         key: ObjectKey,
+    },
+    /// `etcdctl`: one command, to the first of these members that answers.
+    EtcdctlAt {
+        /// The words behind `etcdctl`.
+        text: Str,
+        /// Where the members live, and their names.
+        endpoints: Vec<(Slot, Str)>,
+        /// What is asked.
+        request: Box<EtcdctlRequest>,
     },
     /// `etcdctl`: one request to one member.
     Etcdctl {
@@ -316,7 +329,9 @@ impl fmt::Display for Command {
                 write!(f, "kubectl label {} {} {label}{value}", lower(kind), name(key))
             }
             Command::Flood(flood) => flooded(f, flood),
-            Command::Etcdctl { text, .. } => write!(f, "etcdctl {text}"),
+            Command::Etcdctl { text, .. } | Command::EtcdctlAt { text, .. } => {
+                write!(f, "etcdctl {text}")
+            }
             Command::Replace { kind, key } => {
                 let (kind, name) = (lower(kind), name(key));
                 write!(f, "kubectl get {kind} {name} -o json | kubectl replace -f -")
@@ -351,6 +366,7 @@ impl KubectlIn {
             KubectlIn::Api(reply) => reply.label(),
             KubectlIn::Client(_) => "ClientTimer",
             KubectlIn::Do(_) => "kubectl",
+            KubectlIn::EtcdLoad(_) => "EtcdLoad",
             KubectlIn::Retry(_) => "Retry",
             KubectlIn::GiveUp(_) => "GiveUp",
         }
@@ -362,6 +378,7 @@ impl KubectlIn {
             KubectlIn::Api(reply) => reply.digest(digest),
             KubectlIn::Client(timer) => timer.digest(digest),
             KubectlIn::Do(command) => digest.fold_content(command),
+            KubectlIn::EtcdLoad(message) => message.digest(digest),
             KubectlIn::Retry(job) => digest.fold(job << 8 | 0x31),
             KubectlIn::GiveUp(command) => digest.fold(command << 8 | 0x32),
         }

@@ -5,6 +5,8 @@
 //! run's digest. A fault with a length leaves its end for later.
 
 mod deferred_actions;
+mod etcd_load;
+mod etcd_member_faults;
 mod etcd_operations;
 mod overlapping_faults;
 mod resolve_targets;
@@ -28,7 +30,7 @@ use crate::kernel::SiteId;
 use crate::kernel::Slot;
 use crate::kernel::Span;
 use crate::kernel::{CutId, OrderedMap};
-use crate::scenario::faults::lose_disk;
+use crate::scenario::faults::{crash, lose_disk};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{Action, Telling};
 use crate::scenario::target::Target;
@@ -43,6 +45,8 @@ use crate::wire::traffic_client_messages::{RateCurve, TrafficIn};
 
 use deferred_actions::Off;
 pub use deferred_actions::{Ending, Later};
+#[doc(hidden)]
+pub use etcd_member_faults::MemberEnding;
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_context::*;
@@ -59,11 +63,13 @@ struct Cut {
     between: String,
 }
 
-/// What steps leave behind for later ones: faults of the network that last, to be ended by name,
+/// What steps leave behind for later ones: faults of the network and of members that last, to be ended by name,
 /// and files with snapshots of etcd.
 #[derive(Clone, Debug, Default)]
 pub struct ActiveFaults {
     cuts: OrderedMap<CutId, Cut>,
+    members: Vec<etcd_member_faults::Lasting>,
+    last_member_fault: u64,
     backups: OrderedMap<String, Backup>,
     /// By etcd member: how many slow disks with an end there are, and the speed before the first.
     slow_disks: OrderedMap<u32, (u32, Dist)>,
@@ -141,6 +147,10 @@ impl<'r> StepContext<'r> {
     pub fn strike(&mut self, told: &Telling, target: &Target) -> Vec<Slot> {
         let slots = self.processes(target);
         let mut text = target.to_string();
+        if target.is_late() && slots.is_empty() {
+            self.tell(&crash::NOBODY, text, &[]);
+            return slots;
+        }
         if target.is_late() {
             text = format!("{text} = {}", self.name_of(&slots));
         }
@@ -252,8 +262,9 @@ impl<'r> StepContext<'r> {
         cut
     }
 
-    /// Heals every fault of the network with this name; all when none is given.
+    /// Heals every fault of the network or of a member with this name; all when none is given.
     pub fn heal(&mut self, name: Option<&str>) {
+        self.heal_members(name);
         let named = |cut: &Cut| name.is_none() || cut.name.as_deref() == name;
         let all = self.active.cuts.iter();
         let chosen: Vec<CutId> = all.filter(|(_, cut)| named(cut)).map(|(id, _)| *id).collect();
@@ -354,6 +365,9 @@ impl<'r> StepContext<'r> {
         let patience = self.world().shutdown_grace_period();
         if let Some(kubelet) = kubelet {
             self.sim.inject_because(because, kubelet, KubeletIn::ShutDown);
+        }
+        if !patience.is_zero() {
+            slots.iter().for_each(|slot| self.stop_member(*slot));
         }
         let at_latest = self.sim.now() + patience;
         let off = Off { node: node.to_owned(), slots, at_latest, lasting };

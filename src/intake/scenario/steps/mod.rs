@@ -11,6 +11,7 @@ mod dashboard_menu_actions;
 pub mod delete;
 pub mod drain;
 pub mod encryption_config;
+pub mod etcd_load;
 pub mod etcdctl;
 pub mod flood;
 pub mod kubectl;
@@ -194,6 +195,15 @@ actions! {
         FillInodes "fill_inodes" (faults::fill_inodes::FillInodes),
         ShutDown "shut_down" (faults::shut_down::ShutDown),
         LoseDisk "lose_disk" (faults::lose_disk::LoseDisk),
+        ClockDrift "clock_drift" (faults::clock_drift::ClockDrift),
+        ClockJump "clock_jump" (faults::clock_jump::ClockJump),
+        TornWrite "torn_write" (faults::torn_write::TornWrite),
+        CorruptDisk "corrupt_disk" (faults::corrupt_disk::CorruptDisk),
+        FullEtcdDisk "full_etcd_disk" (faults::full_etcd_disk::FullEtcdDisk),
+        OldDisk "old_disk" (faults::old_disk::OldDisk),
+        DuplicateMessages "duplicate_messages" (faults::duplicate_messages::DuplicateMessages),
+        ReorderMessages "reorder_messages" (faults::reorder_messages::ReorderMessages),
+        StopMember "stop_member" (faults::stop_member::StopMember),
     }
     steps {
         Recover "recover" (faults::recover::Recover),
@@ -227,6 +237,7 @@ actions! {
         EncryptionConfig "encryption_config" (encryption_config::EncryptionConfig),
         Replace "replace" (replace::Replace),
         Etcdctl "etcdctl" (etcdctl::Etcdctl),
+        EtcdLoad "etcd_load" (etcd_load::EtcdLoad),
         PutManifest "put_manifest" (put_manifest::PutManifest),
         RemoveManifest "remove_manifest" (remove_manifest::RemoveManifest),
         Kubectl "kubectl" (kubectl::RunKubectl),
