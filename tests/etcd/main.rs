@@ -4,6 +4,7 @@ mod checked_properties;
 #[path = "../dialogue/mod.rs"]
 mod dialogue;
 mod etcd_dialogues;
+mod etcd_scenarios;
 #[path = "../etcd_stage/mod.rs"]
 mod etcd_stage;
 mod etcd_storm;

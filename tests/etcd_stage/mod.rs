@@ -70,7 +70,7 @@ impl World for Theatre {
     }
 
     fn refused(&mut self, cx: &mut Cx<'_, Msg, Note>, event: &Event<Msg>) {
-        if matches!(event.msg, Msg::Etcd(EtcdIn::Peer(_))) {
+        if matches!(event.msg, Msg::Etcd(EtcdIn::Peer(_) | EtcdIn::LinkHeartbeat { .. })) {
             cx.stream(event.from.slot, EtcdIn::PeerRefused);
         }
     }
@@ -97,6 +97,16 @@ impl Observer<Theatre> for Listener<'_> {
 impl Stage {
     /// Members on hosts that are half a millisecond apart, with disks that all take 3 ms.
     pub(crate) fn new(members: usize, config: EtcdConfig, seed: u64) -> Self {
+        Stage::with_spares((members, 0), config, seed)
+    }
+
+    /// The same with further hosts, on which nothing runs until a member joins.
+    pub(crate) fn with_spares(
+        (founders, spares): (usize, usize),
+        config: EtcdConfig,
+        seed: u64,
+    ) -> Self {
+        let members = founders + spares;
         let config = EtcdConfig { fsync: Dist::Constant(Span::millis(3)), ..config };
         let count = u32::try_from(members).expect("few members");
         let peers: Arc<[Slot]> = (0..count).map(Slot).collect();
@@ -110,7 +120,9 @@ impl Stage {
         }
         let theatre = Theatre {
             members: (0..members)
-                .map(|place| Member::new(config.clone(), peers.clone(), place))
+                .map(|place| {
+                    Member::with_founders(config.clone(), peers.clone(), (place, founders))
+                })
                 .collect(),
             target: Slot(0),
             spoken: 0,
@@ -119,6 +131,7 @@ impl Stage {
         };
         let mut sim = Sim::new(theatre, members + 1, links, seed);
         sim.observe(prova::kernel::Detail::Full);
+        peers[founders..].iter().for_each(|slot| sim.leave_out(*slot));
         sim.boot();
         Stage { sim, sites, next: 0 }
     }

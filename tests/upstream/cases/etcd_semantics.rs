@@ -3,6 +3,7 @@
 //! A case is a list of steps and the answer to each. `parse` turns a step into etcd's own
 //! vocabulary, [`Server`] is who answers, `show` writes an answer the way the file does.
 
+mod membership;
 mod parse;
 mod server;
 mod show;
@@ -13,7 +14,17 @@ use self::server::Server;
 use super::case::{Case, text_or};
 
 /// Runs one dialogue.
+///
+/// A recording does not say how long after a `kill` its next step came. A case holds if it does so
+/// with that step at once, or after the others have noticed the loss.
 pub(crate) fn run(case: &Case) -> Result<(), String> {
+    hold(case, 0).or_else(|why| hold(case, NOTICED_AFTER_MS).map_err(|_| why))
+}
+
+/// By then a leader without a majority has stepped down.
+const NOTICED_AFTER_MS: u64 = 3000;
+
+fn hold(case: &Case, after_kill_ms: u64) -> Result<(), String> {
     if !["single", "cluster"].contains(&case.kind()) {
         return case.unknown_kind();
     }
@@ -26,9 +37,15 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
     let mut server = Server::new(&list("server_flags").unwrap_or_default())?;
     for (number, (step, expected)) in steps.iter().zip(&expect).enumerate() {
         let op = text_or(step, "op", "");
-        let args = step.get("args").cloned().unwrap_or_else(|| json!({}));
+        let mut args = step.get("args").cloned().unwrap_or_else(|| json!({}));
+        if op == "pause" {
+            args["stays"] = json!(steps[number..].iter().any(|later| later["op"] == "resume"));
+        }
         let got = answer(&mut server, op, &args)
             .map_err(|why| format!("step {} ({op}): {why}", number + 1))?;
+        if op == "kill" {
+            server.sleep(after_kill_ms);
+        }
         let mut expected = parse::expanded(expected);
         if case.kind() == "cluster" {
             complete(&mut expected, &got);
@@ -46,11 +63,16 @@ fn answer(server: &mut Server, op: &str, args: &Value) -> Result<Value, String> 
         "restart" => return server.restart(args["member"].as_str()),
         "cluster" => return server.cluster(args),
         "pause" => return server.pause(args),
+        "resume" => return server.resume(args["member"].as_str()),
+        "start" => return server.start(args["member"].as_str()),
+        "process_exited" => return server.has_exited(args["member"].as_str()),
+        "add_learner_and_promote" => return membership::add_learner_and_promote(server, args),
+        "restore_quorum_after_timed_out_put" => return restore_quorum(server, args),
         "kill" => return server.kill(args["member"].as_str()),
         "partition" => return server.partition(args),
         "heal" => server.heal(),
         "leader" => return Ok(server.leader()),
-        "status" => return Ok(server.status()),
+        "status" => return server.status(args["member"].as_str()),
         "move_leader" => {
             let result = server.move_leader(args)?;
             return Ok(show::result(&result, server.leases()));
@@ -59,6 +81,9 @@ fn answer(server: &mut Server, op: &str, args: &Value) -> Result<Value, String> 
             let request = server.member_request(op, args)?;
             let place = server.member(args["via"].as_str())?;
             let result = server.ask(place, request);
+            if op == "member_add" && result.is_ok() {
+                server.name_new_member(args["as_"].as_str());
+            }
             return Ok(show::result(&result, server.leases()));
         }
         "watch_open" => return server.watch_open(text_or(args, "name", ""), args),
@@ -76,6 +101,16 @@ fn answer(server: &mut Server, op: &str, args: &Value) -> Result<Value, String> 
         }
     }
     Ok(json!({"ok": true}))
+}
+
+/// A write times out because both followers are dead; then they start again.
+fn restore_quorum(server: &mut Server, args: &Value) -> Result<Value, String> {
+    let followers = [Some("follower1"), Some("follower2")];
+    answer(server, "put", &json!({"key": args["key"], "value": args["old"]}))?;
+    followers.into_iter().try_for_each(|name| server.kill(name).map(drop))?;
+    let put = answer(server, "put", &json!({"key": args["key"], "value": args["new"]}))?;
+    followers.into_iter().try_for_each(|name| server.start(name).map(drop))?;
+    Ok(json!({"ok": put["ok"] == false}))
 }
 
 /// Puts large values until the server has had enough.
@@ -127,7 +162,16 @@ fn differ(got: &Value, expected: &Value) -> Option<String> {
     }
     fields.iter().find_map(|(field, wanted)| match field.as_str() {
         "note" => None,
-        _ if field.ends_with("_observed") => None,
+        _ if field.ends_with("_observed") || field.starts_with("observed") => None,
+        "value" | "value_in" => {
+            let value = &got["kvs"][0]["value"];
+            let fits = wanted.as_array().map_or(wanted == value, |any| any.contains(value));
+            (!fits).then(|| format!("{field}: got {value}, expected {wanted}"))
+        }
+        "term_advanced_at_least" => {
+            let delta = got["term_delta"].as_u64();
+            (delta < wanted.as_u64()).then(|| format!("the term advanced by {delta:?}"))
+        }
         "ttl_between" => {
             let ttl = got["ttl"].as_i64();
             let fits = wanted[0].as_i64() <= ttl && ttl <= wanted[1].as_i64();

@@ -3,16 +3,23 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use prova::etcd::EtcdConfig;
+use prova::etcd::{EtcdConfig, Member};
 use prova::kernel::{Slot, Span};
+use prova::raft::NodeId;
 use prova::wire::etcd::{
-    EtcdRequest, EtcdResponse, EtcdResult, LeaseId, MemberChange, WatchId, WatchRequest,
-    WatchResponse,
+    EtcdRequest, EtcdResponse, EtcdResult, LeaseId, MemberChange, PutRequest, WatchId,
+    WatchRequest, WatchResponse, member_number,
 };
 use serde_json::{Value, json};
 
 use super::{parse, show};
 use crate::etcd_stage::Stage;
+
+/// Hosts for members that a dialogue adds.
+const SPARES: usize = 2;
+
+/// A member changes its cluster only when its peers have been connected for 5 s.
+const HEALTHY_AFTER_MS: u64 = 5500;
 
 /// One watch of a dialogue.
 struct Watch {
@@ -52,7 +59,10 @@ impl Server {
     }
 
     fn with_members(members: usize, config: EtcdConfig) -> Self {
-        let mut stage = Stage::new(members, config.clone(), 1);
+        let mut stage = match members {
+            1 => Stage::new(1, config.clone(), 1),
+            _ => Stage::with_spares((members, SPARES), config.clone(), 1),
+        };
         stage.settle();
         let leader = stage.leader().unwrap_or(0);
         let followers = (0..members).filter(|place| *place != leader);
@@ -62,7 +72,8 @@ impl Server {
         Server { stage, config, names, term, leases: Vec::new(), watches: BTreeMap::new() }
     }
 
-    /// Begins anew with several members.
+    /// Begins anew with several members. The recorded cluster lived on from case to case, with `2`
+    /// under the key `a`.
     pub(super) fn cluster(&mut self, args: &Value) -> Result<Value, String> {
         let members = args["members"].as_u64().ok_or("cluster needs members")?;
         let mut config = self.config.clone();
@@ -70,12 +81,19 @@ impl Server {
             config.pre_vote = pre_vote;
         }
         *self = Self::with_members(usize::try_from(members).map_err(|e| e.to_string())?, config);
+        self.sleep(HEALTHY_AFTER_MS);
+        let put = EtcdRequest::Put(PutRequest::new("a", "2"));
+        self.ask(self.member(None)?, put).map_err(|error| error.to_string())?;
         Ok(json!({"ok": true}))
     }
 
     /// The member that a step is about; the leader when it names none.
     pub(super) fn member(&self, name: Option<&str>) -> Result<usize, String> {
-        let name = name.unwrap_or("leader");
+        let name = match name {
+            None | Some("old_leader") => "leader",
+            Some("other") => "follower1",
+            Some(name) => name,
+        };
         let found = self.names.iter().find(|(known, _)| known == name);
         found.map(|(_, place)| *place).ok_or_else(|| format!("no member {name}"))
     }
@@ -102,9 +120,9 @@ impl Server {
     }
 
     /// A question for the members, or a change of them. `target` names whom it is about, as the
-    /// dialogue does, or by a number; one that was added is called `new`.
+    /// dialogue does, or by a number; the last one that was added is called `new`.
     pub(super) fn member_request(&self, op: &str, args: &Value) -> Result<EtcdRequest, String> {
-        let added = self.names.len() as u64 + 1;
+        let added = self.names.len() as u64;
         let target = ["target", "id", "member"].into_iter().map(|field| &args[field]);
         let id = match target.into_iter().find(|value| !value.is_null()) {
             Some(value) if value.is_u64() => value.as_u64().unwrap_or(0),
@@ -121,6 +139,35 @@ impl Server {
         })
     }
 
+    /// The cluster has added a member on the next spare host.
+    pub(super) fn name_new_member(&mut self, name: Option<&str>) {
+        self.names.push((name.unwrap_or("new").to_owned(), self.names.len()));
+    }
+
+    /// Starts a member that was killed, or one that was added, and waits until it serves.
+    pub(super) fn start(&mut self, name: Option<&str>) -> Result<Value, String> {
+        let (place, slot) = (self.member(name)?, self.slot(name)?);
+        let leader = self.stage.leader();
+        let members = &mut self.stage.sim.world_mut().members;
+        let spare = members.get(place).ok_or("no spare host is left")?;
+        if spare.disk().log().last_index() == 0 {
+            let known = members[leader.ok_or("nobody leads")?].store().members();
+            let id = known.map(|it| it.id).find(|id| member_number(*id) == place as u64 + 1);
+            members[place] = spare.joining(NodeId(id.ok_or("it was not added")?));
+            members.iter_mut().for_each(Member::cut_log);
+        }
+        self.stage.sim.restart(slot);
+        self.stage.settle();
+        self.sleep(1000);
+        Ok(json!({"ok": true}))
+    }
+
+    /// Whether a member's process has ended by itself.
+    pub(super) fn has_exited(&mut self, name: Option<&str>) -> Result<Value, String> {
+        self.sleep(3000);
+        Ok(json!({"exited": self.stage.member(self.member(name)?).is_removed()}))
+    }
+
     /// Who leads, by the names of the dialogue.
     pub(super) fn leader(&self) -> Value {
         let leader = self.stage.leader();
@@ -128,22 +175,39 @@ impl Server {
         json!({"leader": name.map(|(name, _)| name.as_str())})
     }
 
-    /// How leader and term stand to those of the beginning.
-    pub(super) fn status(&self) -> Value {
+    /// How leader and term stand to those of the beginning, and whom a member takes for the leader.
+    pub(super) fn status(&self, name: Option<&str>) -> Result<Value, String> {
         let leader = self.stage.leader();
         let term = leader.map_or(0, |place| self.stage.member(place).node().term());
-        json!({
+        let believed = self.stage.member(self.member(name)?).node().leader();
+        let is_believed = |place: usize| Some(self.stage.member(place).id()) == believed;
+        let believed = self.names.iter().find(|(_, place)| is_believed(*place));
+        Ok(json!({
+            "ok": true,
+            "leader": believed.map_or("none", |(name, _)| name.as_str()),
             "same_leader": leader.is_some_and(|place| self.names[0].1 == place),
+            "leader_changed": leader.is_some_and(|place| self.names[0].1 != place),
             "term_delta": term.saturating_sub(self.term),
-        })
+        }))
     }
 
-    /// Stops a member's process for a while, without killing it.
+    /// Stops a member's process for a while, or until the dialogue resumes it.
     pub(super) fn pause(&mut self, args: &Value) -> Result<Value, String> {
         let slot = self.slot(args["member"].as_str())?;
         self.stage.sim.pause(slot);
         self.sleep(args["ms"].as_u64().ok_or("pause needs ms")?);
+        if args["stays"] == true {
+            Ok(json!({"ok": true}))
+        } else {
+            self.resume(args["member"].as_str())
+        }
+    }
+
+    /// Lets a paused member go on, and take in what has waited for it.
+    pub(super) fn resume(&mut self, name: Option<&str>) -> Result<Value, String> {
+        let slot = self.slot(name)?;
         self.stage.sim.resume(slot);
+        self.sleep(100);
         Ok(json!({"ok": true}))
     }
 

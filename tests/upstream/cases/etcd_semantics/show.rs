@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use prova::wire::etcd::{
-    AlarmType, DeleteRangeResponse, EtcdResponse, EtcdResult, Event, EventType, KeyValue, LeaseId,
-    MemberInfo, NO_LEASE, PutResponse, RangeResponse, ResponseOp, TxnResponse, WatchResponse,
+    AlarmType, Code, DeleteRangeResponse, EtcdResponse, EtcdResult, Event, EventType, KeyValue,
+    LeaseId, MemberInfo, NO_LEASE, PutResponse, RangeResponse, ResponseOp, TxnResponse,
+    WatchResponse,
 };
 use serde_json::{Value, json};
 
@@ -15,7 +16,10 @@ pub(super) fn result(result: &EtcdResult, leases: &Leases) -> Value {
     let mut answer = match result {
         Ok(response) => self::response(response, leases),
         Err(error) => {
-            return json!({"ok": false, "error": error.to_string(), "code": error.code().name()});
+            // The gRPC library of etcd 3.4 has no code for a context's error.
+            let code =
+                if error.code() == Code::DeadlineExceeded { Code::Unknown } else { error.code() };
+            return json!({"ok": false, "error": error.to_string(), "code": code.name()});
         }
     };
     answer["ok"] = json!(true);

@@ -1,0 +1,181 @@
+//! The effect of each fault of a member's machine, and of each bug switch of the member.
+
+use super::play;
+
+#[test]
+fn a_leader_that_is_stopped_hands_over_first() {
+    let steps = [(5, r#"stop_member(leader(etcd), for: "2s")"#), (8, "$ get k --endpoints=etcd-1")];
+    let story = play(3, "", &steps);
+    story.tells(&[(5, "member_stopped etcd-1"), (7, "recover etcd-1"), (8, "0 keys")]);
+    let stopped = story.lines.iter().find(|(_, line)| line.starts_with("member_stopped"));
+    assert!(stopped.is_some_and(|(at, _)| (5001..5100).contains(at)), "{stopped:?}");
+}
+
+#[test]
+fn leases_follow_the_monotonic_clock_of_the_leader_and_not_its_wall_clock() {
+    for (fault, left) in [
+        (r#"clock_jump(etcd(1), by: "1h")"#, "remaining(15s)"),
+        (r#"clock_jump(etcd(2), by: "1h", monotonic: true)"#, "remaining(15s)"),
+        (r#"clock_jump(etcd(1), by: "1h", monotonic: true)"#, "already expired"),
+        (r#"clock_drift(etcd(1), faster: 1, for: "3s")"#, "remaining(12s)"),
+        ("clock_drift(etcd(1), slower: 0.5)", "remaining(17s)"),
+    ] {
+        let ask = "$ lease timetolive $lease";
+        let steps = [(4, "$ lease grant 20"), (5, fault), (9, ask)];
+        play(3, "", &steps).tells(&[(9, left), (5, "clock_warning")]);
+    }
+}
+
+#[test]
+fn a_lease_read_is_stale_when_the_clock_of_the_leader_stands_still() {
+    let steps = [
+        (4, "$ put k old"),
+        (5, r#"clock_jump(etcd(1), by: "20s", back: true, monotonic: true)"#),
+        (5, "partition(a: [etcd(1)], b: [etcd(2), etcd(3)])"),
+        (9, "$ put k new --endpoints=etcd-2"),
+        (10, "$ get k --endpoints=etcd-1"),
+    ];
+    play(3, "", &steps).tells(&[(9, "new --endpoints=etcd-2 -> OK"), (15, "deadline exceeded")]);
+    for setting in [r#""raft.read_only": "lease""#, r#""etcd.bug": "lease-reads""#] {
+        play(3, setting, &steps).tells_anyway(&[(10, "-> k  old")]);
+    }
+}
+
+#[test]
+fn a_torn_write_is_repaired_and_a_full_disk_ends_the_member_until_it_has_space() {
+    let steps = [
+        (4, r#"torn_write(etcd(2), for: "2s")"#),
+        (4, "$ put k 1"),
+        (8, "full_etcd_disk(etcd(3))"),
+        (8, "$ put k 2"),
+        (10, "recover(etcd(3))"),
+        (12, "$ get k --consistency=s --endpoints=etcd-2"),
+        (12, "$ get k --consistency=s --endpoints=etcd-3"),
+    ];
+    play(3, "", &steps).tells(&[
+        (4, "write_torn etcd-2"),
+        (6, "log_repaired etcd-2"),
+        (8, "no space left on device"),
+        (12, "etcd-2 -> k  2"),
+        (12, "etcd-3 -> k  2"),
+    ]);
+}
+
+#[test]
+fn a_member_with_a_corrupted_disk_starts_only_with_a_new_one() {
+    let steps = [
+        (4, "corrupt_disk(etcd(3))"),
+        (5, "recover(etcd(3))"),
+        (7, "$ member remove etcd-3"),
+        (8, "$ member add etcd-3"),
+        (9, "recover(etcd(3))"),
+        (11, "$ get k --endpoints=etcd-3"),
+    ];
+    let story = play(3, "", &steps);
+    story.tells(&[(11, "0 keys")]);
+    assert_eq!(story.count("crc mismatch"), 2);
+}
+
+#[test]
+fn a_member_with_an_old_disk_exits_until_another_leader_sends_it_the_rest() {
+    let steps = [
+        (4, r#"old_disk(etcd(3), after: "2s")"#),
+        (5, "$ put k 1"),
+        (7, "$ move-leader etcd-2"),
+        (8, "recover(etcd(3))"),
+        (10, "$ get k --consistency=s --endpoints=etcd-3"),
+    ];
+    play(3, "", &steps)
+        .tells_anyway(&[(6, "member_exited etcd-3 (the leader commits"), (10, "-> k  1")]);
+}
+
+#[test]
+fn copied_and_late_messages_slow_a_write_down_and_apply_it_once() {
+    let steps = [
+        (4, "duplicate_messages(share: 1)"),
+        (4, r#"reorder_messages(share: 1, delay: "200ms", name: "late")"#),
+        (5, "$ put k 1 --endpoints=etcd-2"),
+        (7, r#"heal("late")"#),
+        (8, "$ txn <<< version(k) = 1; ; put k 2"),
+    ];
+    let story = play(3, "", &steps);
+    story.tells(&[(5, "-> OK"), (8, "SUCCESS")]);
+    let when = |text: &str| story.lines.iter().find(|it| it.1.contains(text)).map(|it| it.0);
+    assert!(when("put k 1") > Some(5050) && when("SUCCESS") < Some(8050), "{:?}", story.lines);
+}
+
+#[test]
+fn each_bug_of_the_member_does_its_harm_and_correct_code_does_not() {
+    let slow = r#"slow_disk(etcd(1), fsync: "700ms", for: "1s")"#;
+    let cases: [(&str, &[(u32, &str)], &str); 5] = [
+        (
+            "ack-before-fsync",
+            &[
+                (4, "crash(etcd(3))"),
+                (4, r#"slow_disk(etcd(2), fsync: "9s")"#),
+                (4, "crash(control_plane(1))"),
+                (4, "$ put k 1"),
+            ],
+            "put k 1 -> OK",
+        ),
+        (
+            "retry-without-id",
+            &[
+                (4, slow),
+                (4, "$ put k 1 --endpoints=etcd-2"),
+                (4, r#"slow_disk(etcd(2), fsync: "700ms", for: "1s")"#),
+                (8, "$ txn <<< version(k) > 1"),
+            ],
+            "SUCCESS",
+        ),
+        (
+            "applied-index-not-atomic",
+            &[
+                (4, "clock_drift(etcd(2), slower: 1)"),
+                (5, "$ put k 1"),
+                (6, "heal()"),
+                (6, r#"crash(etcd(2), for: "1s")"#),
+                (9, "$ txn <<< version(k) > 1; ; get k --consistency=s"),
+                (9, "$ txn --endpoints=etcd-2 <<< version(k) > 1"),
+            ],
+            "SUCCESS",
+        ),
+        (
+            "follower-expires-leases",
+            &[(4, "$ lease grant 3"), (5, "$ lease keep-alive $lease")],
+            "expired or revoked",
+        ),
+        (
+            "watch-skips-revision",
+            &[
+                (4, "crash(control_plane(1))"),
+                (4, "$ watch k --endpoints=etcd-2,etcd-3"),
+                (5, "crash(etcd(2))"),
+                (5, "$ put k 1"),
+                (5, "$ put k 2"),
+            ],
+            "-> PUT; k  2",
+        ),
+    ];
+    for (bug, steps, harm) in cases {
+        assert_eq!(play(3, "", steps).tells(&[]).count(harm), 0, "{bug}");
+        let story = play(3, &format!(r#""etcd.bug": "{bug}""#), steps);
+        assert_eq!(story.count(harm), 1, "{bug}: {:#?}", story.lines);
+    }
+}
+
+#[test]
+fn a_voter_that_trusts_a_dead_peer_comes_back_without_its_promises() {
+    let steps = [
+        (6, "lose_disk(etcd(5))"),
+        (7, "$ member remove etcd-5"),
+        (8, "$ member add etcd-5"),
+        (9, "crash(etcd(4))"),
+        (10, "recover(etcd(5))"),
+        (13, "lose_disk(etcd(5))"),
+        (14, "recover(etcd(5))"),
+    ];
+    play(5, "", &steps).tells(&[(14, "no_data etcd-5")]);
+    let story = play(5, r#""etcd.bug": "join-trusts-dead-member""#, &steps);
+    story.tells_anyway(&[(14, "member_panicked etcd-5 (the leader commits")]);
+}
