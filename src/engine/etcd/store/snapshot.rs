@@ -17,6 +17,7 @@ impl Versions {
         image.versions.iter().for_each(|kv| versions.index.restore(Arc::clone(kv)));
         image.history.iter().for_each(|kv| versions.history.push(Arc::clone(kv)));
         image.versions.iter().for_each(|kv| versions.hold(kv.lease, &kv.key));
+        versions.floor = Some(image.compacted);
         versions
     }
 }
