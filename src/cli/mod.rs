@@ -22,7 +22,7 @@
 //! | `windows_support` | wildcards, consoles and commands on Windows |
 //!
 //! Layer: 7
-//! Imports: kernel, book, api, wire, scenario, observe, lab, tell, course, texts, dashboard
+//! Imports: kernel, book, api, wire, scenario, observe, lab, tell, course, texts, dashboard, etcd
 
 mod argument_parsing;
 mod catalog_option;

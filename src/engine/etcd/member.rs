@@ -250,7 +250,9 @@ impl Member {
                 // A peer that lags may still write to this machine's former member.
                 if !self.is_outsider(cx, message.from) && message.to == self.id {
                     self.connections.heard(message.from, self.now(cx));
-                    self.node.step(*message);
+                    if !self.rejects_acknowledged(&message) {
+                        self.node.step(*message);
+                    }
                 }
             }
             EtcdIn::LinkHeartbeat { from: id, skew_ms, dials } => {

@@ -26,7 +26,7 @@
 //! | `source` `diagnostic` `did_you_mean` `render_diagnostics` | places, findings, did-you-mean, how they are shown |
 //! | `caveats` | what is not simulated and could change a verdict |
 //!
-//! Imports: api, programs, cluster, controllers, hosts, kernel, runtime, texts, wire
+//! Imports: api, programs, cluster, controllers, hosts, kernel, runtime, texts, wire, etcd
 //! Layer: 5
 
 pub mod caveats;

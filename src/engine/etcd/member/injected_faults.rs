@@ -122,6 +122,18 @@ impl Member {
         }
     }
 
+    /// Whether a follower rejects an append behind an entry that it has acknowledged: the answer is
+    /// old, or the follower has lost that entry.
+    ///
+    /// Simplified: upstream sends the same append again at once, without end, and copies of these
+    /// messages would multiply. Here the next heartbeat sends it.
+    pub(super) fn rejects_acknowledged(&self, message: &PeerMessage) -> bool {
+        let Body::AppendRejected { rejected, .. } = message.body else { return false };
+        let mut followers = self.node.progress().iter();
+        message.term == self.node.term()
+            && followers.any(|(id, it)| *id == message.from && rejected <= it.matched)
+    }
+
     fn delay(&mut self, cx: &mut Cx<'_>, addressed: (Slot, PeerMessage), most: Span) {
         let span = Dist::Uniform { low: Span::ZERO, high: most }.draw(cx.chance(FAULTS));
         self.delayed.last += 1;

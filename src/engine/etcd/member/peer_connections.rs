@@ -70,7 +70,7 @@ impl Member {
     /// A member that starts dials its peers.
     pub(super) fn connect(&mut self, cx: &mut Cx<'_>) {
         let (heard, started) = (vec![None; self.peers.len()], self.now(cx));
-        self.connections = Connections { heard, started, has_warned: false };
+        self.connections = Connections { heard, started, ..self.connections };
         if self.peers.len() > 1 {
             self.send_link_heartbeats(cx, true);
         }

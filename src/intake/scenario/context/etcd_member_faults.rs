@@ -146,8 +146,9 @@ impl MemberEnding {
             MemberEnding::Heal(number) => {
                 // A step may have healed it before.
                 let slots = hands.cure(|fault| fault.number == number);
+                let names: Vec<String> = slots.iter().map(|slot| hands.name_of(&[*slot])).collect();
                 if !slots.is_empty() {
-                    hands.tell(told, hands.name_of(&slots), &slots);
+                    hands.tell(told, names.join(", "), &slots);
                 }
             }
             MemberEnding::Disk(slot, cure) => {
