@@ -9,6 +9,7 @@
 mod admission;
 pub(super) mod client_requests;
 pub(super) mod container_commands;
+pub(super) mod dump_controllers;
 mod host_volumes;
 mod impossible_mounts;
 mod missing_files;
@@ -324,6 +325,9 @@ impl Caveat {
     pub fn turns(&self, expectation: &Expectation, broken: bool) -> bool {
         if self.is_left_out() {
             return true;
+        }
+        if let Some(turns) = self.turns_in_dump(expectation, broken) {
+            return turns;
         }
         if self.turn == Turn::Brings && !broken {
             return false;

@@ -1,8 +1,10 @@
 //! The entry point of loading: takes file names and returns a plan and all diagnostics.
 
 mod common_mistake_hints;
+mod findings_without_values;
 mod from_dump;
 mod group_manifests_by_argument;
+mod loaded_dump;
 mod program_catalog_entries;
 mod read_source_files;
 mod single_step_or_predicate;
@@ -27,6 +29,8 @@ use crate::texts::diagnostics::{
     encoding_and_limits, times_and_contradictions, unknown_names, unreadable_files as file_texts,
 };
 
+#[doc(hidden)]
+pub use loaded_dump::LoadedDump;
 pub use single_step_or_predicate::{action, action_now, action_with_objects, predicate};
 
 /// What a load brought: the value, if the texts were good enough, and all findings.

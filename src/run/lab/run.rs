@@ -10,6 +10,7 @@ mod kubectl_step;
 mod predicate_bookmarks;
 mod scheduled_actions;
 mod skip_inspection;
+mod steering;
 
 use std::sync::{Arc, OnceLock};
 

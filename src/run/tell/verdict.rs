@@ -195,7 +195,7 @@ pub fn why_open(number: usize, run: &Run, report: &Report, lang: Lang) -> Option
 }
 
 fn caveat_about(objects: &str, caveat: &Caveat, lang: Lang) -> String {
-    if let Some(text) = caveat.left_out_text(lang) {
+    if let Some(text) = caveat.left_out_text(lang).or(caveat.dump_controller_text(objects, lang)) {
         return text;
     }
     let key = match caveat.turn {

@@ -24,7 +24,7 @@ mod link_replica_sets;
 mod missing_volumes;
 mod nodes_to_machines;
 mod packed_tree;
-mod placeholder_objects;
+pub(super) mod placeholder_objects;
 mod read_objects;
 mod redact_secrets;
 mod share_pod_parts;

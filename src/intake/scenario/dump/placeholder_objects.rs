@@ -19,7 +19,7 @@ const MISSES_SOURCE: &str = "CreateContainerConfigError";
 type Wanted = OrderedMap<(Kind, ObjectKey), OrderedSet<Str>>;
 
 /// Adds what is missing; gives its names.
-pub(super) fn add(objects: &mut Vec<Object>) -> Vec<String> {
+pub(in crate::scenario) fn add(objects: &mut Vec<Object>) -> Vec<String> {
     let mut made = owners(objects);
     super::link_replica_sets::adopt(&mut made, objects);
     let known: OrderedSet<(Kind, ObjectKey)> =

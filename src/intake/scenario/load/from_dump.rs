@@ -1,7 +1,7 @@
 //! Loads a scenario that starts from a cluster dump.
 
 use super::{Loading, common_mistake_hints};
-use crate::scenario::caveats::unreadable_dump_objects;
+use crate::scenario::caveats::{dump_controllers, unreadable_dump_objects};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::dump;
 use crate::scenario::manifest::{self, Manifest};
@@ -53,7 +53,7 @@ impl Loading<'_> {
 
     /// Reads a dump, and sees to it that nobody keeps the secrets in it. Gives the names of texts that
     /// only change what other texts tell.
-    fn begin_with(&mut self, texts: Vec<(String, String)>) -> Vec<String> {
+    pub(super) fn begin_with(&mut self, texts: Vec<(String, String)>) -> Vec<String> {
         let mut names: Vec<String> = texts.iter().map(|(name, _)| name.clone()).collect();
         let add = |(name, text): (String, String)| self.files.add(name, text);
         let ids: Vec<FileId> = texts.into_iter().map(add).collect();
@@ -92,7 +92,7 @@ impl Loading<'_> {
 
     /// The dump that a scenario names as its beginning.
     pub(super) fn beginning(&mut self, from: (&str, FileId), cluster: &Cluster) {
-        let Some(dump) = &cluster.from else { return };
+        let Some(dump) = cluster.from.as_ref().filter(|_| self.standing.is_none()) else { return };
         let place = Place { file: from.1, span: dump.span };
         let files = dump.value.0.iter().map(|one| Spanned { value: one.clone(), span: dump.span });
         let texts: Vec<(String, String)> = files.filter_map(|one| self.text(from, &one)).collect();
@@ -120,6 +120,9 @@ impl Loading<'_> {
         if let Some((standing, names)) = self.standing.take() {
             plan.cluster.begin_with(&standing, names);
             plan.doubts.extend(unreadable_dump_objects::of(&self.found));
+            if !plan.is_bare {
+                plan.doubts.extend(dump_controllers::of(&plan));
+            }
         }
         plan
     }

@@ -78,5 +78,25 @@ crate::texts! {
             tr: "dökümdeki {count} {kind} nesnesi okunamadı, benzetimde yer almıyor (ilki {object}); nedenini `prova check` gösterir (P0603)",
             en: "{count} {kind} object(s) of the dump could not be read and (was|were) not simulated (the first is {object}); `prova check` shows why (P0603)",
         },
+        Operator {
+            tr: "{object}: bu podları yenileyen denetleyici benzetilmiyor",
+            en: "{object}: the controller that replaces such a pod is not simulated",
+        },
+        Scheduler {
+            tr: "{object}: podlarını başka bir zamanlayıcı yerleştiriyor (spec.schedulerName); o zamanlayıcı benzetilmiyor",
+            en: "{object}: another scheduler places the pods (spec.schedulerName), and it is not simulated",
+        },
+        Gates {
+            tr: "{object}: yeni podlar, benzetilmeyen bir denetleyiciyi bekliyor (spec.readinessGates)",
+            en: "{object}: new pods wait for a controller that is not simulated (spec.readinessGates)",
+        },
+        Autoscaler {
+            tr: "{object}: kümede, bekleyen podlar için düğüm ekleyebilecek bir ölçekleyici var; dökümde onun sınırları yazmıyor",
+            en: "{object}: the cluster has a node autoscaler that could add nodes for Pending pods, and the dump does not show its limits",
+        },
+        CustomWorkload {
+            tr: "{object}: podlarını oluşturacak denetleyici benzetilmiyor",
+            en: "{object}: the controller that would create its pods is not simulated",
+        },
     }
 }
