@@ -32,6 +32,8 @@
 
 mod aliases;
 #[cfg(feature = "terminal")]
+mod ask;
+#[cfg(feature = "terminal")]
 #[doc(hidden)]
 pub mod book;
 #[cfg(feature = "terminal")]

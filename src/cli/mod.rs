@@ -23,7 +23,7 @@
 //! | `windows_support` | wildcards, consoles and commands on Windows |
 //!
 //! Layer: 7
-//! Imports: kernel, book, api, wire, scenario, observe, lab, tell, course, texts, dashboard, figures, storm
+//! Imports: kernel, ask, book, api, wire, scenario, observe, lab, tell, course, texts, dashboard, figures, storm
 
 mod argument_parsing;
 mod catalog_option;

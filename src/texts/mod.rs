@@ -6,6 +6,8 @@
 //! Layer: 0
 //! Imports: nothing
 
+#[cfg(feature = "terminal")]
+pub(crate) mod ask;
 pub mod book_command;
 pub(crate) mod book_listings;
 pub(crate) mod book_pages;

@@ -10,6 +10,7 @@ use std::process::{Output, Stdio};
 
 use serde_json::Value;
 
+mod ask;
 mod catalog;
 mod control_plane;
 mod conventions;

@@ -1,5 +1,6 @@
 //! One module for each command, and the questions of `prova explain`.
 
+mod ask;
 mod book;
 #[cfg(feature = "book")]
 mod book_site;
@@ -46,6 +47,7 @@ pub(super) const VERBS: &[Verb] = &[
     storm::VERB,
     compare::VERB,
     explain::VERB,
+    ask::VERB,
     dashboard::VERB,
     frame::VERB,
     serve::VERB,

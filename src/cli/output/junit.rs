@@ -1,4 +1,4 @@
-//! The JUnit XML report of `run --junit`.
+//! The JUnit XML report of `run --junit` and `ask --junit`.
 //!
 //! Invariant: only what passed is a test case without a child element. The report has no wall time,
 //! so the same run gives the same bytes.
@@ -66,8 +66,29 @@ pub(in crate::cli) fn of_run(staged: &Prepared, run: &Run, report: &Report, lang
 
 /// The report of a run that gave no verdict: one test case with the errors that were shown.
 pub(in crate::cli) fn of_error(files: &[String], exit: Exit, errors: &[String]) -> String {
-    let case = TestCase { name: "prova run".to_owned(), problem: Some((ERROR, errors.join("\n"))) };
+    of_failed_command("prova run", files, exit, errors)
+}
+
+/// The same for any command.
+pub(in crate::cli) fn of_failed_command(
+    command: &str,
+    files: &[String],
+    exit: Exit,
+    errors: &[String],
+) -> String {
+    let case = TestCase { name: command.to_owned(), problem: Some((ERROR, errors.join("\n"))) };
     document(&files.join(" "), &[("exit-code".to_owned(), exit.code().to_string())], &[case])
+}
+
+/// The report of these test cases: the name, the status, and the text for one that did not pass.
+pub(in crate::cli) fn of_cases(
+    suite: &str,
+    properties: &[(String, String)],
+    cases: Vec<(String, Status, String)>,
+) -> String {
+    let case =
+        |(name, status, text)| TestCase { name, problem: element(status).map(|own| (own, text)) };
+    document(suite, properties, &cases.into_iter().map(case).collect::<Vec<_>>())
 }
 
 fn element(status: Status) -> Option<&'static str> {

@@ -154,7 +154,19 @@ pub(in crate::cli) fn open_junit(
             return Err(refuse(&text, Exit::Usage, screen));
         }
     }
-    check_junit_is_no_input(name, wishes.files.iter(), screen)?;
+    open_junit_beside(name, &wishes.files, screen)
+}
+
+/// Opens the file of `--junit`, which must be none of `inputs`.
+///
+/// Errors: the exit code, after the reason was shown.
+pub(in crate::cli) fn open_junit_beside(
+    name: &str,
+    inputs: &[String],
+    screen: &mut Screen,
+) -> Result<Destination, Exit> {
+    let lang = screen.lang;
+    check_junit_is_no_input(name, inputs.iter(), screen)?;
     if !is_stdout(name) {
         let found = content(Path::new(name)).map_err(|why| trouble(name)(why).told(screen))?;
         if !found.is_replaceable_by(Format::Junit) {

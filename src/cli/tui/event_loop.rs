@@ -158,10 +158,14 @@ pub(in crate::cli) fn begin(wishes: &DashboardArgs, screen: &mut Screen) -> Resu
     if let Some(warning) = warning {
         app.tell(Role::Warning, warning);
     }
+    let mut at = wishes.at.clone();
     if wishes.files.is_empty() && lesson.is_some() {
         app.resume_course(lesson.as_deref());
     } else if !wishes.files.is_empty() {
         let staged = load_given(&wishes.files, &wishes.overrides, false, screen)?;
+        let first_break =
+            staged.plan.bookmarks.iter().find(|own| own.is_called(crate::ask::FIRST_BREAK));
+        at = at.or_else(|| Some(first_break?.at.as_ref()?.value.to_string()));
         let progress = Progress::begin(Talk::Starting, screen);
         let begun = app.open(opened(&staged, lesson));
         drop(progress);
@@ -171,7 +175,7 @@ pub(in crate::cli) fn begin(wishes: &DashboardArgs, screen: &mut Screen) -> Resu
             Exit::Invalid
         })?;
     }
-    if let Some(at) = &wishes.at {
+    if let Some(at) = &at {
         app.go(at).map_err(|why| {
             screen.complain(&format!("{}: {why}", Talk::Error.text(screen.lang)));
             Exit::Usage

@@ -1,0 +1,364 @@
+//! The sentences of the answers of `prova ask`.
+
+crate::texts! {
+    /// What follows "Yes" or "No".
+    pub(crate) enum Summing {
+        AllServe { tr: "Her iş yükünün hep hazır bir podu kalıyor.", en: "Every workload keeps a ready pod." },
+        StayShort {
+            tr: "{count} iş yükü eksik kopyayla çalışıyor: {names}.",
+            en: "{count} workload(s) (stays|stay) short of replicas: {names}.",
+        },
+        GoDown { tr: "{count} iş yükü duruyor: {names}.", en: "{count} workload(s) (goes|go) down: {names}." },
+        ControlPlaneStops { tr: "Kontrol düzlemi duruyor.", en: "The control plane stops." },
+        StuckOnBudget {
+            tr: "{budget} bütçesi boşaltmayı {node} düğümünde ({number}/{all}) durduruyor.",
+            en: "Budget {budget} blocks the drain of {node}, node {number} of {all}.",
+        },
+        Stuck {
+            tr: "Boşaltma {node} düğümünde ({number}/{all}) takılıyor.",
+            en: "The drain gets stuck at {node}, node {number} of {all}.",
+        },
+        Drained {
+            tr: "Boşaltma {time} sürüyor; hiçbir bütçe engel olmuyor.",
+            en: "It takes {time}, and no budget blocks it.",
+        },
+        ButLacking {
+            tr: "Ancak sonunda kopyalar eksik kalıyor: {names}.",
+            en: "But replicas are missing at the end: {names}.",
+        },
+        OnTheWay {
+            tr: "Bu sırada {count} iş yükü bir süre duruyor: {names}.",
+            en: "On the way, {count} workload(s) (is|are) down for a while: {names}.",
+        },
+        CanGo {
+            tr: "{all} düğümden {count} tanesi birlikte çıkarılabilir: {names}.",
+            en: "{count} of {all} nodes can go together: {names}.",
+        },
+        NoneCanGo {
+            tr: "Bütün düğümler gerekli; en uygun aday {node}.",
+            en: "Every node is needed; the best candidate is {node}.",
+        },
+        RolledOut { tr: "Güncelleme {time} içinde bitiyor.", en: "It finishes in {time}." },
+        NotRolledOut { tr: "Güncelleme bitmiyor.", en: "It does not finish." },
+        NoneLost { tr: "{all} isteğin hiçbiri kaybolmuyor.", en: "None of {all} requests is lost." },
+        Lost { tr: "{all} istekten {count} tanesi kayboluyor.", en: "Of {all} requests, {count} (is|are) lost." },
+        FailAnyway {
+            tr: "İstekler güncelleme olmadan da başarısız oluyor.",
+            en: "Requests fail even without it.",
+        },
+        NoService {
+            tr: "Podlarına götüren bir Service portu olmadığı için istek gönderilmedi.",
+            en: "No Service port leads to its pods, so no requests were sent.",
+        },
+        Overloaded {
+            tr: "{ready} hazır pod var, pod başına yük %{load} (hedef: %100); en az {needed} pod gerekli.",
+            en: "It has {ready} ready pod(s), each at {load}% of its target; it needs at least {needed}.",
+        },
+        Absorbed {
+            tr: "Var olan {ready} pod yetiyor; pod başına yük %{load} (hedef: %100).",
+            en: "Its {ready} pod(s) (is|are) enough, each at {load}% of its target.",
+        },
+        Scaled {
+            tr: "Pod sayısı artıyor ({before} → {ready}) ve {time} sonra yetiyor. O zamana kadar pod başına yük en çok %{load} (hedef: %100).",
+            en: "It grows from {before} to {ready} pods, and has enough after {time}. Until then the pods are at up to {load}% of their target.",
+        },
+        OthersSuffer { tr: "Ancak başka iş yükleri yerinden oluyor.", en: "But other workloads lose their place." },
+        Placed { tr: "Bütün podlar yerleşiyor ve hazır oluyor.", en: "All pods are scheduled and start." },
+        NoWorkloads {
+            tr: "Nesneler kabul ediliyor; benzetilen hiçbir pod oluşturmuyorlar.",
+            en: "The objects are accepted, and create no simulated pod.",
+        },
+        Refused { tr: "API sunucusu manifestleri reddediyor.", en: "The API server refuses it." },
+        NotPlaced { tr: "Bazı podları başlayamayanlar: {names}.", en: "Not all pods of {names} come up." },
+        Displaces {
+            tr: "Kendi podları yerleşiyor, ama şunlar eksik kalıyor: {names}.",
+            en: "Its pods are scheduled, but leave too little room for {names}.",
+        },
+        Preempts { tr: "Yer açmak için podları çıkarılanlar: {names}.", en: "It preempts pods of {names}." },
+    }
+}
+
+crate::texts! {
+    /// What breaks, and why.
+    pub(crate) enum Finding {
+        NoReadyPod { tr: "hazır podsuz kalıyor", en: "has no ready pod" },
+        OnlyPod {
+            tr: "hazır olan tek podu {nodes} üzerinde",
+            en: "its only ready pod runs on {nodes}",
+        },
+        AllPods {
+            tr: "hazır {count} podunun hepsi şu düğümlerde: {nodes}",
+            en: "all its {count} ready pods run on {nodes}",
+        },
+        PreemptedByLost {
+            tr: "zamanlayıcı, kaybedilen daha öncelikli podlara yer açmak için şunları çıkarıyor: {pods}",
+            en: "the scheduler preempts {pods} to replace lost pods of a higher priority",
+        },
+        PreemptedByNew {
+            tr: "{strategy} güncellemesinin daha öncelikli podları, {count} podunu yerinden ediyor",
+            en: "its {count} pod(s) (is|are) preempted by the new pods of the {strategy}",
+        },
+        ControlPlane { tr: "kontrol düzlemi", en: "the control plane" },
+        Stops { tr: "duruyor", en: "stops" },
+        ControlPlaneLost {
+            tr: "{all} kontrol düzlemi düğümünden {count} tanesi gidiyor; etcd çoğunluğu kalmıyor",
+            en: "{count} of {all} control plane node(s) (is|are) lost, which leaves etcd without a quorum",
+        },
+        UntilNodeIsBack { tr: "düğüm geri gelene kadar hizmet dışı", en: "down until the node is back" },
+        UntilZoneIsBack { tr: "bölge geri gelene kadar hizmet dışı", en: "down until the zone is back" },
+        StaysDown { tr: "hizmet dışı kalıyor", en: "stays down" },
+        StillDown { tr: "{time} sonra hâlâ hizmet dışı", en: "still down after {time}" },
+        DownFor { tr: "{time} boyunca hizmet dışı", en: "down for {time}" },
+        ServesWith { tr: "{ready}/{wanted} podla hizmet veriyor", en: "serves with {ready} of {wanted} pods" },
+        EndsWith { tr: "{ready}/{wanted} hazır podla kalıyor", en: "is left with {ready} of {wanted} ready pods" },
+        ReadyOf { tr: "{ready}/{wanted} pod hazır", en: "{ready} of {wanted} pod(s) ready" },
+        Pending {
+            tr: "{count} pod Pending durumunda kalıyor ({why})",
+            en: "{count} pod(s) (stays|stay) Pending ({why})",
+        },
+        NeedsLabels { tr: "podun istediği etiket: {labels}", en: "the pod needs {labels}" },
+        Spread { tr: "{key} üzerindeki yayılma kuralı DoNotSchedule", en: "its spread rule on {key} is DoNotSchedule" },
+        SpreadCountsLost {
+            tr: "{key} üzerindeki yayılma kuralı DoNotSchedule ve kaybedilen düğümler de hesaba katılıyor",
+            en: "its spread rule on {key} is DoNotSchedule, and the lost nodes still count",
+        },
+        Refused { tr: "yeni podları reddediliyor ({why})", en: "its new pods are refused ({why})" },
+        Bare {
+            tr: "denetleyicisi olmayan bir podu kimse yeniden oluşturmaz",
+            en: "nothing recreates a pod that has no controller",
+        },
+        Operated {
+            tr: "podlarını yenileyen denetleyici benzetilmiyor",
+            en: "the controller that replaces its pods is not simulated",
+        },
+        Bound { tr: "podları kendi düğümlerine bağlı", en: "its pods are bound to their nodes" },
+        NotReady { tr: "{pod} hazır değil ({why})", en: "{pod} is not ready ({why})" },
+        StatefulSetWaits {
+            tr: "{pod}, {node} üzerinde Terminating durumunda kalıyor; StatefulSet böyle bir podun yerine yenisini açmaz",
+            en: "{pod} stays Terminating on {node}, and a StatefulSet does not replace such a pod",
+        },
+        NotEvicted {
+            tr: "{pod}, kaybedilen {node} düğümünden tahliye edilmiyor",
+            en: "{pod} is not evicted from the lost node {node}",
+        },
+        NodeNotReady { tr: "hazır değil; kapalı sayılır", en: "not ready; taken to be off" },
+        NodeMissing {
+            tr: "üzerinde podlar var, ama kendisi dökümde yok; kapalı sayılır",
+            en: "has pods, but is not in the dump; taken to be off",
+        },
+        NodeClosed {
+            tr: "yeni pod almıyor (cordon ya da kaynak baskısı)",
+            en: "takes no new pods (cordoned, or under pressure)",
+        },
+        UnwellInDump { tr: "Bu düğüm dökümde sağlıklı değildi", en: "This node was not healthy in the dump" },
+        BudgetClosed { tr: "hiçbir kesintiye izin vermiyor", en: "allows no disruption" },
+        BudgetRefuses {
+            tr: "boşaltılamıyor: {budget} bütçesi tahliyeyi hep reddediyor",
+            en: "cannot be drained: budget {budget} refuses the eviction for ever",
+        },
+        BudgetNumbers {
+            tr: "{all} poddan {healthy} tanesi sağlıklı, bütçe en az {needed} istiyor",
+            en: "{healthy} of {all} pod(s) (is|are) healthy, and the budget needs {needed}",
+        },
+        BudgetNeverAllows {
+            tr: "bütün podlar sağlıklıyken bile hiçbirinin gitmesine izin vermiyor",
+            en: "it lets no pod go even when all are healthy",
+        },
+        DrainFails { tr: "boşaltılamıyor: kubectl hata veriyor", en: "cannot be drained: kubectl gives up" },
+        DrainHangs { tr: "boşaltılamıyor: komut bitmiyor", en: "cannot be drained: the command does not end" },
+        PodsStay { tr: "şu podlar düğümden gitmiyor: {pods}", en: "these pods do not go away: {pods}" },
+        Moves { tr: "{count} pod: {from} → {to}", en: "{count} pod(s): {from} → {to}" },
+        RolloutStops { tr: "güncellemesini bitiremiyor", en: "does not finish its rollout" },
+        StrategyWaits {
+            tr: "güncelleme stratejisi ({strategy}) bütün podları kendiliğinden yenilemiyor",
+            en: "its update strategy ({strategy}) does not replace all pods by itself",
+        },
+        StrategyStopsAll {
+            tr: "{count} kopyayla {strategy} stratejisi, yeni bir pod hazır olmadan son eski podu durduruyor",
+            en: "with {count} replica(s), the strategy {strategy} stops the last old pod before a new one is ready",
+        },
+        LosesRequests { tr: "istek kaybediyor", en: "loses requests" },
+        NoPreStop {
+            tr: "preStop kancası olmadığı için eski pod hemen kapanıyor, oysa kube-proxy ona bir süre daha istek gönderiyor",
+            en: "without a preStop hook an old pod stops at once, while kube-proxy still sends it requests",
+        },
+        NoProbe {
+            tr: "hazırlık yoklaması olmadığı için yeni pod, daha dinlemeye başlamadan istek alıyor",
+            en: "without a readiness probe a new pod gets requests before it listens",
+        },
+        HookTooShort {
+            tr: "preStop kancası, kube-proxy podu kurallarından çıkarmadan bitiyor",
+            en: "the preStop hook ends before kube-proxy has removed the pod from its rules",
+        },
+        LostBefore {
+            tr: "istekler güncellemeden önce de başarısız oluyor; bu kayıplar güncellemeden kaynaklanmıyor",
+            en: "requests fail even before the rollout, which is not to blame for that",
+        },
+        NoScaler { tr: "onu ölçekleyen bir HorizontalPodAutoscaler yok", en: "no HorizontalPodAutoscaler scales it" },
+        BlindScaler {
+            tr: "{scaler} ölçekleyicisi yükü göremiyor ({why})",
+            en: "autoscaler {scaler} cannot see the load ({why})",
+        },
+        NoRequests {
+            tr: "bir konteynerin, ölçülen kaynak için isteği yok",
+            en: "a container has no request for the measured resource",
+        },
+        AtMaximum {
+            tr: "{scaler} ölçekleyicisinin maxReplicas değeri {count}",
+            en: "autoscaler {scaler} has maxReplicas {count}",
+        },
+        ScalerRests {
+            tr: "{scaler} ölçekleyicisi daha fazla pod istemiyor; CPU sınırına ve `behavior.scaleUp` alanına bakın",
+            en: "autoscaler {scaler} asks for no more pods; see the CPU limit and `behavior.scaleUp`",
+        },
+        StopsAt {
+            tr: "{ready} podda kalıyor; gereken {needed}",
+            en: "stops at {ready} of the {needed} pods that it needs",
+        },
+        ApplyRefused { tr: "uygulanamıyor", en: "is refused" },
+        PlacedOf {
+            tr: "{wanted} podundan {placed} tanesini yerleştirebiliyor",
+            en: "gets {placed} of {wanted} pod(s) scheduled",
+        },
+        RunsOn { tr: "{count} pod: {nodes}", en: "{count} pod(s) on {nodes}" },
+        HasRun { tr: "podları yerleşiyor, çalışıyor ve bitiyor", en: "its pods are scheduled, run and end" },
+        NoVolume {
+            tr: "dökümdeki hiçbir StorageClass bu birimi sağlamıyor; döküm --how komutuyla alınmadıysa sınıflar eksik olabilir",
+            en: "no StorageClass of the dump provides its volume; a dump that was not taken as --how shows may lack them",
+        },
+        NoPods { tr: "şu anda çalışan podu yok", en: "has no running pod now" },
+        Preempted {
+            tr: "{count} podu yer açmak için çıkarılıyor: {pods}",
+            en: "{count} pod(s) (is|are) preempted: {pods}",
+        },
+    }
+}
+
+crate::texts! {
+    /// Notes of an answer, and of the expectations of its scenario.
+    pub(crate) enum Noting {
+        KeepsServing { tr: "{object} hep hazır bir poda sahip", en: "{object} keeps a ready pod" },
+        ServesElsewhere {
+            tr: "{object} için {place} dışında da hazır bir pod var",
+            en: "{object} has a ready pod outside {place}",
+        },
+        Recovers { tr: "{object} sonunda baştaki kadar sağlıklı", en: "{object} ends as healthy as it began" },
+        Noticed { tr: "Kontrol düzlemi kaybı fark ediyor", en: "The control plane notices the loss" },
+        ControlPlaneWorks { tr: "Kontrol düzlemi çalışmayı sürdürüyor", en: "The control plane goes on working" },
+        Drained { tr: "{node} boşaltılıyor", en: "{node} is drained" },
+        Accepted { tr: "{object}: komut kabul ediliyor", en: "{object}: the command is accepted" },
+        RollsOut { tr: "{object} güncellemesini bitiriyor", en: "{object} finishes its rollout" },
+        NoneLost { tr: "Hiçbir istek kaybolmuyor", en: "No request is lost" },
+        IsPlaced { tr: "{object}: bütün podlar başlıyor", en: "{object} gets all its pods" },
+        CarriesLoad {
+            tr: "{object} yükün gerektirdiği {count} poda ulaşıyor",
+            en: "{object} gets the {count} pod(s) that the load needs",
+        },
+        LoadMetric {
+            tr: "{metric} metriğinin yerini `load` alır: toplam yük, tek bir podun hedefinin yüzdesi olarak",
+            en: "`load` stands for the metric {metric}: the whole load, in percent of one pod's target",
+        },
+        UntilNoticed {
+            tr: "Kayıp {time} sonra fark ediliyor; o zamana kadar ölü podlara giden istekler başarısız oluyor.",
+            en: "The loss is noticed after {time}; until then, requests that go to the dead pods fail.",
+        },
+        NothingMoves {
+            tr: "Öteki düğümlerdeki podlar çalışmayı sürdürür, ama hiçbiri yenilenmez ve ölü podlar istek almaya devam eder.",
+            en: "Pods on other nodes keep running, but none is replaced, and the dead pods go on getting requests.",
+        },
+        JobsHit { tr: "Yarıda kalan işler: {names}.", en: "Jobs that are interrupted: {names}." },
+        MoreDoomed {
+            tr: "Oynanmayan şu düğümler de bir iş yükünün bütün hazır podlarını taşıyor: {names}.",
+            en: "These nodes were not played, but also hold all ready pods of a workload: {names}.",
+        },
+        NoNodeLeft {
+            tr: "Böyle bütün işçi düğümler kapanır. Yalnızca eski havuz için --selector, geri gelen düğümler için --in-place ekleyin.",
+            en: "This cordons every worker. Add --selector for the old pool only, or --in-place for nodes that come back.",
+        },
+        NoReserve {
+            tr: "Kalan düğümlerde bir düğüm kaybına ya da yük artışına yetecek yer kalmayabilir.",
+            en: "The remaining nodes may have no reserve for a lost node or a spike.",
+        },
+        More {
+            tr: "{object} için {count} kopyalık daha yer var; sonra düğümler doluyor.",
+            en: "{object}: {count} more replica(s) would fit; then the nodes are full.",
+        },
+        MoreUntil {
+            tr: "{object} için {count} kopyalık daha yer var; fazlası istenirse {why}.",
+            en: "{object}: {count} more replica(s) would fit; beyond that, {why}.",
+        },
+        AtLeastMore {
+            tr: "{object} için en az {count} kopyalık daha yer var.",
+            en: "{object}: at least {count} more replicas would fit.",
+        },
+        SomeSeeds {
+            tr: "{seeds} tohumdan {count} tanesinde böyle oluyor.",
+            en: "This happens with {count} of {seeds} seeds.",
+        },
+        OutageRange {
+            tr: "{seeds} tohumda, sona eren en uzun kesinti {least} ile {most} arasında.",
+            en: "Over {seeds} seeds, the longest outage that ends takes {least} to {most}.",
+        },
+        DurationRange {
+            tr: "{seeds} tohumda süre {least} ile {most} arasında.",
+            en: "Over {seeds} seeds, it takes {least} to {most}.",
+        },
+        LostRange {
+            tr: "{seeds} tohumda {least} ile {most} arasında istek kayboluyor.",
+            en: "Over {seeds} seeds, {least} to {most} requests are lost.",
+        },
+        NodesRange {
+            tr: "{seeds} tohumda {least} ile {most} arasında düğüm çıkarılabiliyor.",
+            en: "Over {seeds} seeds, {least} to {most} nodes can go.",
+        },
+    }
+}
+
+crate::texts! {
+    /// The changes that may help.
+    pub(crate) enum Changing {
+        Nodes { tr: "{count} düğüm ekleyin (örnek: {likes})", en: "add {count} node(s) like {likes}" },
+        LikeInZone { tr: "{node}, ama {zone} bölgesinde", en: "{node}, but in zone {zone}" },
+        Replicas { tr: "{object} için kopya sayısını {count} yapın", en: "scale {object} to {count} replicas" },
+        MinReplicas {
+            tr: "{scaler} ölçekleyicisinde minReplicas değerini {count} yapın",
+            en: "raise minReplicas of autoscaler {scaler} to {count}",
+        },
+        MaxReplicas {
+            tr: "{scaler} ölçekleyicisinde maxReplicas değerini {count} yapın",
+            en: "raise maxReplicas of autoscaler {scaler} to {count}",
+        },
+        Budget {
+            tr: "{budget} bütçesini maxUnavailable: {count} yapın",
+            en: "set budget {budget} to maxUnavailable: {count}",
+        },
+        Unhealthy {
+            tr: "{budget} bütçesine unhealthyPodEvictionPolicy: AlwaysAllow ekleyin",
+            en: "set budget {budget} to unhealthyPodEvictionPolicy: AlwaysAllow",
+        },
+        Quota {
+            tr: "{quota} kotasında {resource} sınırını {amount} yapın",
+            en: "raise {resource} of quota {quota} to {amount}",
+        },
+        Spread {
+            tr: "{object} için yayılma kuralını ScheduleAnyway yapın",
+            en: "set the spread rule of {object} to ScheduleAnyway",
+        },
+        PreStop {
+            tr: "{object} podlarına {seconds} s bekleyen bir preStop kancası ekleyin",
+            en: "give {object} a preStop hook that sleeps for {seconds} s",
+        },
+        With { tr: "Şu değişiklikle: {changes}.", en: "With this change: {changes}." },
+        Confirmed { tr: "İkinci bir koşuyla doğrulandı: {summary}", en: "Confirmed by a second run: {summary}" },
+        WithLess { tr: "{count} düğüm yetmiyor: {summary}", en: "{count} node(s) (is|are) too few: {summary}" },
+        NoneFound { tr: "bulunamadı ({count} deneme yapıldı)", en: "none was found in {count} trial(s)" },
+        NoneApplies {
+            tr: "bulunamadı: Prova'nın bildiği değişikliklerin hiçbiri bu nedeni gidermiyor",
+            en: "none was found: no change that Prova knows addresses this cause",
+        },
+        NotTried {
+            tr: "aranmadı; `{question}` sorusunu tek başına sorun",
+            en: "not looked for; ask `{question}` by itself",
+        },
+    }
+}

@@ -1,0 +1,180 @@
+//! Small clusters, as `kubectl get … -A -o json` prints them.
+
+use serde_json::{Value, json};
+
+/// Stands in every environment variable, argument and Secret.
+pub(super) const CANARY: &str = "canary-must-never-be-shown";
+
+const WHEN: &str = "2026-05-01T00:00:00Z";
+
+#[derive(Default)]
+pub(super) struct Dump(Vec<Value>);
+
+/// The fields of `more` replace those of `base`, level by level.
+fn merge(base: &mut Value, more: &Value) {
+    match more.as_object().filter(|_| base.is_object()) {
+        Some(fields) => fields.iter().for_each(|(name, value)| merge(&mut base[name], value)),
+        None => *base = more.clone(),
+    }
+}
+
+fn true_conditions(kinds: &[&str]) -> Value {
+    kinds
+        .iter()
+        .map(|kind| json!({"type": kind, "status": "True", "lastTransitionTime": WHEN}))
+        .collect()
+}
+
+fn owner(object: &Value) -> Value {
+    let (meta, version) = (&object["metadata"], &object["apiVersion"]);
+    json!([{"apiVersion": version, "kind": object["kind"], "name": meta["name"], "uid": meta["uid"], "controller": true}])
+}
+
+pub(super) fn pod_spec(name: &str, cpu: &str) -> Value {
+    json!({"containers": [{
+        "name": "app", "image": format!("shop/{name}:1"), "ports": [{"containerPort": 8080}],
+        "args": [format!("--password={CANARY}")], "env": [{"name": "PASSWORD", "value": CANARY}],
+        "resources": {"requests": {"cpu": cpu}},
+        "readinessProbe": {"httpGet": {"path": "/", "port": 8080}, "periodSeconds": 5},
+    }]})
+}
+
+impl Dump {
+    /// Nodes of 4 cores, each with its zone.
+    pub(super) fn of(nodes: &[(&str, &str)]) -> Dump {
+        let mut dump = Dump::default();
+        for (name, zone) in nodes {
+            let size = json!({"cpu": "4", "memory": "16Gi", "pods": "110"});
+            let pool = name.split('-').next().unwrap();
+            let labels = json!({"kubernetes.io/hostname": name, "topology.kubernetes.io/zone": zone, "pool": pool});
+            let status = json!({"capacity": size, "allocatable": size, "conditions": true_conditions(&["Ready"]),
+                "nodeInfo": {"kubeletVersion": "v1.33.4"}});
+            dump.add(
+                ("v1", "Node", name),
+                json!({"metadata": {"namespace": "", "labels": labels}, "status": status}),
+            );
+        }
+        dump.add(("v1", "Secret", "key"), json!({"stringData": {"key": CANARY}}));
+        dump
+    }
+
+    /// An object of the namespace `shop`.
+    pub(super) fn add(&mut self, (version, kind, name): (&str, &str, &str), rest: Value) -> Value {
+        let uid = format!("a0000000-0000-4000-8000-{:012}", self.0.len());
+        let mut object = json!({"apiVersion": version, "kind": kind, "metadata": {
+            "name": name, "namespace": "shop", "uid": uid, "resourceVersion": "7", "generation": 1, "creationTimestamp": WHEN,
+        }});
+        merge(&mut object, &rest);
+        self.0.push(object.clone());
+        object
+    }
+
+    pub(super) fn change(&mut self, name: &str, more: &Value) {
+        merge(self.0.iter_mut().find(|own| own["metadata"]["name"] == name).unwrap(), more);
+    }
+
+    pub(super) fn pod(&mut self, (name, node): (&str, &str), spec: &Value, metadata: Value) {
+        let tolerates = |key: &str| json!({"key": format!("node.kubernetes.io/{key}"), "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 300});
+        let mut spec = spec.clone();
+        merge(
+            &mut spec,
+            &json!({"nodeName": node, "tolerations": [tolerates("not-ready"), tolerates("unreachable")]}),
+        );
+        let status = json!({
+            "phase": "Running", "podIP": format!("10.128.0.{}", self.0.len()), "startTime": WHEN,
+            "conditions": true_conditions(&["Initialized", "Ready", "ContainersReady", "PodScheduled"]),
+            "containerStatuses": [{"name": "app", "ready": true, "started": true, "restartCount": 0,
+                "image": spec["containers"][0]["image"], "state": {"running": {"startedAt": WHEN}}}],
+        });
+        self.add(
+            ("v1", "Pod", name),
+            json!({"metadata": metadata, "spec": spec, "status": status}),
+        );
+    }
+
+    /// A Deployment with a Service, and a pod on each of these nodes.
+    pub(super) fn deployment(&mut self, (name, cpu): (&str, &str), nodes: &[&str], more: &Value) {
+        let mut spec = pod_spec(name, cpu);
+        merge(&mut spec, more);
+        let (count, labels) = (nodes.len(), json!({"app": name, "pod-template-hash": "h"}));
+        let workload = |labels: &Value, metadata: Value| {
+            json!({
+                "metadata": metadata,
+                "spec": {"replicas": count, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": spec}},
+                "status": {"replicas": count, "readyReplicas": count, "availableReplicas": count, "observedGeneration": 1},
+            })
+        };
+        let top =
+            self.add(("apps/v1", "Deployment", name), workload(&json!({"app": name}), json!({})));
+        let metadata = json!({"labels": labels, "ownerReferences": owner(&top)});
+        let set =
+            self.add(("apps/v1", "ReplicaSet", &format!("{name}-h")), workload(&labels, metadata));
+        for (number, node) in nodes.iter().enumerate() {
+            let metadata = json!({"labels": labels, "ownerReferences": owner(&set)});
+            self.pod((&format!("{name}-h-{number}"), node), &spec, metadata);
+        }
+        let spec = json!({"clusterIP": format!("10.96.1.{}", self.0.len()), "selector": {"app": name},
+            "ports": [{"port": 80, "protocol": "TCP", "targetPort": 8080}]});
+        self.add(("v1", "Service", name), json!({ "spec": spec }));
+    }
+
+    pub(super) fn crashes(&mut self, pod: &str) {
+        let containers = json!([{"name": "app", "ready": false, "restartCount": 9, "image": "shop/bad:1",
+            "state": {"waiting": {"reason": "CrashLoopBackOff"}}, "lastState": {"terminated": {"exitCode": 1}}}]);
+        let conditions = json!([{"type": "Ready", "status": "False"}]);
+        self.change(
+            pod,
+            &json!({"status": {"containerStatuses": containers, "conditions": conditions}}),
+        );
+    }
+
+    pub(super) fn budget(&mut self, name: &str, mut spec: Value) {
+        spec["selector"] = json!({"matchLabels": {"app": name}});
+        self.add(("policy/v1", "PodDisruptionBudget", name), json!({ "spec": spec }));
+    }
+
+    pub(super) fn text(&self) -> String {
+        serde_json::to_string_pretty(&json!({"apiVersion": "v1", "kind": "List", "items": self.0}))
+            .unwrap()
+    }
+}
+
+/// Six old nodes, each with a large pod under a budget, and only two new ones.
+pub(super) fn upgrade() -> Dump {
+    let old = ["old-1", "old-2", "old-3", "old-4", "old-5", "old-6"];
+    let nodes: Vec<(&str, &str)> =
+        old.iter().chain(&["new-1", "new-2"]).map(|name| (*name, "a")).collect();
+    let mut dump = Dump::of(&nodes);
+    dump.deployment(("checkout", "2500m"), &old, &json!({}));
+    dump.budget("checkout", json!({"maxUnavailable": 1}));
+    dump
+}
+
+/// Three zones. `payments` and `search` run in one of them, to which `payments` is tied; `web` must spread.
+pub(super) fn zones() -> Dump {
+    let mut dump = Dump::of(&[("a-1", "a"), ("b-1", "b"), ("b-2", "b"), ("c-1", "c")]);
+    dump.deployment(("payments", "1"), &["b-1", "b-2"], &json!({"nodeSelector": {"pool": "b"}}));
+    dump.deployment(("search", "500m"), &["b-1", "b-2"], &json!({}));
+    let rule = json!({"maxSkew": 1, "topologyKey": "topology.kubernetes.io/zone", "whenUnsatisfiable": "DoNotSchedule",
+        "labelSelector": {"matchLabels": {"app": "web"}}});
+    dump.deployment(
+        ("web", "250m"),
+        &["a-1", "b-1", "c-1"],
+        &json!({"topologySpreadConstraints": [rule]}),
+    );
+    dump
+}
+
+/// Two nodes with two pods of `web`, whose autoscaler measures half of its target.
+pub(super) fn pair() -> Dump {
+    let mut dump = Dump::of(&[("n-1", "a"), ("n-2", "a")]);
+    dump.deployment(("web", "500m"), &["n-1", "n-2"], &json!({}));
+    let cpu = |field: &str, value: Value| json!([{"type": "Resource", "resource": {"name": "cpu", field: value}}]);
+    dump.add(("autoscaling/v2", "HorizontalPodAutoscaler", "web-scaler"), json!({
+        "spec": {"minReplicas": 2, "maxReplicas": 4, "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"},
+            "metrics": cpu("target", json!({"type": "Utilization", "averageUtilization": 80}))},
+        "status": {"currentReplicas": 2, "desiredReplicas": 2,
+            "currentMetrics": cpu("current", json!({"averageUtilization": 40, "averageValue": "200m"}))},
+    }));
+    dump
+}

@@ -1,0 +1,177 @@
+//! The formats and the errors of `prova ask`, and its page of the manual.
+
+use std::path::PathBuf;
+
+use serde_json::json;
+
+use super::dumps::{CANARY, Dump, pair, pod_spec};
+use super::{english, place_with};
+use crate::{code, err, out, prova};
+
+#[test]
+fn the_whole_report_is_turkish_and_the_same_on_any_number_of_threads() {
+    let place = place_with("whole", &pair());
+    let report =
+        |threads| prova(&["ask", "dump.json", "--seeds", "1", "--threads", threads], &place);
+    let one = report("1");
+    assert_eq!((code(&one), out(&one)), (1, out(&report("3"))), "{}", err(&one));
+    for part in [
+        "düğümünün",
+        "bölgesinin kaybına",
+        "yerinde yükseltilebilir",
+        "çıkarılabilir",
+        "Varsayımlar",
+    ] {
+        assert!(out(&one).contains(part), "no `{part}` in\n{}", out(&one));
+    }
+    assert!(!out(&one).contains(CANARY) && !out(&one).contains('{'), "{}", out(&one));
+}
+
+#[test]
+fn names_from_the_dump_stay_text_in_every_format() {
+    let zone = "<b>|*x*\"\u{1b}[1m\n# @all";
+    let mut dump = Dump::of(&[("n-1", zone), ("n-2", "a")]);
+    dump.pod(("alone", "n-1"), &pod_spec("alone", "1"), json!({}));
+    let place = place_with("names", &dump);
+    let words = ["ask", "dump.json", "lose-zone", zone, "--seeds", "1", "--lang", "en"];
+    let markdown = prova(
+        &[&words[..], &["--markdown", "--junit", "r.xml", "--keep", "kept"]].concat(),
+        &place,
+    );
+    assert_eq!(code(&markdown), 1, "{}", err(&markdown));
+    let escaped = r#"&lt;b&gt;\|\*x\*"\u001b\[1m #<!-- --> @<!-- -->all"#;
+    assert!(out(&markdown).contains(escaped), "{}", out(&markdown));
+    let xml = std::fs::read_to_string(place.join("r.xml")).unwrap();
+    assert!(xml.contains(r#"name="lose-zone &lt;b&gt;|*x*&quot;\u001b[1m&#10;# @all""#), "{xml}");
+    assert!(
+        xml.contains(r#"failures="1""#) && !format!("{xml}{}", out(&markdown)).contains(CANARY)
+    );
+    let text = out(&prova(&words, &place));
+    assert!(!text.contains('\u{1b}') && !text.contains("\n# @all"), "{text}");
+    assert_eq!(code(&english("run kept/lose-zone-b-x-1m-all.ron -q", &place)), 1);
+}
+
+#[test]
+fn no_input_is_copied_and_no_foreign_file_is_overwritten() {
+    let place = place_with("piped", &pair());
+    let mut command = crate::program::command();
+    command.args("ask - remove-nodes --keep kept".split(' ')).current_dir(&place);
+    let piped = command.stdin(std::fs::File::open(place.join("dump.json")).unwrap()).output();
+    assert!(code(&piped.unwrap()) == 2 && !place.join("kept").exists());
+    std::fs::create_dir(place.join("kept")).unwrap();
+    std::fs::write(place.join("kept/remove-nodes.ron"), "mine").unwrap();
+    assert_eq!(code(&english("ask dump.json remove-nodes --keep kept", &place)), 6);
+    assert_eq!(std::fs::read_to_string(place.join("kept/remove-nodes.ron")).unwrap(), "mine");
+}
+
+#[test]
+fn errors_in_the_manifests_of_fits_show_their_place_and_no_value() {
+    let place = place_with("values", &pair());
+    let pod = |env: &str| {
+        format!(
+            "apiVersion: v1\nkind: Pod\nmetadata: {{name: a}}\nspec:\n  containers:\n  - {{name: a, image: a, env: [{env}]}}\n"
+        )
+    };
+    for (text, secret, shown) in [
+        (pod(&format!("{{name: A, value: {CANARY}, nmae: B}}")), CANARY, "nmae"),
+        (pod(&format!("{{name: A, value: \"{CANARY}}}")), CANARY, ""),
+        (pod("{name: A, value: 918273645}"), "918273645", ""),
+    ] {
+        std::fs::write(place.join("new.yaml"), text).unwrap();
+        let output = english("ask dump.json fits new.yaml", &place);
+        let said = out(&output) + &err(&output);
+        assert!(code(&output) == 3 && said.contains("new.yaml:") && said.contains(shown), "{said}");
+        assert!(!said.contains(secret), "{said}");
+    }
+}
+
+#[test]
+fn the_whole_report_drains_a_pool_that_has_a_successor() {
+    let mut dump = Dump::of(&[("old-1", "a"), ("old-2", "a"), ("new-1", "a")]);
+    dump.deployment(("web", "3"), &["old-1", "old-2"], &json!({}));
+    dump.change("new-1", &json!({"metadata": {"creationTimestamp": "2026-05-02T00:00:00Z"}}));
+    let text =
+        out(&english("ask dump.json --seeds 1 --node-time 5s -q", &place_with("pool", &dump)));
+    for part in
+        ["of pool=old for good, one after the other? No.", "in place, one after the other? Yes."]
+    {
+        assert!(text.contains(part), "no `{part}` in\n{text}");
+    }
+}
+
+#[test]
+fn bad_input_gets_an_error_with_its_place_or_a_way_out() {
+    let place = place_with("errors", &pair());
+    let shop = include_str!("../../../scenarios/dumps/shop.yaml");
+    let whole = pair().text();
+    for (name, text) in [
+        ("cut.json", &whole[..whole.rfind(CANARY).unwrap() + CANARY.len()]),
+        ("cut.yaml", &shop[..shop.rfind("- apiVersion").unwrap()]),
+        ("foreign.yaml", &format!("password: {CANARY}\n")),
+        ("nodes.json", &Dump::of(&[("n-1", "a")]).text()),
+    ] {
+        std::fs::write(place.join(name), text).unwrap();
+        let output = english(&format!("ask {name}"), &place);
+        assert_eq!(code(&output), 3, "{name}: {}", err(&output));
+        assert!(
+            err(&output).contains(&format!("{name}:")) && !err(&output).contains(CANARY),
+            "{}",
+            err(&output)
+        );
+    }
+    for (words, hint) in [
+        ("lose-nod", "lose-node"),
+        ("lose-node n-9", "n-1"),
+        ("rollout web", "shop/web"),
+        ("spike shop/web", "spike NAME FACTOR"),
+        ("spike shop/web many", "2.5"),
+        ("lose-zone --in-place", "drain-all"),
+        ("drain-all --selector pool=none", "pool=none"),
+    ] {
+        let output = english(&format!("ask dump.json {words}"), &place);
+        assert!(code(&output) == 2 && err(&output).contains(hint), "{words}: {}", err(&output));
+    }
+}
+
+/// A line ``` `prova ask …`: ``` introduces an `answer` block, which is the whole output.
+#[test]
+fn manual_samples_of_ask_are_real_output() {
+    let root = PathBuf::from(env!("CARGO_MANIFEST_DIR"));
+    let file = root.join("book/manual/ask.md");
+    let page = std::fs::read_to_string(&file).unwrap();
+    let mut parts = page.split("`:\n\n```answer\n");
+    let mut real = parts.next().unwrap().to_owned();
+    for part in parts {
+        let command = real.rsplit_once("`prova ").unwrap().1;
+        let output = out(&prova(&command.split(' ').collect::<Vec<_>>(), &root));
+        assert!(!output.is_empty(), "{command}");
+        real = format!("{real}`:\n\n```answer\n{output}```{}", part.split_once("```").unwrap().1);
+    }
+    if std::env::var_os("PROVA_BLESS").is_some() {
+        std::fs::write(&file, &real).unwrap();
+    } else {
+        assert!(real == page && page.contains("```answer"), "the page should be\n{real}");
+    }
+}
+
+#[test]
+fn the_recipe_of_the_manual_fails_a_change_that_cannot_be_placed() {
+    let page = include_str!("../../../book/manual/ask.md");
+    let line = page
+        .lines()
+        .find_map(|line| line.trim().strip_prefix("prova ask cluster.yaml fits deploy/"))
+        .unwrap();
+    let words = format!("ask dump.json fits deploy/{} --seeds 1", line.split(" >").next().unwrap());
+    let place = place_with("recipe", &pair());
+    std::fs::create_dir(place.join("deploy")).unwrap();
+    for (cpu, exit) in [("1", 0), ("9", 1)] {
+        super::write_deployment(&place.join("deploy"), (2, cpu), "");
+        let output = prova(&words.split(' ').collect::<Vec<_>>(), &place);
+        assert_eq!(code(&output), exit, "{}{}", out(&output), err(&output));
+        let xml = std::fs::read_to_string(place.join("fits.xml")).unwrap();
+        assert!(
+            xml.contains(&format!("failures=\"{exit}\"")) && out(&output).starts_with("## "),
+            "{xml}"
+        );
+    }
+}

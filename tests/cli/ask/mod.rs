@@ -1,0 +1,303 @@
+//! `prova ask`: the answers, the scenarios that it keeps, and its formats.
+
+use std::path::PathBuf;
+
+use serde_json::{Value, json};
+
+use crate::{code, err, folder, out, prova};
+use dumps::{CANARY, Dump, pair, pod_spec, upgrade, zones};
+
+mod dumps;
+mod formats;
+
+fn place_with(name: &str, dump: &Dump) -> PathBuf {
+    let name = format!("ask-{name}");
+    std::fs::remove_dir_all(folder(&name)).unwrap();
+    crate::with(&name, "dump.json", &dump.text())
+}
+
+fn english(line: &str, place: &PathBuf) -> std::process::Output {
+    prova(&line.split(' ').chain(["--lang", "en"]).collect::<Vec<_>>(), place)
+}
+
+/// The first answer, once `prova run` has given its kept scenario the same verdict, and has passed the
+/// one with its change.
+fn ask(question: &str, status: &str, place: &PathBuf) -> Value {
+    let exit = ["passed", "failed", "inconclusive"]
+        .iter()
+        .zip([0, 1, 7])
+        .find(|own| *own.0 == status)
+        .unwrap()
+        .1;
+    let output = english(&format!("ask dump.json {question} --seeds 1 --json --keep kept"), place);
+    assert_eq!(code(&output), exit, "{}{}", out(&output), err(&output));
+    let report: Value = serde_json::from_str(&out(&output)).unwrap();
+    let answer = report["answers"][0].clone();
+    assert_eq!(answer["status"], status, "{answer:#}");
+    let mut shown = out(&output) + &err(&output);
+    for (file, exit) in [(&answer["scenario"], exit), (&answer["change"]["scenario"], 0)] {
+        let Some(file) = file.as_str() else { continue };
+        let run = english(&format!("run {file} -q"), place);
+        assert_eq!(code(&run), exit, "{file}: {}{}", out(&run), err(&run));
+        shown.extend([out(&run), std::fs::read_to_string(place.join(file)).unwrap()]);
+    }
+    assert!(answer["scenario"].is_string() && !shown.contains(CANARY), "{shown}");
+    answer
+}
+
+fn changes(answer: &Value) -> Vec<&str> {
+    assert_eq!(answer["change"]["state"], "confirmed", "{answer:#}");
+    assert!(
+        answer["change"]["scenario"].is_string()
+            && answer["change"]["trials"].as_u64().unwrap() <= 5
+    );
+    answer["change"]["changes"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|own| own["text"].as_str().unwrap())
+        .collect()
+}
+
+fn workload<'a>(answer: &'a Value, name: &str) -> &'a Value {
+    let mut all = answer["workloads"].as_array().unwrap().iter();
+    all.find(|own| own["object"] == name).unwrap_or_else(|| panic!("no {name} in {answer:#}"))
+}
+
+fn assert_says(text: &Value, part: &str) {
+    assert!(text.to_string().contains(part), "no `{part}` in {text:#}");
+}
+
+fn write_deployment(place: &std::path::Path, (replicas, cpu): (u32, &str), more: &str) {
+    let labels = json!({"app": "new"});
+    let mut spec = pod_spec("new", cpu);
+    spec["containers"][0]["envFrom"] = json!([{"secretRef": {"name": "not-in-the-dump"}}]);
+    if more.contains("PriorityClass") {
+        spec["priorityClassName"] = "high".into();
+    }
+    let deployment = json!({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "new", "namespace": "shop"},
+        "spec": {"replicas": replicas, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": spec}}});
+    std::fs::write(place.join("new.yaml"), format!("{more}---\n{deployment}\n")).unwrap();
+}
+
+#[test]
+fn a_budget_blocks_the_fourth_drain_and_four_more_nodes_help() {
+    let answer = ask("drain-all --selector pool=old", "failed", &place_with("drain", &upgrade()));
+    assert_eq!(answer["first_break"]["object"], "node/old-4");
+    assert_says(&answer["first_break"]["text"], "shop/checkout");
+    assert_says(&answer["first_break"]["cause"], "Insufficient cpu");
+    assert_eq!(changes(&answer), ["add 4 nodes like new-1"]);
+    assert_says(&answer["change"]["with_fewer_nodes"], "3 nodes are too few: It takes");
+    assert_says(&answer["change"]["with_fewer_nodes"], "deployment/shop/checkout 5/6");
+}
+
+#[test]
+fn the_same_upgrade_in_place_finishes() {
+    let answer = ask(
+        "drain-all --selector pool=old --in-place --node-time 5s",
+        "passed",
+        &place_with("in-place", &upgrade()),
+    );
+    assert_eq!(answer["measure"]["name"], "duration_seconds");
+}
+
+#[test]
+fn a_lost_zone_tells_what_stays_down_what_returns_and_what_stays_short() {
+    let answer = ask("lose-zone b", "failed", &place_with("zone", &zones()));
+    let [payments, search, web] = ["payments", "search", "web"]
+        .map(|name| workload(&answer, &format!("deployment/shop/{name}")));
+    assert_eq!(
+        [&payments["state"], &search["state"], &web["state"]],
+        ["down", "interrupted", "short"]
+    );
+    assert_says(&payments["text"], "the pod needs pool=b");
+    assert!((340..380).contains(&search["down_seconds"].as_u64().unwrap()), "{search}");
+    assert_says(&web["text"], "DoNotSchedule");
+    assert!(changes(&answer).contains(&"add 1 node like b-1, but in zone a"), "{answer:#}");
+}
+
+#[test]
+fn the_worst_node_comes_first_and_a_second_replica_helps() {
+    let mut dump = Dump::of(&[("n-1", "a"), ("n-2", "a"), ("n-3", "a")]);
+    dump.deployment(("web", "500m"), &["n-1", "n-2", "n-3"], &json!({}));
+    dump.deployment(("db", "500m"), &["n-3"], &json!({}));
+    let place = place_with("node", &dump);
+    let answer = ask("lose-node", "failed", &place);
+    assert_eq!(answer["arguments"], json!(["n-3"]));
+    assert_eq!(changes(&answer), ["scale deployment/shop/db to 2 replicas"]);
+    assert!(
+        place.join("kept/lose-node-n-1.ron").exists()
+            && !place.join("kept/lose-node-n-2.ron").exists()
+    );
+    let frame = |more: &str| out(&english(&format!("frame kept/lose-node-n-3.ron{more}"), &place));
+    assert_eq!(frame(""), frame(&format!(" --at {}s", answer["first_break"]["scenario_seconds"])));
+    assert_ne!(frame(""), frame(" --at 0s"));
+}
+
+#[test]
+fn losing_the_only_control_plane_node_is_no_yes() {
+    let mut dump = pair();
+    dump.change(
+        "n-1",
+        &json!({"metadata": {"labels": {"node-role.kubernetes.io/control-plane": ""}}}),
+    );
+    let answer = ask("lose-node n-1", "failed", &place_with("plane", &dump));
+    assert_says(&answer["summary"], "The control plane stops");
+    assert_eq!(answer["change"]["state"], "none-found");
+}
+
+#[test]
+fn a_quota_that_refuses_pods_is_named_and_raised() {
+    let mut dump = pair();
+    let hard = json!({"requests.cpu": "2"});
+    let quota =
+        json!({"spec": {"hard": hard}, "status": {"hard": hard, "used": {"requests.cpu": "1"}}});
+    dump.add(("v1", "ResourceQuota", "team"), quota);
+    let place = place_with("quota", &dump);
+    write_deployment(&place, (3, "1"), "");
+    let answer = ask("fits new.yaml", "failed", &place);
+    assert_says(&answer["first_break"]["cause"], "exceeded quota: team");
+    assert_eq!(changes(&answer), ["raise requests.cpu of quota shop/team to 4"]);
+}
+
+#[test]
+fn what_fits_gets_its_headroom_and_what_preempts_its_victims() {
+    let place = place_with("fits", &pair());
+    let monitor = "apiVersion: example.com/v1\nkind: Monitor\nmetadata: {name: new, namespace: shop}\nspec: {path: /}\n";
+    write_deployment(&place, (2, "1"), monitor);
+    assert_says(&ask("fits new.yaml", "passed", &place)["notes"], "4 more replicas would fit");
+    write_deployment(
+        &place,
+        (2, "4"),
+        "apiVersion: scheduling.k8s.io/v1\nkind: PriorityClass\nmetadata: {name: high}\nvalue: 9\n",
+    );
+    let answer = ask("fits new.yaml", "failed", &place);
+    assert_says(&answer["summary"], "It preempts pods of deployment/shop/web");
+    assert_eq!(changes(&answer), ["add 1 node like n-1"]);
+}
+
+#[test]
+fn a_cron_job_fits_if_the_pod_of_one_run_is_scheduled() {
+    let place = place_with("job", &pair());
+    for (cpu, status) in [("1", "passed"), ("9", "failed")] {
+        let mut spec = pod_spec("report", cpu);
+        spec["restartPolicy"] = "Never".into();
+        let job = json!({"apiVersion": "batch/v1", "kind": "CronJob", "metadata": {"name": "report", "namespace": "shop"},
+            "spec": {"schedule": "0 3 1 7 *", "jobTemplate": {"spec": {"template": {"spec": spec}}}}});
+        std::fs::write(place.join("job.json"), job.to_string()).unwrap();
+        ask("fits job.json", status, &place);
+    }
+}
+
+#[test]
+fn a_rollout_loses_requests_until_it_has_a_pre_stop_sleep() {
+    let answer = ask("rollout shop/web", "failed", &place_with("rollout", &pair()));
+    assert_eq!(answer["first_break"]["object"], "service/shop/web");
+    assert_eq!(changes(&answer), ["give deployment/shop/web a preStop hook that sleeps for 5 s"]);
+}
+
+#[test]
+fn a_spike_is_met_up_to_max_replicas() {
+    let place = place_with("spike", &pair());
+    assert_says(&ask("spike shop/web 4", "passed", &place)["summary"], "from 2 to 4 pods");
+    let answer = ask("spike shop/web 6", "failed", &place);
+    assert_says(&answer["first_break"]["cause"], "maxReplicas 4");
+    assert_eq!(changes(&answer), ["raise maxReplicas of autoscaler shop/web-scaler to 6"]);
+}
+
+#[test]
+fn a_spike_waits_for_the_nodes_of_an_autoscaler() {
+    let mut dump = pair();
+    dump.change("web-scaler", &json!({"spec": {"maxReplicas": 40}}));
+    let answer = ask("spike shop/web 20 --autoscale 2", "passed", &place_with("autoscale", &dump));
+    assert!(answer["measure"]["value"].as_u64().unwrap() > 90, "a node boots in 90 s: {answer:#}");
+}
+
+#[test]
+fn a_node_can_go_unless_a_budget_holds_its_pod() {
+    let mut dump = pair();
+    let answer = ask("remove-nodes", "passed", &place_with("remove", &dump));
+    assert_eq!(workload(&answer, "deployment/shop/web")["text"], "1 pod: n-1 → n-2");
+    dump.budget("web", json!({"minAvailable": 2}));
+    let answer = ask("remove-nodes", "failed", &place_with("remove", &dump));
+    assert_eq!(changes(&answer), ["set budget shop/web to maxUnavailable: 1"]);
+}
+
+#[test]
+fn what_is_not_simulated_and_could_turn_the_answer_makes_it_inconclusive() {
+    let mut dump = pair();
+    let operator = json!([{"apiVersion": "example.com/v1", "kind": "Database", "name": "db", "controller": true,
+        "uid": "b0000000-0000-4000-8000-000000000001"}]);
+    dump.pod(("db-1", "n-1"), &pod_spec("db", "1"), json!({ "ownerReferences": operator }));
+    dump.change("n-2", &json!({"metadata": {"labels": {"karpenter.sh/nodepool": "default"}}}));
+    let place = place_with("open", &dump);
+    assert_says(
+        &ask("drain-all --in-place", "inconclusive", &place)["not_simulated"],
+        "Pod/shop/db-1",
+    );
+    // The clients call no pod of the operator.
+    let rollout = english("ask dump.json rollout shop/web --seeds 1 -q", &place);
+    assert_eq!(code(&rollout), 1, "{}", out(&rollout));
+    // No operator could keep its only pod from going down with its node.
+    ask("lose-node n-1", "failed", &place);
+    write_deployment(&place, (9, "1"), "");
+    assert_says(&ask("fits new.yaml", "inconclusive", &place)["not_simulated"], "node autoscaler");
+    write_deployment(
+        &place,
+        (1, "1"),
+        "apiVersion: example.com/v1\nkind: Cache\nmetadata: {name: c, namespace: shop}\nspec: {replicas: 9}\n",
+    );
+    assert_says(&ask("fits new.yaml", "inconclusive", &place)["not_simulated"], "Cache/shop/c");
+}
+
+#[test]
+fn what_was_broken_in_the_dump_is_told_apart_and_not_blamed() {
+    let mut dump = Dump::of(&[("n-1", "a"), ("n-2", "a"), ("n-3", "a")]);
+    dump.deployment(("web", "500m"), &["n-1", "n-2"], &json!({}));
+    dump.deployment(("bad", "500m"), &["n-1"], &json!({}));
+    dump.crashes("bad-h-0");
+    let not_ready = json!([{"type": "Ready", "status": "False"}]);
+    dump.change("n-3", &json!({"status": {"conditions": not_ready}}));
+    dump.deployment(("stray", "500m"), &["gone"], &json!({}));
+    let place = place_with("broken", &dump);
+    ask("lose-node n-1", "passed", &place);
+    write_deployment(&place, (1, "4"), "");
+    let text = out(&english("ask dump.json fits new.yaml --seeds 1", &place));
+    for part in [
+        "Already wrong in the dump",
+        "node/n-3: not ready",
+        "node/gone: has pods, but is not in the dump",
+        "deployment/shop/bad: 0 of 1 pod ready",
+        "No. ",
+    ] {
+        assert!(text.contains(part), "no `{part}` in\n{text}");
+    }
+}
+
+#[test]
+fn a_budget_that_holds_a_crashing_pod_is_told_to_let_unhealthy_pods_go() {
+    let mut dump = pair();
+    dump.deployment(("bad", "500m"), &["n-1"], &json!({}));
+    dump.crashes("bad-h-0");
+    dump.budget("bad", json!({"minAvailable": 1}));
+    let place = place_with("unhealthy", &dump);
+    let answer = ask("drain-all --in-place --node-time 5s", "failed", &place);
+    assert_eq!(
+        changes(&answer),
+        ["set budget shop/bad to unhealthyPodEvictionPolicy: AlwaysAllow"]
+    );
+    // Its new pods would not crash in the simulation.
+    let rollout = english("ask dump.json rollout shop/bad", &place);
+    assert!(code(&rollout) == 2 && err(&rollout).contains("has no ready pod in the dump"));
+}
+
+#[test]
+fn many_nodes_go_together_up_to_the_first_that_a_rule_holds() {
+    let names: Vec<String> = (1..=8).map(|number| format!("n-{number}")).collect();
+    let mut dump = Dump::of(&names.iter().map(|name| (name.as_str(), "a")).collect::<Vec<_>>());
+    let term = json!({"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "web"}}});
+    let apart = json!({"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}});
+    dump.deployment(("web", "500m"), &["n-1", "n-2", "n-3"], &apart);
+    let answer = ask("remove-nodes", "passed", &place_with("together", &dump));
+    assert_says(&answer["summary"], "5 of 8 nodes can go together");
+}
