@@ -13,12 +13,14 @@
 //! | `play` | plays a plan, and finds its violations and rare situations |
 //! | `shrink` | the smallest plan that violates the same property |
 //! | `cluster` | the kind that checks Kubernetes' own guarantees |
+//! | `etcd` | the kind that checks Raft and etcd |
 //!
 //! Layer: 7
 //! Imports: kernel, api, wire, scenario, observe, lab, texts
 
 mod cluster;
 mod draw;
+mod etcd;
 mod plan;
 mod play;
 mod scenario_text;
@@ -33,7 +35,7 @@ pub use play::{Played, Violation};
 pub use shrink::{Counterexample, shrink};
 
 /// All kinds, in the order of the help.
-pub const KINDS: &[Kind] = &[cluster::KIND];
+pub const KINDS: &[Kind] = &[etcd::KIND, cluster::KIND];
 
 /// A kind of storm.
 #[derive(Debug)]

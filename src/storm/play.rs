@@ -101,6 +101,7 @@ fn once(plan: Plan) -> Result<Trial, String> {
     let invariants =
         report.violations.iter().map(|own| violation(own.law.replace(' ', "-"), own.at, &own.seen));
     let mut violations: Vec<Violation> = invariants.chain(expected).collect();
+    super::etcd::judge(&run, &mut violations);
     violations.sort_by_key(|own| own.at_ns);
     Ok(Trial { plan, violations, run })
 }

@@ -105,7 +105,10 @@ fn leaves(plan: &Plan) -> Vec<(&Predicate, bool)> {
             Expectation::Before(it) => {
                 open.extend([(&it.first, Some(true)), (&it.then, Some(true))])
             }
-            Expectation::Count(_) | Expectation::Requests(_) | Expectation::Upkeep(_) => {}
+            Expectation::Count(_)
+            | Expectation::Requests(_)
+            | Expectation::Upkeep(_)
+            | Expectation::Guarantee(_) => {}
         }
     }
     while let Some((predicate, holds)) = open.pop() {
@@ -164,7 +167,8 @@ pub(super) fn is_in(state: EtcdState, seen: &Observation) -> Evaluation {
 }
 
 /// What was seen when a property broke, as a sentence.
-pub(crate) fn evidence(broken: &BrokenProperty, lang: Lang) -> String {
+#[must_use]
+pub fn evidence(broken: &BrokenProperty, lang: Lang) -> String {
     macro_rules! by_name {
         ($($name:ident)+) => { match broken.evidence { $(Evidence::$name => Seen::$name,)+ } };
     }

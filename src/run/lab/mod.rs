@@ -67,6 +67,8 @@ pub use digest_recording::{
     CHECKPOINT_EVERY, Checkpoint, Difference, Recording, checkpoint, first_difference, record,
 };
 pub use etcd_properties::LeaderStability;
+#[doc(hidden)]
+pub use etcd_properties::evidence as etcd_evidence;
 pub use final_health::{Failure, Halt, Missing, Why, down, failed, halt};
 pub use final_health_without_kubernetes::{
     HostContainers, HostFailure, aboard, fallen, unanswered,

@@ -144,7 +144,8 @@ impl Guarantees {
                     (objects, nodes) = (true, nodes || change.kind == Kind::Node);
                 }
                 Entry::Command => self.read_commands(seen),
-                Entry::Object(_) | Entry::Leaders | Entry::Audit(_) | Entry::File => {}
+                Entry::Object(_) | Entry::Leaders | Entry::Audit(_) | Entry::File | Entry::Etcd => {
+                }
             }
         }
         self.check_state(view, |property| match property {

@@ -8,6 +8,7 @@ impl Run {
     #[must_use]
     pub fn has_broken(&self) -> bool {
         self.guarantees.as_ref().is_some_and(|own| own.any_broken())
+            || self.broken_properties().iter().any(|own| own.excuse.is_none())
             || self.seen().is_some_and(|seen| !seen.invariants.violations().is_empty())
     }
 

@@ -1,0 +1,66 @@
+//! The rare situations of an `etcd` storm. The checks of etcd's properties recognize most of them.
+
+use crate::lab::Run;
+use crate::observe::{Situation as Seen, What};
+use crate::storm::Situation;
+use crate::texts::Pair;
+use crate::wire::Note;
+
+macro_rules! situations {
+    ($($seen:ident $tr:literal $en:literal;)+ @own $($name:literal $own_tr:literal $own_en:literal $is_reached:expr;)+) => {
+        pub(super) const ALL: &[Situation] = &[
+            $(Situation {
+                name: Seen::$seen.name(),
+                text: Pair { tr: $tr, en: $en },
+                is_reached: |run| run.reached_situations().contains(&Seen::$seen),
+            },)+
+            $(Situation { name: $name, text: Pair { tr: $own_tr, en: $own_en }, is_reached: $is_reached },)+
+        ];
+    };
+}
+
+situations! {
+    SplitVote "oylar bölündü" "a vote was split";
+    DeposedLeader "eski lider kendini hâlâ lider sanıyordu" "a deposed leader still believed that it led";
+    DeposedLeaderAsked "bir istemci böyle bir lidere başvurdu" "a client asked such a leader";
+    LeaderTransfer "liderlik devredildi" "leadership was transferred";
+    SnapshotInstalled "bir üye liderin anlık görüntüsünü yükledi" "a member installed a snapshot";
+    LogTruncated "çakışan kayıtlar silindi" "conflicting entries were removed";
+    UnsyncedEntriesLost "diske yazılmamış kayıtlar çöküşte kayboldu" "a crash lost unsynced entries";
+    OldTermCommitted "önceki dönemin bir kaydı kesinleşti" "an entry of an earlier term was committed";
+    MembershipChange "üyeler değişti" "the members changed";
+    MembershipChangeUnderPartition "üyeler ağ bölünmüşken değişti" "they changed during a partition";
+    LeaseExpired "bir kiranın süresi doldu" "a lease expired";
+    WatchResumed "bir izleme kaldığı yerden sürdü" "a watch resumed in the past";
+    WatchCompacted "bir izlemenin revizyonu sıkıştırılmıştı" "a watch met a compacted revision";
+    TimedOutWriteApplied "başarısız görünen bir yazma uygulandı" "a write that had failed took effect";
+    StaleSerializableRead "yerel bir okuma bayat çıktı" "a serializable read was stale";
+    TxnConflict "bir işlemin karşılaştırması tutmadı" "a transaction's comparison failed";
+    @own
+    "learner-promoted" "yeni bir üye oy hakkı kazandı" "a learner was promoted to a voter"
+        has_promoted;
+    "log-repaired" "bir üye yarım kalmış bir yazmayı onardı" "a member repaired a torn write"
+        |run| has_told(run, "log_repaired");
+}
+
+fn has_promoted(run: &Run) -> bool {
+    let mut answers = run.seen().into_iter().flat_map(|seen| seen.answers.iter());
+    answers.any(|(command, answer)| command.starts_with("etcdctl member promote") && answer.is_ok())
+}
+
+fn has_told(run: &Run, told: &str) -> bool {
+    let mut facts = run.seen().into_iter().flat_map(|seen| seen.facts.iter());
+    facts.any(
+        |(_, fact)| matches!(&fact.what, What::Noted(Note::Fault { name, .. }) if *name == told),
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_situation_of_the_checks_is_listed() {
+        assert!(Seen::ALL.iter().all(|seen| ALL.iter().any(|own| own.name == seen.name())));
+    }
+}
