@@ -190,13 +190,20 @@ fn slow_election(all: &mut Schedule<'_>) {
 }
 
 /// Nobody hears the leader any more, while late copies of old answers tell it that it still leads.
+/// It hears nothing of the minority, from which its successor may come.
 fn muted_leader(all: &mut Schedule<'_>) {
-    let (delay, lasting) = (all.timeouts(300, 600), all.timeouts(400, 600));
+    let (delay, lasting) = (all.timeouts(400, 700), all.timeouts(400, 600));
     all.make_room(delay + lasting);
+    let leader = all.topology.members;
+    all.etcdctl(&format!("move-leader etcd-{leader}"));
     all.fault("duplicate_messages", &format!("share: 1, delay: \"{delay}\""), lasting);
-    all.wait(100, 300);
-    let everybody = side(&all.topology.everybody());
-    all.fault("partition", &format!("[{LEADER}], {everybody}, one_way: true"), lasting);
+    all.wait(150, 300);
+    let (one, minority) = (side(&[leader]), all.topology.minority().rev().collect::<Vec<_>>());
+    let others = side(&all.others(leader));
+    all.fault("partition", &format!("{one}, {others}, one_way: true"), lasting);
+    if !minority.is_empty() {
+        all.fault("partition", &format!("{one}, {}", side(&minority)), lasting);
+    }
 }
 
 /// Two members are cut off in turn, while the others catch up slowly, so that each of the two leads
