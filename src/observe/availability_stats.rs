@@ -119,6 +119,8 @@ pub struct Metrics {
     pub leaderless_since: Option<SimTime>,
     /// Every stretch without a leader that is over: from, how long. See [`Metrics::leaderless_until`].
     pub leaderless: Vec<(SimTime, Span)>,
+    /// Whether such a stretch lasts until every member knows the new leader, as in an election trial.
+    waits_for_followers: bool,
     /// Pods that are bound and neither ready nor ended, and when there was last one.
     unready: u64,
     last_unready_end: Option<SimTime>,
@@ -199,6 +201,7 @@ impl Metrics {
                 self.roles.insert(member, (*term, *role, leader));
                 self.role(noted.at, member, *role);
             }
+            Note::Fault { name: "election_trial", .. } => self.waits_for_followers = true,
             Note::Applied(applied) => self.write(noted.at, applied.revision),
             Note::Restored(restored) => self.revision = restored.revision,
             Note::Kernel(_)
@@ -322,12 +325,13 @@ impl Metrics {
     pub fn leader_lost(&mut self, at: SimTime, member: u64) {
         self.roles.remove(&member);
         self.leader_gone(at, member);
+        self.end_leaderless(at);
     }
 
     fn leader_gone(&mut self, at: SimTime, member: u64) {
         if self.raft_leader == Some(member) {
             self.raft_leader = None;
-            self.leaderless_since = Some(at);
+            self.leaderless_since.get_or_insert(at);
         }
     }
 
@@ -335,11 +339,17 @@ impl Metrics {
         if role == RaftRole::Leader {
             self.elections += 1;
             self.raft_leader = Some(member);
-            if let Some(since) = self.leaderless_since.take() {
-                self.leaderless.push((since, at.since(since)));
-            }
         } else {
             self.leader_gone(at, member);
+        }
+        self.end_leaderless(at);
+    }
+
+    fn end_leaderless(&mut self, at: SimTime) {
+        let Some((leader, since)) = self.raft_leader.zip(self.leaderless_since) else { return };
+        if !self.waits_for_followers || self.roles.values().all(|(_, _, known)| *known == leader) {
+            self.leaderless_since = None;
+            self.leaderless.push((since, at.since(since)));
         }
     }
 

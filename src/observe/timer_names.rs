@@ -107,7 +107,7 @@ const fn api_server(timer: &ApiServerTimer) -> &'static str {
 
 const fn etcd(timer: &EtcdTimer) -> &'static str {
     match timer {
-        EtcdTimer::Tick => "tick",
+        EtcdTimer::Tick | EtcdTimer::Deadline => "tick",
         EtcdTimer::Synced => "synced",
         EtcdTimer::Requests | EtcdTimer::ReadRetry(_) => "check requests",
         EtcdTimer::Leases => "check leases",
@@ -116,7 +116,7 @@ const fn etcd(timer: &EtcdTimer) -> &'static str {
         EtcdTimer::Snapshot(_) => "check snapshot",
         EtcdTimer::LinkHeartbeat | EtcdTimer::PeersConnected => "check peers",
         EtcdTimer::Delayed(_) => "send late",
-        EtcdTimer::Stop => "shut down",
+        EtcdTimer::Stop | EtcdTimer::Trial => "shut down",
     }
 }
 

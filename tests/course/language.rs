@@ -21,7 +21,8 @@ use prova::texts::Lang;
 /// The text of every scenario that is meant to run.
 fn scenarios() -> String {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios");
-    let files = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    let files = [folder.join("raft"), folder].into_iter().flat_map(|it| fs::read_dir(it).unwrap());
+    let files = files.map(|entry| entry.unwrap().path());
     let files = files.filter(|path| path.extension().is_some_and(|ending| ending == "ron"));
     files.map(|path| fs::read_to_string(path).unwrap()).collect()
 }

@@ -3,9 +3,10 @@
 use crate::etcd::Bug;
 use crate::etcd::request_validation::RequestLimits;
 use crate::etcd::store::StoreConfig;
+use crate::etcd::timing::{TimeoutRange, fine_ticks};
 use crate::kernel::{Dist, Span};
 use crate::raft;
-use crate::raft::{NodeId, ReadOnly};
+use crate::raft::{ElectionTimer, NodeId, ReadOnly};
 use crate::setting;
 use crate::wire::setting_definition::{Setting, SettingValue};
 
@@ -83,6 +84,10 @@ pub struct RaftSettings {
     pub max_size_per_msg: raft::Bytes,
     /// The most append messages under way to one follower. Default: 512.
     pub max_inflight_msgs: usize,
+    /// What restarts the election timer. Default: etcd's rule.
+    pub election_timer: ElectionTimer,
+    /// Continuous election time-outs, in place of the heartbeat interval and the election time-out.
+    pub(super) election_timeout: Option<TimeoutRange>,
 }
 
 impl Default for RaftSettings {
@@ -91,6 +96,8 @@ impl Default for RaftSettings {
             read_only: ReadOnly::Safe,
             max_size_per_msg: raft::MAX_SIZE_PER_MSG,
             max_inflight_msgs: raft::MAX_INFLIGHT_MSGS,
+            election_timer: ElectionTimer::Etcd,
+            election_timeout: None,
         }
     }
 }
@@ -147,11 +154,19 @@ impl EtcdConfig {
         u32::try_from(ticks).unwrap_or(u32::MAX).max(2)
     }
 
+    /// The same settings with the two durations that a range of election time-outs implies.
+    pub(super) fn resolved(self) -> Self {
+        let Some(TimeoutRange { shortest, .. }) = self.raft.election_timeout else { return self };
+        EtcdConfig { heartbeat_interval: shortest / 2, election_timeout: shortest, ..self }
+    }
+
     /// The settings of the member's Raft node.
     #[must_use]
     pub fn raft(&self, id: NodeId) -> raft::Config {
+        let fine = self.raft.election_timeout.map(|range| fine_ticks(range.shortest));
         raft::Config {
-            election_tick: self.election_ticks(),
+            election_tick: fine.unwrap_or_else(|| self.election_ticks()),
+            heartbeat_tick: fine.map_or(raft::HEARTBEAT_TICK, |ticks| ticks / 2),
             pre_vote: self.pre_vote,
             check_quorum: self.check_quorum,
             max_size_per_msg: self.raft.max_size_per_msg,
@@ -163,8 +178,13 @@ impl EtcdConfig {
     /// The options of the member's Raft node.
     pub(super) fn raft_options(&self) -> raft::Options {
         let trusts_clock = self.bug == Some(Bug::LeaseReads);
+        let read_only = if trusts_clock { ReadOnly::Lease } else { self.raft.read_only };
+        let range = self.raft.election_timeout;
         raft::Options {
-            read_only: if trusts_clock { ReadOnly::Lease } else { self.raft.read_only },
+            // A read lease counts single ticks, which a deadline timer skips.
+            read_only: if range.is_some() { ReadOnly::Safe } else { read_only },
+            max_election_tick: range.map(|range| fine_ticks(range.longest)),
+            election_timer: self.raft.election_timer,
             bug: if let Some(Bug::Raft(bug)) = self.bug { Some(bug) } else { None },
             ..raft::Options::default()
         }
@@ -247,6 +267,9 @@ pub const SETTINGS: &[Setting<EtcdConfig>] = &[
         "etcd-io/raft:raft.go",
         "1"
     ),
+    setting!(EtcdConfig, raft.election_timeout, "raft.election_timeout", "prova"),
+    setting!(EtcdConfig, raft.election_timer, "raft.election_timer", "prova"),
+    setting!(EtcdConfig, fsync, "fsync-time", "prova"),
     setting!(EtcdConfig, bug, "bug", "prova"),
 ];
 

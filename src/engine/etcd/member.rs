@@ -14,7 +14,9 @@
 
 mod apply_committed_entries;
 mod bugs;
+mod deadline_timer;
 mod defragment;
+mod election_trial;
 mod injected_faults;
 mod lease_forwarding;
 mod linearizable_reads;
@@ -43,7 +45,9 @@ use crate::wire::etcd::{
 };
 
 use bugs::BugState;
+use deadline_timer::{Deadline, jitter};
 use defragment::Defragmentation;
+use election_trial::Trial;
 pub use injected_faults::MemberFault;
 use injected_faults::{Delayed, Faults};
 use lease_forwarding::Forwards;
@@ -92,6 +96,9 @@ pub struct Member {
     clock: Clock,
     /// When the next tick is due, by that clock.
     next_tick: SimTime,
+    /// What ticks Raft instead, where the election time-out is a range.
+    deadline: Option<Deadline>,
+    trial: Option<Box<Trial>>,
     /// Why the process ends with the present event.
     exit: Option<Exit>,
     /// To whom it hands over before it stops.
@@ -123,7 +130,7 @@ impl Member {
         (place, founders): (usize, usize),
     ) -> Self {
         assert!(place < peers.len(), "a member is one of the members");
-        let id = NodeId(place as u64 + 1);
+        let (config, id) = (config.resolved(), NodeId(place as u64 + 1));
         let voters = VoterSet::new((1..=founders as u64).map(NodeId));
         let disk = Disk::new(voters, config.fsync);
         let mut store = Store::new(config.store_config());
@@ -151,6 +158,8 @@ impl Member {
             leader_monitor: LeaderMonitor::default(),
             clock: Clock::default(),
             next_tick: SimTime::ZERO,
+            deadline: None,
+            trial: None,
             exit,
             heir: None,
             faults: Faults::default(),
@@ -187,11 +196,14 @@ impl Member {
         let phase = Dist::Uniform { low: Span::ZERO, high: interval };
         let phase = phase.draw(cx.chance(PHASE));
         self.next_tick = self.now(cx) + phase;
+        self.deadline =
+            self.config.raft.election_timeout.map(|_| Deadline::beginning_at(self.next_tick));
         cx.after(phase, timer(EtcdTimer::Tick));
         cx.after(PROGRESS_REPORT_INTERVAL, timer(EtcdTimer::WatchProgress));
         self.connect(cx);
         self.begin_batch(cx);
         self.drive(cx);
+        self.set_deadline(cx);
     }
 
     /// The process dies: what is not on the disk is forgotten.
@@ -210,6 +222,7 @@ impl Member {
         self.lease_timer = false;
         self.leader_monitor = LeaderMonitor::default();
         self.heir = None;
+        self.trial = None;
         self.delayed = Delayed::default();
     }
 
@@ -230,10 +243,11 @@ impl Member {
         {
             return lobby.push((from, message));
         }
+        self.catch_up_ticks(cx);
         self.take(cx, from, message);
         self.drive(cx);
-        if !self.removed {
-            self.exit_if_due(cx);
+        if !self.removed && !self.exit_if_due(cx) {
+            self.set_deadline(cx);
         }
     }
 
@@ -291,7 +305,8 @@ impl Member {
                 let out = self.hub.report_progress(&self.store);
                 send_watch(cx, &mut self.hub, out);
             }
-            EtcdTimer::ServeAnyway => {}
+            EtcdTimer::ServeAnyway | EtcdTimer::Deadline => {}
+            EtcdTimer::Trial => self.ring_trial(cx),
             EtcdTimer::LinkHeartbeat => self.send_link_heartbeats(cx, false),
             EtcdTimer::PeersConnected => self.advance_if_connected(cx),
             EtcdTimer::Delayed(number) => self.send_delayed(cx, number),
@@ -302,10 +317,9 @@ impl Member {
     }
 
     fn tick(&mut self, cx: &mut Cx<'_>) {
-        self.node.tick(|bound| {
-            let drawn = cx.chance(ELECTION).below(u64::from(bound));
-            u32::try_from(drawn).expect("a draw is below its bound")
-        });
+        if self.deadline.is_none() {
+            self.node.tick(|bound| jitter(cx, bound));
+        }
     }
 
     /// However far the clock has jumped, one tick passes: Go's ticker drops those that it missed.

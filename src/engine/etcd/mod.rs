@@ -3,6 +3,7 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `config` | the settings, each default once |
+//! | `timing` | the settings that take a range of durations |
 //! | `member` | the actor: Raft, disk, clients, each in a file of its own |
 //! | `member_set` | all members of a cluster and their shared data |
 //! | `disk` | durable state and write latency |
@@ -23,6 +24,7 @@ mod config;
 mod disk;
 mod member;
 mod member_set;
+mod timing;
 
 pub mod lease;
 pub mod request_routing;

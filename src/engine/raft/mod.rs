@@ -66,7 +66,7 @@ pub use log_value_types::{
 };
 pub use message::{Body, Message, ReadContext, VoteKind};
 pub use node::{Node, ProposalDropped, Proposed};
-pub use options::{Options, ReadOnly};
+pub use options::{ElectionTimer, Options, ReadOnly};
 pub use persistent_state::Storage;
 pub use quorum::{Tally, VoterSet, Votes};
 pub use ready::{Fact, ReadState, Ready, Role, Write, WriteNumber};

@@ -5,6 +5,7 @@
 
 mod bugs;
 mod candidate;
+mod deadlines;
 mod follower;
 mod leader;
 mod leader_transfer;
@@ -18,7 +19,7 @@ use super::config::Config;
 use super::log::Log;
 use super::log_value_types::{Data, Index, NodeId, Payload, Term};
 use super::message::{Body, Message, VoteKind};
-use super::options::Options;
+use super::options::{ElectionTimer, Options};
 use super::persistent_state::Storage;
 use super::quorum::{VoterSet, Votes};
 use super::ready::{Fact, ReadState, Role};
@@ -170,6 +171,15 @@ impl<D: Data, S: Clone> Node<D, S> {
             self.tick_leader();
             return;
         }
+        let timeout = self.drawn_timeout(jitter);
+        if self.is_promotable() && self.clock.election_elapsed >= timeout {
+            self.clock.election_elapsed = 0;
+            self.campaign();
+        }
+    }
+
+    /// The election time-out of this term and role, drawn when it is first needed.
+    fn drawn_timeout(&mut self, jitter: impl FnOnce(u32) -> u32) -> u32 {
         let election_tick = self.config.election_tick;
         let draw = || {
             let choices = self.options.timeout_choices(&self.config);
@@ -177,11 +187,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             assert!(extra < choices, "the jitter is below the bound it was given");
             election_tick + extra
         };
-        let timeout = *self.clock.timeout.get_or_insert_with(draw);
-        if self.is_promotable() && self.clock.election_elapsed >= timeout {
-            self.clock.election_elapsed = 0;
-            self.campaign();
-        }
+        *self.clock.timeout.get_or_insert_with(draw)
     }
 
     /// Takes a message from another member.
@@ -308,7 +314,21 @@ impl<D: Data, S: Clone> Node<D, S> {
     }
 
     fn become_follower(&mut self, term: Term, leader: Option<NodeId>) {
+        let keeps_timer = self.options.election_timer == ElectionTimer::Paper
+            && leader.is_none()
+            && self.role() != Role::Leader;
+        let clock = self.clock;
         self.enter(term, State::Follower { leader });
+        if keeps_timer {
+            self.clock = clock;
+        }
+    }
+
+    fn restart_election_timer(&mut self) {
+        self.clock.election_elapsed = 0;
+        if self.options.election_timer == ElectionTimer::Paper {
+            self.clock.timeout = None;
+        }
     }
 
     /// Proposes a command.

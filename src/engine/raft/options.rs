@@ -17,6 +17,21 @@ pub enum ReadOnly {
     Lease,
 }
 
+/// What restarts the election timer, besides a campaign, a message of the leader and a granted vote.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[non_exhaustive]
+pub enum ElectionTimer {
+    /// Every new term and every lost election. Only these and a campaign draw a new time-out.
+    ///
+    /// Source: etcd-io/raft:raft.go `reset`.
+    #[default]
+    Etcd,
+    /// Nothing, so a candidate with a short log delays nobody. Every restart draws a new time-out.
+    ///
+    /// Source: Raft paper, figure 2.
+    Paper,
+}
+
 /// What a node does beyond its [`Config`]. Start from `Options::default()` and set fields.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
@@ -27,6 +42,8 @@ pub struct Options {
     ///
     /// Default: none, which means 2E-1.
     pub max_election_tick: Option<u32>,
+    /// What restarts the election timer.
+    pub election_timer: ElectionTimer,
     /// Whether a leader that is removed or demoted becomes a follower at once.
     ///
     /// Default: true. Source: etcd-io/raft:raft.go `Config.StepDownOnRemoval`, false there.
@@ -45,6 +62,7 @@ impl Default for Options {
         Self {
             read_only: ReadOnly::Safe,
             max_election_tick: None,
+            election_timer: ElectionTimer::Etcd,
             step_down_on_removal: true,
             validate_conf_changes: true,
             bug: None,

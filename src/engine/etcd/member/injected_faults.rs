@@ -1,7 +1,7 @@
 //! The faults of a member's machine: its clock, its disk, and the messages that it sends.
 
 use super::process_exit::Exit;
-use super::{Member, peer, timer};
+use super::{Member, Trial, peer, timer};
 use crate::etcd::clock::TRUE_RATE;
 use crate::kernel::{Dist, OrderedMap, Purpose, SimTime, Slot, Span};
 use crate::raft::Body;
@@ -35,6 +35,8 @@ pub enum MemberFault {
     Duplicate(u32, Span),
     /// So many of a million messages are held back, at most so long.
     Reorder(u32, Span),
+    /// It leads an election trial, which the timer `Trial` then begins.
+    ElectionTrial { uneven_logs: bool, crash_after: Option<Span> },
 }
 
 /// The faults that outlast the process, and a new data directory.
@@ -46,6 +48,7 @@ pub(super) struct Faults {
     reorder: (u32, Span),
     /// It was started from an old disk, and may have forgotten what it had promised.
     pub(super) has_forgotten: bool,
+    pub(super) trial_crash_term: Option<u64>,
 }
 
 /// Messages that leave later, by the number of their timer.
@@ -70,6 +73,9 @@ impl Member {
             MemberFault::FullDisk(is_full) => self.faults.is_full = is_full,
             MemberFault::Duplicate(share, delay) => self.faults.duplicate = (share, delay),
             MemberFault::Reorder(share, delay) => self.faults.reorder = (share, delay),
+            MemberFault::ElectionTrial { uneven_logs, crash_after } => {
+                self.trial = Some(Trial::new(uneven_logs, crash_after));
+            }
         }
     }
 

@@ -15,6 +15,8 @@ pub(super) enum Exit {
     Stopped,
     /// The power failed in the middle of a write.
     Torn,
+    /// It is the leader of an election trial.
+    Trial,
     /// Its disk or its flags do not let it go on.
     Fatal(&'static str),
     /// It met a state that correct members on sound disks cannot reach.
@@ -47,6 +49,7 @@ impl Member {
         let Some(exit) = exit.or(has_handed_over.then_some(Exit::Stopped)) else { return false };
         let (name, reason) = match exit {
             Exit::Stopped => ("member_stopped", None),
+            Exit::Trial => ("trial_crash", None),
             Exit::Torn => ("write_torn", None),
             // After a restart from an old disk that is the fault's doing, and no bug.
             Exit::Panic(reason) if !self.faults.has_forgotten => ("member_panicked", Some(reason)),

@@ -88,7 +88,8 @@ impl Member {
         cx.note(|| Note::Raft(RaftNote::Persisted { member, index: last, term }));
     }
 
-    pub(super) fn send_all(&mut self, cx: &mut Cx<'_>, messages: Vec<PeerMessage>) {
+    pub(super) fn send_all(&mut self, cx: &mut Cx<'_>, mut messages: Vec<PeerMessage>) {
+        self.hold_back_for_trial(cx, &mut messages);
         for mut message in messages {
             let Some(to) = self.slot_of(message.to) else { continue };
             if let Body::Snapshot(snapshot) = &mut message.body {

@@ -53,7 +53,7 @@ impl Member {
     pub(super) fn monitor_leader(&mut self, cx: &mut Cx<'_>) {
         let monitor = &mut self.leader_monitor;
         monitor.ticks += 1;
-        if monitor.ticks < self.node.config().election_tick {
+        if monitor.ticks < self.config.election_ticks() {
             return;
         }
         let misses = if self.node.leader().is_none() { monitor.misses + 1 } else { 0 };

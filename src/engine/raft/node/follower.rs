@@ -14,8 +14,8 @@ impl<D: Data, S: Clone> Node<D, S> {
         self.lease_promised = self.config.election_tick;
         match &mut self.state {
             State::Follower { leader } => {
-                self.clock.election_elapsed = 0;
                 let before = leader.replace(from);
+                self.restart_election_timer();
                 let (role, term) = (self.role(), self.term);
                 self.note_change(role, before, term);
                 true
@@ -127,7 +127,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
         self.send_at(term, from, Body::VoteResponse { kind, granted: true });
         if kind == VoteKind::Vote {
-            self.clock.election_elapsed = 0;
+            self.restart_election_timer();
             if self.vote.replace(from).is_none() {
                 self.note(Fact::Voted { candidate: from, term });
             }

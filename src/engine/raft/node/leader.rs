@@ -80,6 +80,11 @@ impl<D: Data, S: Clone> Node<D, S> {
         assert!(empty.is_ok(), "an empty entry fits under every limit");
     }
 
+    /// Appends an entry that the state machine ignores; answers whether the node could.
+    pub(crate) fn append_empty(&mut self) -> bool {
+        self.append_own(Payload::Empty).is_ok()
+    }
+
     /// Appends to the leader's own log and owes the entry to everybody.
     pub(super) fn append_own(&mut self, payload: Payload<D>) -> Result<Index, ProposalDropped> {
         let State::Leader(lead) = &mut self.state else {

@@ -84,6 +84,10 @@ pub enum EtcdTimer {
     Delayed(u64),
     /// SIGTERM, or the end of the hand-over that follows it.
     Stop,
+    /// A timer of Raft may be due, where the election time-out is a range.
+    Deadline,
+    /// An election trial begins, or its leader crashes.
+    Trial,
 }
 
 /// Folds what tells one Raft message from another.
@@ -126,6 +130,8 @@ impl EtcdTimer {
             EtcdTimer::PeersConnected => 0x19,
             EtcdTimer::Delayed(number) => number << 8 | 0x1a,
             EtcdTimer::Stop => 0x1b,
+            EtcdTimer::Deadline => 0x1e,
+            EtcdTimer::Trial => 0x1f,
             EtcdTimer::Snapshot(to) => to << 8 | 0x16,
         });
     }

@@ -6,6 +6,7 @@ use crate::kernel::{ActorState, Slot};
 use crate::scenario::faults::{heal, recover};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::Telling;
+use crate::scenario::steps::election_trial::ElectionTrial;
 use crate::scenario::target::Target;
 use crate::wire::etcd::{EtcdIn, EtcdTimer};
 
@@ -33,6 +34,8 @@ pub enum MemberEnding {
     Start(Slot),
     /// It starts from the copy of its disk.
     OldDisk(Slot),
+    /// An election trial goes on; with the leader that was told to crash, and its term.
+    Trial(ElectionTrial, Option<(Slot, u64)>),
 }
 
 impl StepContext<'_> {
@@ -170,6 +173,7 @@ impl MemberEnding {
             }
             // The member was replaced, or its cluster restored, and the copy went with it.
             MemberEnding::OldDisk(_) => {}
+            MemberEnding::Trial(trial, victim) => hands.go_on_with_trial(trial, victim),
         }
     }
 }

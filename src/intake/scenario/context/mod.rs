@@ -5,6 +5,7 @@
 //! run's digest. A fault with a length leaves its end for later.
 
 mod deferred_actions;
+mod election_trial;
 mod etcd_load;
 mod etcd_member_faults;
 mod etcd_operations;

@@ -176,6 +176,20 @@ fn proxy(proxy: &mut Component<'_>) {
 /// Source: etcd-io/etcd:server/embed/config.go `Validate`.
 fn etcd(etcd: &mut Component<'_>) {
     let flags @ [timeout, interval] = ["election-timeout", "heartbeat-interval"];
+    let range = "raft.election_timeout";
+    if etcd.value(range) != "none" {
+        for (flag, lease) in [("raft.read_only", "lease"), ("bug", "lease-reads")] {
+            etcd.require(etcd.value(flag) != lease, &[range, flag], Rule::LeaseTicks);
+        }
+        for flag in flags {
+            if etcd.is_given(flag) {
+                let ignored = Diagnostic::warning(&texts::IGNORED_SETTING, Place::default());
+                let other = format!("{range}={}", etcd.value(range));
+                etcd.report(&[flag, range], ignored.arg("name", flag).arg("other", other));
+            }
+        }
+        return;
+    }
     if etcd.amount(timeout) < 5 * etcd.amount(interval) {
         let warning = Diagnostic::warning(&ETCD_IMPATIENT, Place::default());
         let warning =

@@ -10,6 +10,7 @@ pub mod create_token;
 mod dashboard_menu_actions;
 pub mod delete;
 pub mod drain;
+pub mod election_trial;
 pub mod encryption_config;
 pub mod etcd_load;
 pub mod etcdctl;
@@ -238,6 +239,7 @@ actions! {
         Replace "replace" (replace::Replace),
         Etcdctl "etcdctl" (etcdctl::Etcdctl),
         EtcdLoad "etcd_load" (etcd_load::EtcdLoad),
+        ElectionTrial "election_trial" (election_trial::ElectionTrial),
         PutManifest "put_manifest" (put_manifest::PutManifest),
         RemoveManifest "remove_manifest" (remove_manifest::RemoveManifest),
         Kubectl "kubectl" (kubectl::RunKubectl),

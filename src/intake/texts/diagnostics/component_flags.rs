@@ -187,6 +187,10 @@ crate::texts! {
             en: "the period for critical pods cannot be longer than `shutdownGracePeriod`",
         },
         ZeroOrSecond { tr: "süre ya sıfır ya da en az 1s olmalı", en: "the period must be zero or at least 1s" },
+        LeaseTicks {
+            tr: "okuma kirası etcd'nin tıklarını sayar; `raft.election_timeout` yerine `election-timeout` kullanın",
+            en: "a read lease counts etcd's ticks; use `election-timeout` in place of `raft.election_timeout`",
+        },
         SoftGrace {
             tr: "yumuşak eşiğe bir süre de verin: `eviction-soft-grace-period=memory.available=1m`",
             en: "a soft threshold needs a grace period: `eviction-soft-grace-period=memory.available=1m`",
@@ -239,6 +243,18 @@ crate::texts! {
         Network {
             tr: "`calico` (ağ politikalarını uygular) ya da `flannel` (uygulamaz)",
             en: "calico (enforces network policies) or flannel (does not)",
+        },
+        TimeoutRange {
+            tr: "`none` ya da `150ms..300ms` gibi bir aralık (önce kısa olan; ikisi de 2ms ile 50s arasında)",
+            en: "none, or a range such as 150ms..300ms, the shorter first, both from 2ms to 50s",
+        },
+        ElectionTimer {
+            tr: "`etcd` (her yeni dönem sayacı baştan başlatır) ya da `paper` (başlatmaz)",
+            en: "etcd (every new term restarts the timer) or paper (it does not)",
+        },
+        Distribution {
+            tr: "en çok 1m olan bir süre (`3ms`), bir aralık (`1ms..6ms`) ya da bir ortanca ile %100 ile %1000 arasında bir yayılım (`3ms~150%`)",
+            en: "up to 1m: a duration (3ms), a range (1ms..6ms), or a median and a spread from 100% to 1000% (3ms~150%)",
         },
         ReadOnly {
             tr: "`safe` (okumayı çoğunluk onaylar) ya da `lease` (saate güvenilir)",

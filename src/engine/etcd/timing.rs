@@ -1,0 +1,88 @@
+//! The settings that take a range of durations: the election time-out and the time of an fsync.
+
+use crate::kernel::{Dist, Span};
+use crate::raft::ElectionTimer;
+use crate::wire::setting_definition::SettingValue;
+
+/// The length of a Raft tick where the election time-out is a [`TimeoutRange`].
+pub(super) const FINE_TICK: Span = Span::micros(1);
+
+/// The longest election time-out. Source: etcd-io/etcd:server/embed/config.go, `maxElectionMs`.
+const LONGEST: Span = Span::secs(50);
+
+/// Election time-outs that are uniform between two durations, as in the Raft paper.
+///
+/// The heartbeat interval is half of the shortest. Source: Raft paper 9.3.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct TimeoutRange {
+    pub(super) shortest: Span,
+    pub(super) longest: Span,
+}
+
+/// How many whole fine ticks a span has.
+pub(super) fn fine_ticks(span: Span) -> u32 {
+    u32::try_from(span.as_nanos() / FINE_TICK.as_nanos()).unwrap_or(u32::MAX)
+}
+
+/// `150ms..300ms`, the shorter first.
+fn range(text: &str) -> Option<(Span, Span)> {
+    let (low, high) = text.split_once("..")?;
+    let (low, high) = (low.trim().parse().ok()?, high.trim().parse().ok()?);
+    (low <= high).then_some((low, high))
+}
+
+impl SettingValue for Option<TimeoutRange> {
+    const EXPECTED: &'static str =
+        "none, or a range such as 150ms..300ms, the shorter first, both from 2ms to 50s";
+
+    fn read(text: &str) -> Option<Self> {
+        if text == "none" {
+            return Some(None);
+        }
+        let (shortest, longest) = range(text)?;
+        let fits = shortest >= Span::millis(2) && longest <= LONGEST;
+        fits.then_some(Some(TimeoutRange { shortest, longest }))
+    }
+
+    fn write(&self) -> String {
+        self.map_or_else(|| "none".to_owned(), |it| format!("{}..{}", it.shortest, it.longest))
+    }
+}
+
+impl SettingValue for ElectionTimer {
+    const EXPECTED: &'static str =
+        "etcd (every new term restarts the timer) or paper (it does not)";
+
+    fn read(text: &str) -> Option<Self> {
+        [ElectionTimer::Etcd, ElectionTimer::Paper].into_iter().find(|it| it.write() == text)
+    }
+
+    fn write(&self) -> String {
+        if *self == ElectionTimer::Paper { "paper" } else { "etcd" }.to_owned()
+    }
+}
+
+impl SettingValue for Dist {
+    const EXPECTED: &'static str = "up to 1m: a duration (3ms), a range (1ms..6ms), or a median and a spread from 100% to 1000% (3ms~150%)";
+
+    fn read(text: &str) -> Option<Self> {
+        let dist = if let Some((low, high)) = range(text) {
+            (high <= Span::mins(1)).then_some(Dist::Uniform { low, high })?
+        } else if let Some((median, spread)) = text.split_once('~') {
+            let spread = spread.strip_suffix('%')?.parse().ok();
+            let spread_percent = spread.filter(|it| (100..=1000).contains(it))?;
+            Dist::LogNormal { median: median.parse().ok()?, spread_percent }
+        } else {
+            Dist::Constant(text.parse().ok()?)
+        };
+        (dist.median() <= Span::mins(1)).then_some(dist)
+    }
+
+    fn write(&self) -> String {
+        match *self {
+            Dist::Constant(_) | Dist::Exponential { .. } => self.median().to_string(),
+            Dist::Uniform { low, high } => format!("{low}..{high}"),
+            Dist::LogNormal { median, spread_percent } => format!("{median}~{spread_percent}%"),
+        }
+    }
+}

@@ -1,0 +1,62 @@
+//! Conducts an election trial: waits for a leader, lets it crash, and waits for the next one.
+
+use crate::cluster::Role;
+use crate::etcd::{Member, MemberFault};
+use crate::kernel::{ActorState, Slot};
+use crate::scenario::steps::Act as _;
+use crate::scenario::steps::election_trial::{ElectionTrial, OVER};
+use crate::scenario::target::{Election, Target};
+use crate::wire::etcd::{EtcdIn, EtcdTimer};
+
+use super::{Ending, Later, MemberEnding, StepContext};
+
+impl StepContext<'_> {
+    /// Looks once per heartbeat interval; `victim` is the leader that was told to crash, and its term.
+    pub(in crate::scenario) fn go_on_with_trial(
+        &mut self,
+        trial: ElectionTrial,
+        mut victim: Option<(Slot, u64)>,
+    ) {
+        let members = self.of_role(|role| matches!(role, Role::Etcd(_)));
+        let Some(first) = members.first().and_then(|slot| self.member(*slot)) else { return };
+        let interval = first.config().heartbeat_interval;
+        let has_crashed = victim.is_some_and(|(slot, term)| {
+            self.member(slot).is_some_and(|member| member.trial_crash_term() >= Some(term))
+        });
+        let is_busy =
+            victim.is_some_and(|(slot, _)| self.member(slot).is_some_and(Member::is_in_trial));
+        if has_crashed && !trial.freeze {
+            return;
+        }
+        match self.leader_known_to(&members) {
+            Some((leader, _)) if has_crashed => {
+                self.tell(&OVER, self.name_of(&[leader]), &[]);
+                return members.into_iter().for_each(|slot| self.pause(slot));
+            }
+            Some((leader, term)) if !is_busy => {
+                self.tell(&ElectionTrial::TOLD[0], self.name_of(&[leader]), &[leader]);
+                let (uneven_logs, crash_after) =
+                    (trial.uneven_logs, trial.crash_after.map(|it| it.0));
+                self.strike_member(leader, MemberFault::ElectionTrial { uneven_logs, crash_after });
+                self.sim.inject(leader, EtcdIn::Timer(EtcdTimer::Trial));
+                victim = Some((leader, term));
+            }
+            Some(_) | None => {}
+        }
+        let again = Ending::Member(MemberEnding::Trial(trial, victim));
+        self.later.push((interval, Later::End(&OVER, again)));
+    }
+
+    /// The leader and its term, if every running member follows it.
+    fn leader_known_to(&self, members: &[Slot]) -> Option<(Slot, u64)> {
+        let slot = *self.processes(&Target::Leader(Election::Etcd)).first()?;
+        let leader = self.member(slot)?;
+        let running = members.iter().filter(|slot| self.sim.state(**slot) == ActorState::Running);
+        let mut running = running.filter_map(|slot| self.member(*slot));
+        let is_known = running.all(|member| {
+            !leader.node().voters().is_member(member.id())
+                || member.noticed_leader() == Some(leader.id())
+        });
+        is_known.then(|| (slot, leader.node().term()))
+    }
+}
