@@ -76,9 +76,6 @@ impl Ending {
                 hands.sim.heal(id);
             }
             Ending::Disk(member, fsync) => {
-                if !hands.slow_disk_ends(member) {
-                    return;
-                }
                 hands.tell(told, format!("etcd({})", member + 1), &[]);
                 hands.set_fsync(member, fsync);
             }

@@ -65,8 +65,6 @@ struct Cut {
 pub struct ActiveFaults {
     cuts: OrderedMap<CutId, Cut>,
     backups: OrderedMap<String, Backup>,
-    /// By etcd member: how many slow disks with an end there are, and the speed before the first.
-    slow_disks: OrderedMap<u32, (u32, Dist)>,
 }
 
 /// What a step can do while it is carried out.

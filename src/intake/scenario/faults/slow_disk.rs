@@ -61,8 +61,7 @@ impl Act for SlowDisk {
         for slot in hands.strike(&Self::TOLD[0], &self.target.value) {
             let Some(Role::Etcd(member)) = hands.world().directory().role(slot) else { continue };
             let before = hands.set_fsync(member, Dist::Constant(self.fsync.0));
-            if let Some(before) = before.filter(|_| self.lasting.is_some()) {
-                let before = hands.slow_disk_begins(member, before);
+            if let Some(before) = before {
                 hands.ends(self.lasting, &Self::TOLD[1], Ending::Disk(member, before));
             }
         }
