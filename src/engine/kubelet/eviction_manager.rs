@@ -134,6 +134,14 @@ impl Kubelet {
 }
 
 impl Hub {
+    /// The runtime is back. If it missed a question under pressure, nothing else would ask again.
+    pub(super) fn resume_monitoring(&mut self, cx: &mut Cx<'_>) {
+        if self.pressure.told.contains(&true) && !self.pressure.timer.armed() {
+            let now = cx.now();
+            self.look_at(cx, now);
+        }
+    }
+
     fn arm_eviction(&mut self, cx: &mut Cx<'_>, wait: Span) {
         self.pressure
             .timer

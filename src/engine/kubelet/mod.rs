@@ -296,6 +296,9 @@ impl Kubelet {
                 self.with(cx, pod, |hub, cx, worker| hub.started(cx, worker, (container, error)));
             }
             RuntimeReply::Changed { pod, container, state } => {
+                // A list that waits for the API server must not grow stale meanwhile.
+                let listed = self.found.iter_mut().flatten().flat_map(|own| &mut own.containers);
+                listed.filter(|own| own.id == container).for_each(|own| own.state = state);
                 self.with(cx, pod, |hub, cx, worker| hub.changed(cx, worker, (container, state)));
             }
             RuntimeReply::LastWords { pod, container, code, words } => {
@@ -328,7 +331,7 @@ impl Kubelet {
             RuntimeReply::NodeUse(found) => self.node_used(cx, &found),
             RuntimeReply::Unavailable => self.hub.runtime_lost(cx),
             // Before that, the kubelet's own first question brings the answer.
-            RuntimeReply::Available if self.live => self.hub.runtime_back(cx),
+            RuntimeReply::Available if self.hub.node.begun => self.hub.runtime_back(cx),
             RuntimeReply::Available => {}
         }
     }

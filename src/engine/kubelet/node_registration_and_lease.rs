@@ -42,7 +42,7 @@ pub(super) struct NodeAgent {
     /// As the API server last showed it.
     pub(super) node: Option<Arc<Node>>,
     /// The life's work has begun: it tried to register.
-    begun: bool,
+    pub(super) begun: bool,
     register: Timer,
     register_tries: u32,
     pub(super) status: Timer,

@@ -130,6 +130,7 @@ impl Hub {
         self.node.runtime_silent = None;
         self.pulls = super::image_puller::Pulls::default();
         self.cri(cx, CriCall::ListPodSandbox);
+        self.resume_monitoring(cx);
         if self.node.was_ready == Some(false) {
             self.arm_node_status(cx, Span::ZERO);
         }

@@ -174,13 +174,18 @@ impl Hub {
             let restarted = !self.stands;
             // Of a static pod nobody has told it how it was.
             let anew = self.config.change_container_status_on_restart || worker.is_static();
+            let unprobed = index.of(&worker.pod.spec).map_or((false, false), |own| {
+                (own.startup_probe.is_none(), own.readiness_probe.is_none())
+            });
+            let shown = worker.shown_container(index);
+            let shown = shown.map_or((false, false), |own| (own.started == Some(true), own.ready));
             let (started, ready) = if restarted && anew {
-                index.of(&worker.pod.spec).map_or((false, false), |own| {
-                    (own.startup_probe.is_none(), own.readiness_probe.is_none())
-                })
+                unprobed
+            } else if restarted || worker.record(index).launched {
+                // The status may be older than the container, and no probe would correct it.
+                (shown.0 || unprobed.0, shown.1 || unprobed.1)
             } else {
-                let shown = worker.shown_container(index);
-                shown.map_or((false, false), |own| (own.started == Some(true), own.ready))
+                shown
             };
             let record = worker.record_mut(index);
             record.launched = false;

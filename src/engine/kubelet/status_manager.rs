@@ -203,6 +203,9 @@ impl Hub {
             Err(why) if is_hopeless(why.reason) => return,
             Err(_) => {
                 worker.patch = Patch::Failed(status);
+                if stale {
+                    self.report(cx, worker, worker.stage == Stage::Stopped);
+                }
                 self.try_later(cx);
                 return;
             }
@@ -281,7 +284,10 @@ impl Kubelet {
         }
         for worker in self.pods.values_mut() {
             let worker: &mut Worker = worker;
-            if let Patch::Failed(status) = std::mem::take(&mut worker.patch) {
+            // A status that is on its way stays, or nobody would notice that it fails.
+            if matches!(worker.patch, Patch::Failed(_))
+                && let Patch::Failed(status) = std::mem::take(&mut worker.patch)
+            {
                 self.hub.write_status(cx, worker, *status);
                 if worker.stage != Stage::Stopped {
                     self.hub.report(cx, worker, false);
