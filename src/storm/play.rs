@@ -78,7 +78,8 @@ pub(super) fn trial(plan: Plan) -> Result<Trial, String> {
     if may_converge { once(Plan { patience: Patience::Long, ..first.plan }) } else { Ok(first) }
 }
 
-fn once(plan: Plan) -> Result<Trial, String> {
+/// Plays a plan with the patience that it has.
+pub(super) fn once(plan: Plan) -> Result<Trial, String> {
     let loaded = Arc::new(load(&plan)?);
     let mut run = Run::new(loaded, Options::default()).map_err(|why| why.to_string())?;
     run.skip_inspection();

@@ -31,6 +31,8 @@ pub struct Counterexample {
 
 struct Shrinker<'p> {
     best: Counterexample,
+    /// Whether a plan counts as violating if it does not converge with short patience.
+    is_hasty: bool,
     /// Hears of every trial, with the number of steps that are left.
     progress: &'p dyn Fn(usize),
 }
@@ -41,21 +43,46 @@ pub fn shrink(storm: &Storm, seed: u64, progress: &dyn Fn(usize)) -> Option<Coun
     let (trial, played) = play::drawn(storm.draw(seed), &[]);
     let (plan, violation) = (trial.plan, played.violation?);
     let best = Counterexample { drawn: plan.clone(), plan, violation, trials: 0 };
-    let mut shrinker = Shrinker { best, progress };
+    let mut shrinker = Shrinker { best, is_hasty: false, progress };
     let at = Span::nanos(shrinker.best.violation.at_ns);
     shrinker.try_steps(|steps| steps.retain(|step| step.at <= at));
-    while shrinker.drop_steps() | shrinker.simplify_setup() | shrinker.weaken_faults() {}
-    shrinker.simplify_times();
+    let passes = [Shrinker::drop_steps, Shrinker::simplify_setup, Shrinker::weaken_faults];
+    while passes.map(|pass| shrinker.run(pass)).contains(&true) {}
+    shrinker.run(|own| {
+        own.simplify_times();
+        true
+    });
     shrinker.cut();
     Some(shrinker.best)
 }
 
 impl Shrinker<'_> {
+    /// Runs a pass; whether it changed the plan. Long patience makes a trial ten times as dear, so it
+    /// only confirms the result of a pass. If it does not, the pass is repeated without haste.
+    fn run(&mut self, pass: fn(&mut Self) -> bool) -> bool {
+        if self.best.plan.patience == Patience::Short {
+            return pass(self);
+        }
+        let before = self.best.clone();
+        self.is_hasty = true;
+        let changed = pass(self);
+        self.is_hasty = false;
+        let hasty = self.best.plan.clone();
+        if hasty.patience == Patience::Long
+            || self.accepts(Plan { patience: Patience::Long, ..hasty })
+        {
+            return changed;
+        }
+        self.best = Counterexample { trials: self.best.trials, ..before };
+        pass(self)
+    }
+
     /// Keeps a plan if it violates the property too.
     fn accepts(&mut self, plan: Plan) -> bool {
         self.best.trials += 1;
         (self.progress)(self.best.plan.steps.len());
-        let Ok(trial) = play::trial(plan) else { return false };
+        let trial = if self.is_hasty { play::once(plan) } else { play::trial(plan) };
+        let Ok(trial) = trial else { return false };
         let same =
             trial.violations.into_iter().find(|it| it.property == self.best.violation.property);
         let Some(violation) = same else { return false };
