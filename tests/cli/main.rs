@@ -28,6 +28,7 @@ mod packaging;
 mod program;
 #[cfg(unix)]
 mod serve;
+mod storm;
 mod sweep;
 
 /// Two pods of one Deployment, ready within seconds.

@@ -1,0 +1,211 @@
+//! `prova storm`, and the guarantees that its `cluster` kind checks.
+
+use serde_json::Value;
+
+use crate::{code, err, folder, out, prova, with};
+
+fn json(line: &str, place: &std::path::PathBuf) -> (i32, Value) {
+    let output = prova(&line.split(' ').chain(["--json"]).collect::<Vec<_>>(), place);
+    let said = format!("{}{}", out(&output), err(&output));
+    (code(&output), serde_json::from_str(&out(&output)).expect(&said))
+}
+
+fn empty(name: &str) -> std::path::PathBuf {
+    let _ = std::fs::remove_dir_all(folder(name));
+    folder(name)
+}
+
+#[test]
+fn a_few_storms_are_clean_and_the_same_on_any_threads_and_in_shards() {
+    let place = empty("storm-clean");
+    let run = |more: &str| {
+        let line = format!("storm cluster --seed 3 --runs 3 --time 30s {more}");
+        let output = prova(&line.split(' ').collect::<Vec<_>>(), &place);
+        assert_eq!(code(&output), 0, "{line}: {}{}", out(&output), err(&output));
+        out(&output)
+    };
+    let whole = run("--threads 3");
+    assert!(whole.contains("koşu: 3") && whole.contains("Erişilemeyenler"), "{whole}");
+    run("--threads 1 --shard 1/2 --out parts");
+    assert_eq!(code(&prova(&["storm", "--merge", "parts"], &place)), 6, "a shard is missing");
+    run("--threads 1 --shard 2/2 --out parts");
+    assert_eq!(out(&prova(&["storm", "--merge", "parts"], &place)), whole);
+    let (_, report) = json("storm --merge parts", &place);
+    assert_eq!((&report["runs"], &report["violation"]), (&3.into(), &Value::Null));
+    let situations = report["situations"].as_array().unwrap();
+    assert!(situations.iter().any(|own| own["runs"] != 0) && report["faults"] != 0, "{report}");
+}
+
+#[test]
+fn a_bug_is_found_shrunk_and_written_as_a_scenario_that_breaks_the_same_property() {
+    let place = empty("storm-bug");
+    let (exit, report) = json("storm cluster --bug no-leader-election --out found", &place);
+    let found = &report["violation"];
+    assert_eq!((exit, found["property"].as_str()), (1, Some("no-surplus-pods")), "{report}");
+    assert_eq!(found["seed"], report["runs"], "it stops at the first violation");
+    assert!(found["drawn_faults"] != 0 && found["faults"] == 0, "{report}");
+    let file = found["scenario"].as_str().unwrap();
+    let again = prova(&["run", file, "--plain"], &place);
+    assert_eq!(code(&again), 1, "{}", err(&again));
+    assert!(out(&again).contains(found["seen"].as_str().unwrap()), "{}", out(&again));
+    assert_eq!(found["dashboard"], format!("prova dashboard {file} --at ihlal"));
+    assert_eq!(code(&prova(&["frame", file, "--at", "ihlal"], &place)), 0);
+    let mended = ["run", file, "--set", "kube-controller-manager.leader-elect=true"];
+    assert_eq!(code(&prova(&mended, &place)), 0);
+}
+
+#[test]
+fn a_storm_refuses_what_it_cannot_play() {
+    let place = folder("storm-usage");
+    for (line, part) in [
+        ("storm cluster --runs 0", "--runs"),
+        ("storm cluster --seed 18446744073709551615 --runs 2", "64"),
+        ("storm cluster --time soon", "--time 60s"),
+        ("storm cluster --time 9h", "30m"),
+    ] {
+        let output = prova(&line.split(' ').collect::<Vec<_>>(), &place);
+        assert!(code(&output) == 2 && err(&output).contains(part), "{line}: {}", err(&output));
+    }
+}
+
+/// One pod of a StatefulSet, two of a Deployment with a Service and a budget, and a held ConfigMap.
+const WORKLOADS: &str = r#"
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: db}
+spec:
+  serviceName: db
+  selector: {matchLabels: {app: db}}
+  template:
+    metadata: {labels: {app: db}}
+    spec:
+      terminationGracePeriodSeconds: GRACE
+      containers: [{name: main, image: "shop/db:v1"}]
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  replicas: 2
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec: {containers: [{name: main, image: "shop/web:v1", resources: {requests: {cpu: "1"}}}]}
+---
+{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: web}
+spec: {minAvailable: 2, selector: {matchLabels: {app: web}}}
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: keep, finalizers: [example.com/hold]}}
+"#;
+
+/// Plays steps, one a second from 20 s on. Gives the exit code and what was printed.
+fn judged(name: &str, grace: &str, steps: &[&str]) -> (i32, String) {
+    let from = if name.ends_with("converged") { "35s" } else { "0s" };
+    let step = |(at, words): (u32, &&str)| format!("(at: \"{at}s\", do: {words}),");
+    let steps: String = (20..).zip(steps).map(step).collect();
+    let text = format!(
+        r##"(title: "t", until: "40s", cluster: (nodes: [(name: "n", count: 2)], addons: []),
+            apply: [inline(r#"{}"#)], steps: [{steps}], expect: [guarantee("{name}", from: "{from}")])"##,
+        WORKLOADS.replace("GRACE", grace)
+    );
+    let output = prova(&["run", "a.ron", "--lang", "en"], &with(name, "a.ron", &text));
+    (code(&output), format!("{}{}", out(&output), err(&output)))
+}
+
+/// A guarantee holds with the `harmless` steps, and fails with the others, having `seen` this.
+fn tells_apart(name: &str, harmless: &[&str], harmful: &[&str], seen: &str) {
+    let (exit, said) = judged(name, "5", harmless);
+    assert_eq!(exit, 0, "{said}");
+    let (exit, said) = judged(name, "5", harmful);
+    assert!(exit == 1 && said.contains(seen), "{said}");
+}
+
+fn patch_status(path: &str, status: &str) -> String {
+    let kind = "content_type: \"application/merge-patch+json\"";
+    format!("request(\"PATCH\", \"{path}/status\", body: r#\"{{\"status\": {status}}}\"#, {kind})")
+}
+
+#[test]
+fn a_node_that_can_allocate_less_than_its_pods_request_is_overcommitted() {
+    let shrinks = patch_status("/api/v1/nodes/n1", r#"{"allocatable": {"cpu": "500m"}}"#);
+    let too_many = r#"scale("deployment/web", 12)"#;
+    tells_apart("node-not-overcommitted", &[too_many], &[&shrinks], "> allocatable 500m");
+}
+
+#[test]
+fn an_ordinal_may_run_twice_only_after_a_forced_deletion() {
+    let cut = r#"partition([host_of("statefulset/db")], [control_plane(1)])"#;
+    let judged_after = |grace: &str, delete: &str| {
+        // The cordons send the new pod to the node that the old one is not on.
+        let steps = |node: &str| {
+            let (first, then) = (format!("cordon({node:?})"), format!("uncordon({node:?})"));
+            judged("one-pod-per-ordinal", grace, &[cut, &first, delete, &then])
+        };
+        let both = [steps("n1"), steps("n2")];
+        both.into_iter().max().unwrap()
+    };
+    let (exit, said) = judged_after("5", r#"delete("pod/db-0", grace: "0s")"#);
+    assert_eq!(exit, 0, "{said}");
+    // Source: kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod calls it unsafe.
+    let (exit, said) = judged_after("0", r#"delete("pod/db-0")"#);
+    assert!(exit == 1 && said.contains("pod/db-0: Running @n1, @n2"), "{said}");
+}
+
+#[test]
+fn an_eviction_that_a_false_status_allows_breaks_the_budget() {
+    let budget = "/apis/policy/v1/namespaces/default/poddisruptionbudgets/web";
+    let lie = patch_status(budget, r#"{"disruptionsAllowed": 1}"#);
+    let harmless = [r#"scale("deployment/web", 3)"#, r#"drain("n1")"#];
+    let harmful = ["crash(controller_manager(1))", &lie, r#"drain("n1")"#];
+    tells_apart("budgets-honored", &harmless, &harmful, "healthy 1 < 2");
+}
+
+#[test]
+fn an_object_that_is_deleted_behind_the_api_server_breaks_its_finalizer() {
+    let delete = r#"delete("configmap/keep")"#;
+    let release = r##"kubectl(r#"patch configmap keep -p '{"metadata":{"finalizers":null}}'"#)"##;
+    let bypass = r#"etcdctl("del /registry/configmaps/default/keep")"#;
+    tells_apart("finalizers-honored", &[delete, release], &[delete, bypass], "configmap/keep");
+}
+
+#[test]
+fn replicas_do_not_converge_without_a_controller_or_on_a_dead_node() {
+    let (name, scale) = ("replicas-converged", r#"scale("deployment/web", 3)"#);
+    tells_apart(name, &[scale], &["crash(controller_manager(1))", scale], "pods 2, replicas 3");
+    let (exit, said) = judged(name, "5", &[r#"crash(node("n1"))"#]);
+    assert!(exit == 1 && said.contains("Ready=True, containers 0 @n1"), "{said}");
+}
+
+#[test]
+fn endpoints_do_not_converge_on_a_node_without_its_proxy() {
+    let scale = r#"scale("deployment/web", 3)"#;
+    tells_apart(
+        "endpoints-converged",
+        &[scale],
+        &[r#"pause(proxy("n2"))"#, scale],
+        "kube-proxy @n2",
+    );
+}
+
+#[test]
+fn a_misspelt_guarantee_finds_its_name() {
+    let (exit, said) = judged("budgets-honoured", "5", &[]);
+    assert!(exit == 3 && said.contains("P0435") && said.contains("budgets-honored"), "{said}");
+}
+
+/// Each is a fault of the engine that storms met, shrunk.
+#[test]
+fn what_storms_have_found_stays_fixed() {
+    let samples = std::path::PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/samples/storms");
+    let files: Vec<_> =
+        std::fs::read_dir(samples).unwrap().map(|own| own.unwrap().path()).collect();
+    assert!(!files.is_empty());
+    for file in files {
+        let output = prova(&["run", file.to_str().unwrap(), "-q"], &folder("storm-fixed"));
+        assert_eq!(code(&output), 0, "{}: {}{}", file.display(), out(&output), err(&output));
+    }
+}
