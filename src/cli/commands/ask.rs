@@ -186,13 +186,16 @@ fn ask(args: &AskArgs, screen: &mut Screen) -> Result<Report, Exit> {
     let study = study.map_err(|why| refused(why, args, screen))?;
     let mut report = Report::new(&args.dump, &study, screen.lang);
     report.remarks = remarks.into_iter().map(Assumed::fixed).collect();
-    let pool = rayon::ThreadPoolBuilder::new().num_threads(args.threads).build();
-    let pool = pool.map_err(|why| fail(&why.to_string(), Exit::Bug, screen))?;
+    let mut pool = |threads| {
+        let built = rayon::ThreadPoolBuilder::new().num_threads(threads).build();
+        built.map_err(|why| fail(&why.to_string(), Exit::Bug, screen))
+    };
+    let pools = (&pool(args.threads)?, &pool(1)?);
     let all = QUESTIONS.iter().filter(|own| own.needs() == 0);
     let questions: Vec<&'static Question> =
         args.question.map_or_else(|| all.collect(), |own| vec![own]);
     let ask = |question: &Question| (question.ask)(&study, &args.arguments);
-    in_order(&pool, &questions, &ask, &mut |question, answers| {
+    in_order(pools, &questions, &ask, &mut |question, answers| {
         let answers = match answers {
             Ok(answers) => answers,
             Err(Refusal::Moot(why)) if args.question.is_none() => {
@@ -229,25 +232,24 @@ fn ask(args: &AskArgs, screen: &mut Screen) -> Result<Report, Exit> {
 
 type Answers = Result<Vec<Answer>, Refusal>;
 
-/// Hands the answers to `take` in the order of the questions, each as soon as it can. The first question has
-/// all cores; the others are asked side by side, since a chain of drains uses only one.
+/// Hands the answers to `take` in the order of the questions, each as soon as it is known. The last question
+/// is a chain of drains, which uses one core, so it runs beside those after the first. It has a pool of its
+/// own: a thread that waits for the runs of one question would pick it up, and hold that answer back.
 fn in_order(
-    pool: &rayon::ThreadPool,
+    (pool, side): (&rayon::ThreadPool, &rayon::ThreadPool),
     questions: &[&'static Question],
     ask: &(dyn Fn(&Question) -> Answers + Sync),
     take: &mut dyn FnMut(&'static Question, Answers) -> Result<(), Exit>,
 ) -> Result<(), Exit> {
-    let Some((first, others)) = questions.split_first() else { return Ok(()) };
-    take(first, pool.install(|| ask(first)))?;
-    pool.in_place_scope_fifo(|scope| {
-        let begin = |question: &&'static Question| {
-            let (question, (sender, receiver)) = (*question, mpsc::channel());
-            scope.spawn_fifo(move |_| drop(sender.send(ask(question))));
-            (question, receiver)
-        };
-        let begun: Vec<_> = others.iter().map(begin).collect();
-        begun.into_iter().try_for_each(|(question, receiver)| {
-            take(question, receiver.recv().map_err(|_| Exit::Bug)?)
-        })
+    let in_pool = |question: &Question| pool.install(|| ask(question));
+    let (&[first, ref others @ .., last], 2..) = (questions, pool.current_num_threads()) else {
+        return questions.iter().try_for_each(|own| take(own, in_pool(own)));
+    };
+    take(first, in_pool(first))?;
+    side.in_place_scope(|scope| {
+        let (sender, receiver) = mpsc::channel();
+        scope.spawn(move |_| drop(sender.send(ask(last))));
+        others.iter().try_for_each(|own| take(own, in_pool(own)))?;
+        take(last, receiver.recv().map_err(|_| Exit::Bug)?)
     })
 }
