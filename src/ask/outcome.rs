@@ -225,10 +225,15 @@ pub(super) fn row(trial: &Trial, own: &Workload, state: State, text: String) -> 
     Row { object: own.name(), state, text, ready, wanted, down_for: None }
 }
 
+/// The pods of a node agent come and go with their nodes, so it lacks pods only where they are preempted.
+pub(super) fn must_recover(trial: &Trial, own: &Workload) -> bool {
+    !own.is_bound_to_nodes() || trial.watch.was_preempted(&own.owner)
+}
+
 fn harm(trial: &Trial, own: &Workload, until_back: Option<Finding>, lang: Lang) -> Option<Row> {
     let record = trial.watch.record(&own.owner).cloned().unwrap_or_default();
     let (ready, needs) = (record.serving.len(), own.needs(trial.model()));
-    let is_short = ready < needs && !own.is_bound_to_nodes();
+    let is_short = ready < needs && must_recover(trial, own);
     let shortage = (is_short || ready == 0).then(|| shortage::of(trial, own, lang)).flatten();
     let with_reason = |text: String| match &shortage {
         Some(why) => format!("{text}: {}", why.text),
@@ -285,7 +290,7 @@ pub(super) fn all_recover(
     trial
         .survey
         .judged()
-        .filter(|own| !own.is_bound_to_nodes() && !differ(own))
+        .filter(|own| must_recover(trial, own) && !differ(own))
         .map(claim)
         .collect()
 }

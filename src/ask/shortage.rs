@@ -114,6 +114,17 @@ pub(super) fn of(trial: &Trial, workload: &Workload, lang: Lang) -> Option<Short
     plain(say!(lang, Finding::NotEvicted, pod = pod, node = node), true)
 }
 
+/// Why the pods of a workload found no node, where they are gone by now.
+pub(super) fn past(trial: &Trial, workload: &Workload) -> Shortage {
+    let key = &workload.owner.1;
+    let events = trial.model().in_namespace(Kind::Event, &key.namespace).filter_map(Event::of);
+    let prefix = format!("{}-", key.name);
+    let mut refusals = events.filter(|own| own.reason == "FailedScheduling");
+    let found = refusals.find(|own| own.involved_object.name.starts_with(&prefix));
+    let text = found.and_then(|own| own.message.split(" preemption:").next()).map(bounded);
+    Shortage { text: text.unwrap_or_default(), ..Shortage::default() }
+}
+
 /// The scheduler's message without its part on preemption, and the rule of the pod that it means.
 fn explained(message: &str, spec: &PodSpec, has_lost_nodes: bool, lang: Lang) -> String {
     let short = message.split(" preemption:").next().unwrap_or(message);

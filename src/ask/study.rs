@@ -240,6 +240,7 @@ impl Study {
         let mut watch = Watch::default();
         watch.dead = dead.map(|node| node.metadata.name.clone()).collect();
         watch.dead.extend(self.missing_nodes().into_iter().cloned());
+        watch.start_time = self.options.start_time.unwrap_or(Span::ZERO);
         watch.nodes_may_come = !script.setup.autoscaled.is_empty();
         let (survey, subjects) = (Arc::default(), Vec::new());
         let mut trial = Trial { run, script, watch, survey, begins: SimTime::ZERO, subjects };

@@ -134,7 +134,7 @@ impl Trial {
             }
             let (now, watch) = (self.now(), &self.watch);
             let still = now.since(watch.changed.min(now));
-            let is_stuck = still >= SILENCE && now > watch.grace_ends + QUIET;
+            let is_stuck = still >= SILENCE && now > watch.last_due + QUIET;
             let is_calm = still >= quiet && (watch.busy.is_empty() || is_stuck);
             if is_calm || now >= end || self.run.sim().standstill().is_some() {
                 return false;

@@ -1,11 +1,13 @@
 //! Follows the pods of a run: which serve, when a workload had none, and whether anything is under way.
 
+use crate::api::pod::Probe;
 use crate::api::well_known_constants::POD_SCHEDULED;
 use crate::api::{Pod, PodPhase, Resource as _, Str, Taint, TaintEffect, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::{Change, Model};
 
 use super::survey::{Class, Owner, is_serving, owner_of};
+use super::trial::PATIENCE;
 
 /// Reasons to wait that only a container's own start has.
 const STARTING: [&str; 3] = ["", "ContainerCreating", "PodInitializing"];
@@ -40,8 +42,10 @@ pub(super) struct Watch {
     pub(super) busy: OrderedSet<Uid>,
     /// When a pod that counts last changed.
     pub(super) changed: SimTime,
-    /// When the last grace period of a terminating pod ends.
-    pub(super) grace_ends: SimTime,
+    /// How long a new container takes to get ready.
+    pub(super) start_time: Span,
+    /// When the last grace period of a terminating pod ends, or the last starting pod should be ready.
+    pub(super) last_due: SimTime,
 }
 
 impl Watch {
@@ -90,18 +94,38 @@ impl Watch {
         }
         if exists && self.is_busy(pod, class) {
             self.busy.insert(uid);
+            if !pod.spec.node_name.is_empty() && !self.dead.contains(&pod.spec.node_name) {
+                self.last_due = self.last_due.max(now + self.time_to_start(pod));
+            }
         } else {
             self.busy.remove(&uid);
         }
         if let Some(deadline) = pod.metadata.deletion_timestamp
             && !self.dead.contains(&pod.spec.node_name)
         {
-            self.grace_ends = self.grace_ends.max(deadline.0);
+            self.last_due = self.last_due.max(deadline.0);
         }
         // CronJobs and crash loops never come to rest.
         if !exists && class != Class::Batch || !(class == Class::Batch || fails(pod)) {
             self.changed = now;
         }
+    }
+
+    /// So long a pod may be starting without any change of its status.
+    fn time_to_start(&self, pod: &Pod) -> Span {
+        let containers = pod.spec.init_containers.iter().chain(pod.spec.containers.iter());
+        let probes =
+            containers.flat_map(|own| own.startup_probe.iter().chain(&own.readiness_probe));
+        let delay = |probe: &Probe| {
+            let rounds = i64::from(probe.period_seconds) * i64::from(probe.success_threshold);
+            u64::try_from(i64::from(probe.initial_delay_seconds) + rounds).unwrap_or(0)
+        };
+        self.start_time + Span::secs(probes.map(delay).max().unwrap_or(0)).min(PATIENCE)
+    }
+
+    /// Whether the scheduler has preempted a pod of this workload.
+    pub(super) fn was_preempted(&self, owner: &Owner) -> bool {
+        self.record(owner).is_some_and(|own| !own.preempted.is_empty())
     }
 
     fn is_busy(&self, pod: &Pod, class: Class) -> bool {

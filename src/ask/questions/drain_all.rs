@@ -6,7 +6,7 @@ use crate::api::label_selector_parser::Selector;
 use crate::api::well_known_constants::CPU;
 use crate::api::{Node, Str};
 use crate::ask::answer::{Answer, Assumed, Experiment, answers};
-use crate::ask::outcome::{Measure, Outcome};
+use crate::ask::outcome::{Measure, Outcome, must_recover};
 use crate::ask::room::is_transient;
 use crate::ask::script::quoted;
 use crate::ask::study::{Refusal, Study};
@@ -134,7 +134,7 @@ impl Upgrade {
         };
         let mut parts = vec![say!(lang, Summing::Drained, time = took)];
         let is_short = |own: &&Workload| {
-            !own.is_bound_to_nodes() && trial.watch.serving(&own.owner) < own.needs(trial.model())
+            must_recover(trial, own) && trial.watch.serving(&own.owner) < own.needs(trial.model())
         };
         let short: Vec<String> =
             trial.survey.judged().filter(is_short).map(Workload::name).collect();

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::ask::answer::{Answer, Assumed, Experiment, answers};
 use crate::ask::manifest_values::without_values;
-use crate::ask::outcome::{Outcome, State, all_recover, row, with_pending};
+use crate::ask::outcome::{Outcome, Row, State, all_recover, row, with_pending};
 use crate::ask::remedy::{Needs, quota, scaler_of};
 use crate::ask::script::{Script, Step, Words, quoted, reference};
 use crate::ask::study::{Refusal, Study};
@@ -33,6 +33,7 @@ pub(super) const QUESTION: Question = Question {
 };
 
 const APPLY: &str = "kubectl apply ";
+const CREATE_JOB: &str = "kubectl create job ";
 /// For so many workloads, and up to so many replicas, the headroom is measured.
 const HEADROOM_MAX: (usize, usize) = (5, 200);
 
@@ -158,21 +159,29 @@ impl Fits {
         }
         let pause = self.objects.iter().map(min_ready).max().unwrap_or(Span::ZERO);
         trial.settle((QUIET + pause, PATIENCE), &mut |_| false);
-        let errors = trial.answers(known, APPLY).filter_map(|own| own.as_ref().err());
+        let errors = trial.answers(known, APPLY).chain(trial.answers(known, CREATE_JOB));
+        let errors = errors.filter_map(|own| own.as_ref().err());
         Ok(errors.map(|text| without_values(text, &self.objects).into()).collect())
     }
 
     fn claims(&self, trial: &Trial, workloads: &[Workload], lang: Lang) -> Vec<Claim> {
-        let answer = |failed: bool| format!("answer(to: {}, failed: {failed})", quoted(APPLY));
-        let accepted = format!("all([{}, not({})])", answer(false), answer(true));
+        let answer = |to, failed: bool| format!("answer(to: {}, failed: {failed})", quoted(to));
+        let mut parts = vec![answer(APPLY, false), format!("not({})", answer(APPLY, true))];
+        if self.objects.iter().any(|own| own.kind() == Kind::CronJob) {
+            parts.push(format!("not({})", answer(CREATE_JOB, true)));
+        }
+        let accepted = format!("all([{}])", parts.join(", "));
         let note = say!(lang, Noting::Accepted, object = self.name);
         let mut claims = vec![(Subject::Command, trial.expects("settles", &accepted, &note))];
         for own in workloads {
             let of = reference(own.owner.0, &own.owner.1);
             let that = if own.class == Class::Batch {
-                // One that has finished may be deleted at once.
+                // One that has ended may be deleted at once, whether or not it ever got a node.
+                let pods = quoted(&format!("pod/{}-*", own.owner.1));
+                let has_run =
+                    format!("not(exists({of})), event(reason: \"Scheduled\", about: {pods})");
                 format!(
-                    "any([not(exists({of})), all([pods(of: {of}, at_least: 1), pods(of: {of}, phase: Pending, exactly: 0)])])"
+                    "any([all([{has_run}]), all([pods(of: {of}, at_least: 1), pods(of: {of}, phase: Pending, exactly: 0)])])"
                 )
             } else if [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet].contains(&own.owner.0)
             {
@@ -219,11 +228,17 @@ impl Fits {
                 say!(lang, Finding::ApplyRefused),
                 bounded(line),
             );
-            let named =
-                self.objects.iter().find(|own| line.contains(&format!("\"{}\"", own.meta().name)));
+            let named = self.objects.iter().find(|own| {
+                let suffix = if own.kind() == Kind::CronJob { "-manual" } else { "" };
+                ["", suffix].iter().any(|it| line.contains(&format!("\"{}{it}\"", own.meta().name)))
+            });
             needs.push(named.into_iter().flat_map(|own| quota(line, &own.meta().namespace, 1)));
         }
-        for own in workloads.iter().filter(|own| model.get(own.owner.0, &own.owner.1).is_some()) {
+        let is_told = |own: &&Workload| {
+            model.get(own.owner.0, &own.owner.1).is_some()
+                || errors.is_empty() && outcome.fails(own)
+        };
+        for own in workloads.iter().filter(is_told).collect::<Vec<_>>() {
             let pods = shortage::pods_of(own, model);
             let nodes: OrderedSet<&Str> =
                 pods.iter().map(|pod| &pod.spec.node_name).filter(|it| !it.is_empty()).collect();
@@ -239,7 +254,7 @@ impl Fits {
                 continue;
             }
             let (shortage, wanted) = (
-                shortage::of(trial, own, lang).unwrap_or_default(),
+                shortage::of(trial, own, lang).unwrap_or_else(|| shortage::past(trial, own)),
                 survey::wanted(&own.owner, model),
             );
             let wanted = wanted.unwrap_or(pods.len().max(1));
@@ -262,19 +277,26 @@ impl Fits {
             let shortage = outcome.lacks_pods(trial, own, lang);
             needs.add(trial, (&own.owner, &shortage), shortage.unschedulable.len());
         }
-        for (owner, record) in trial.watch.records().filter(|(_, own)| !own.preempted.is_empty()) {
-            let (count, pods) = (record.preempted.len(), listed(&record.preempted, lang));
-            let text = say!(lang, Finding::Preempted, count = count, pods = pods);
-            outcome.rows.push(row(
-                trial,
-                &Workload::new(owner.clone(), Class::Replicated),
-                State::Preempted,
-                text,
-            ));
-        }
+        outcome.rows.extend(victims(trial, lang));
         outcome.rows.sort_by_key(|own| own.state);
         outcome.remedies = needs.into_changes(trial);
     }
+}
+
+/// A row for each workload of which pods were preempted.
+fn victims(trial: &Trial, lang: Lang) -> impl Iterator<Item = Row> {
+    let hit = trial.watch.records().filter(|(_, own)| !own.preempted.is_empty());
+    hit.map(move |(owner, record)| {
+        let (count, pods) = (record.preempted.len(), listed(&record.preempted, lang));
+        let text = say!(lang, Finding::Preempted, count = count, pods = pods);
+        row(trial, &Workload::new(owner.clone(), Class::Replicated), State::Preempted, text)
+    })
+}
+
+/// The spec of a workload that lacked pods in the dump.
+fn spec_if_impaired(trial: &Trial, own: &Workload) -> Option<Value> {
+    trial.survey.workloads.get(&own.owner)?.impaired?;
+    trial.model().get(own.owner.0, &own.owner.1)?.to_json().get("spec").cloned()
 }
 
 /// How many more replicas are scheduled in a fork, without preempting a pod, and what stops the next.
@@ -328,7 +350,14 @@ impl Experiment for Fits {
 
     fn play(&self, study: &Study, mut trial: Trial) -> Result<Outcome, Refusal> {
         let (lang, workloads) = (study.lang, self.workloads());
+        let before: Vec<_> = workloads.iter().map(|own| spec_if_impaired(&trial, own)).collect();
         let errors = self.apply(study, &mut trial)?;
+        // A manifest that leaves a broken workload as it is does not break it.
+        let is_changed = |(own, before): &(Workload, Option<Value>)| {
+            before.is_none() || *before != spec_if_impaired(&trial, own)
+        };
+        let changed = workloads.into_iter().zip(before).filter(is_changed);
+        let workloads: Vec<Workload> = changed.map(|(own, _)| own).collect();
         trial.judge_by(study, self.claims(&trial, &workloads, lang))?;
         let mut outcome = Outcome::of(&trial, lang);
         outcome.add_harmed(&trial, None, lang);

@@ -8,11 +8,11 @@ use crate::ask::outcome::{Measure, Outcome, State};
 use crate::ask::remedy::{Needs, replicas};
 use crate::ask::script::{Script, quoted, reference, time};
 use crate::ask::study::{Refusal, Study};
-use crate::ask::survey::{Workload, is_control_plane, is_ready};
+use crate::ask::survey::{Owner, Workload, is_control_plane, is_ready, nodes};
 use crate::ask::trial::{Claim, QUIET, Subject, TICK, Trial};
 use crate::ask::{duration, listed, say, shortage};
 use crate::kernel::{OrderedSet, Span};
-use crate::lab::halt;
+use crate::lab::{Status, halt};
 use crate::texts::Lang;
 use crate::texts::ask::{Asking, Assuming, Finding, Noting, Summing};
 
@@ -35,6 +35,24 @@ pub(super) fn is_doomed(workload: &Workload, is_lost: impl Fn(&Str) -> bool) -> 
     !workload.serving.is_empty() && workload.serving.iter().all(|pod| is_lost(&pod.spec.node_name))
 }
 
+/// The predicate that a workload has a ready pod on a node that stays, and on which it has none now.
+fn serves_elsewhere(trial: &Trial, own: &Workload, lost: &OrderedSet<Str>) -> String {
+    let ready: Vec<&Str> =
+        own.pods.iter().filter(|pod| pod.is_ready()).map(|pod| &pod.spec.node_name).collect();
+    let stays = |node: &&Str| {
+        !(lost.contains(*node) || trial.watch.dead.contains(*node) || ready.contains(node))
+    };
+    let of = reference(own.owner.0, &own.owner.1);
+    let is_on =
+        |node: &Str| format!("pods(of: {of}, ready: true, on: {}, at_least: 1)", quoted(node));
+    let names = nodes(trial.model()).map(|node| &node.metadata.name);
+    let each: Vec<String> = names.filter(stays).map(is_on).collect();
+    if each.is_empty() {
+        return own.ready_pods(ready.len() + 1);
+    }
+    format!("any([{}])", each.join(", "))
+}
+
 impl Loss {
     fn names(&self) -> Vec<Str> {
         self.nodes.iter().map(|node| node.metadata.name.clone()).collect()
@@ -44,21 +62,25 @@ impl Loss {
         self.zone.clone().or_else(|| self.names().into_iter().next()).unwrap_or_default()
     }
 
-    /// A pod on a dead node counts as ready until its loss is noticed, so where a workload has no
-    /// other, that is asked at the moment of the loss.
-    fn claims(&self, trial: &Trial, lost: &OrderedSet<Str>, lang: Lang) -> Vec<Claim> {
+    /// A pod on a dead node counts as ready until its loss is noticed. So of `strict`, and of pods that
+    /// nothing replaces, it is asked at the moment of the loss whether one runs elsewhere.
+    fn claims(
+        &self,
+        trial: &Trial,
+        (lost, strict): (&OrderedSet<Str>, Option<&Owner>),
+        lang: Lang,
+    ) -> Vec<Claim> {
         let keeps_serving = |own: &Workload| {
-            if !is_doomed(own, |node| lost.contains(node)) {
-                let note = say!(lang, Noting::KeepsServing, object = own.name());
-                return trial.expects("always", &own.has_a_ready_pod(), &note);
-            }
-            let that = if own.has_object() {
-                own.ready_pods(own.pods.iter().filter(|pod| pod.is_ready()).count() + 1)
-            } else {
+            let that = if strict == Some(&own.owner) {
+                serves_elsewhere(trial, own, lost)
+            } else if !own.has_object() && is_doomed(own, |node| lost.contains(node)) {
                 let is_there = |of, pod: &Pod| {
                     format!("pods(of: {of}, on: {}, at_least: 1)", quoted(&pod.spec.node_name))
                 };
                 format!("not({})", own.each_pod("all", is_there))
+            } else {
+                let note = say!(lang, Noting::KeepsServing, object = own.name());
+                return trial.expects("always", &own.has_a_ready_pod(), &note);
             };
             let note = quoted(&say!(
                 lang,
@@ -112,11 +134,57 @@ impl Loss {
         is_noticed(trial).then(|| trial.since_begin(trial.now()))
     }
 
+    /// Switches the nodes off, and plays until the cluster has settled.
+    fn strike(
+        &self,
+        study: &Study,
+        mut trial: Trial,
+        strict: Option<&Owner>,
+    ) -> Result<Outcome, Refusal> {
+        let (lang, names) = (study.lang, self.names());
+        let lost: OrderedSet<Str> = names.iter().cloned().collect();
+        // The target `zone` leaves the control plane out.
+        let has_workers = self.nodes.iter().any(|node| !is_control_plane(node));
+        let zone =
+            self.zone.iter().filter(|_| has_workers).map(|zone| format!("zone({})", quoted(zone)));
+        let single = self.nodes.iter().filter(|node| self.zone.is_none() || is_control_plane(node));
+        let single = single.filter(|node| is_ready(node));
+        for target in
+            zone.chain(single.map(|node| format!("node({})", quoted(&node.metadata.name))))
+        {
+            trial.act(study, format!("crash({target})"), String::new())?;
+        }
+        trial.judge_by(study, self.claims(&trial, (&lost, strict), lang))?;
+        trial.lose(&names);
+        let noticed = self.wait_for_notice(&mut trial);
+        if noticed.is_some() {
+            let limit = HORIZON + Span::secs(10).saturating_mul(names.len() as u64);
+            trial.settle((QUIET, limit), &mut |_| false);
+        }
+        let mut outcome = Outcome::of(&trial, lang);
+        let until_back =
+            if self.zone.is_some() { Finding::UntilZoneIsBack } else { Finding::UntilNodeIsBack };
+        outcome.add_harmed(&trial, Some(until_back), lang);
+        self.explain(&trial, &lost, &mut outcome, lang);
+        let mut serving = trial.survey.judged().flat_map(|own| &own.serving);
+        if let Some(span) =
+            noticed.filter(|_| serving.any(|pod| lost.contains(&pod.spec.node_name)))
+        {
+            outcome.notes.push(say!(lang, Noting::UntilNoticed, time = duration(span, lang)));
+        }
+        outcome.note_jobs(&trial, &|node| lost.contains(node), lang);
+        let longest = outcome.rows.iter().filter_map(|row| row.down_for).max();
+        outcome.measure =
+            longest.map(|span| (Measure::OutageSeconds, span.as_millis().div_ceil(1_000)));
+        outcome.summary = summary(&outcome, lang);
+        Ok(outcome)
+    }
+
     fn explain(&self, trial: &Trial, lost: &OrderedSet<Str>, outcome: &mut Outcome, lang: Lang) {
         let mut needs = Needs::default();
         needs.lost_zone.clone_from(&self.zone);
-        let failed: Vec<&Workload> =
-            trial.survey.judged().filter(|own| outcome.fails(own)).collect();
+        let fails = |own: &&Workload| outcome.fails(own) || is_doomed(own, |it| lost.contains(it));
+        let failed: Vec<&Workload> = trial.survey.judged().filter(fails).collect();
         // Of those that break at once, one that stays down is named.
         let (down, back): (Vec<_>, Vec<_>) =
             failed.into_iter().partition(|own| trial.watch.serving(&own.owner) == 0);
@@ -142,8 +210,7 @@ impl Loss {
             outcome.breaks(trial, (at, own.name()), say!(lang, Finding::NoReadyPod), cause);
         }
         if outcome.is_broken(&Subject::ControlPlane) {
-            let all =
-                crate::ask::survey::nodes(trial.model()).filter(|node| is_control_plane(node));
+            let all = nodes(trial.model()).filter(|node| is_control_plane(node));
             let (all, hit) =
                 (all.count(), self.nodes.iter().filter(|node| is_control_plane(node)).count());
             let cause = say!(lang, Finding::ControlPlaneLost, count = hit, all = all);
@@ -177,44 +244,19 @@ impl Experiment for Loss {
         script.setup.autoscaled.retain(|(zone, _)| self.zone.is_none() || *zone != self.zone);
     }
 
-    fn play(&self, study: &Study, mut trial: Trial) -> Result<Outcome, Refusal> {
-        let (lang, names) = (study.lang, self.names());
-        let lost: OrderedSet<Str> = names.iter().cloned().collect();
-        // The target `zone` leaves the control plane out.
-        let has_workers = self.nodes.iter().any(|node| !is_control_plane(node));
-        let zone =
-            self.zone.iter().filter(|_| has_workers).map(|zone| format!("zone({})", quoted(zone)));
-        let single = self.nodes.iter().filter(|node| self.zone.is_none() || is_control_plane(node));
-        let single = single.filter(|node| is_ready(node));
-        for target in
-            zone.chain(single.map(|node| format!("node({})", quoted(&node.metadata.name))))
-        {
-            trial.act(study, format!("crash({target})"), String::new())?;
+    fn play(&self, study: &Study, trial: Trial) -> Result<Outcome, Refusal> {
+        let (names, survey) = (self.names(), trial.survey.clone());
+        let mut doomed = survey.judged().filter(|own| is_doomed(own, |node| names.contains(node)));
+        let Some(doomed) = doomed.find(|own| own.has_object()) else {
+            return self.strike(study, trial, None);
+        };
+        // A replacement may be ready before the loss is noticed, or depend on what is not simulated. The
+        // workload is down until then all the same.
+        let outcome = self.strike(study, trial.clone(), None)?;
+        if outcome.status == Status::Failed {
+            return Ok(outcome);
         }
-        trial.judge_by(study, self.claims(&trial, &lost, lang))?;
-        trial.lose(&names);
-        let noticed = self.wait_for_notice(&mut trial);
-        if noticed.is_some() {
-            let limit = HORIZON + Span::secs(10).saturating_mul(names.len() as u64);
-            trial.settle((QUIET, limit), &mut |_| false);
-        }
-        let mut outcome = Outcome::of(&trial, lang);
-        let until_back =
-            if self.zone.is_some() { Finding::UntilZoneIsBack } else { Finding::UntilNodeIsBack };
-        outcome.add_harmed(&trial, Some(until_back), lang);
-        self.explain(&trial, &lost, &mut outcome, lang);
-        let mut serving = trial.survey.judged().flat_map(|own| &own.serving);
-        if let Some(span) =
-            noticed.filter(|_| serving.any(|pod| lost.contains(&pod.spec.node_name)))
-        {
-            outcome.notes.push(say!(lang, Noting::UntilNoticed, time = duration(span, lang)));
-        }
-        outcome.note_jobs(&trial, &|node| lost.contains(node), lang);
-        let longest = outcome.rows.iter().filter_map(|row| row.down_for).max();
-        outcome.measure =
-            longest.map(|span| (Measure::OutageSeconds, span.as_millis().div_ceil(1_000)));
-        outcome.summary = summary(&outcome, lang);
-        Ok(outcome)
+        self.strike(study, trial, Some(&doomed.owner))
     }
 
     fn assumptions(&self, study: &Study) -> Vec<Assumed> {

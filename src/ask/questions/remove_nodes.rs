@@ -8,7 +8,7 @@ use std::sync::Arc;
 use crate::api::well_known_constants::{CPU, MEMORY};
 use crate::api::{Node, Pod, Str};
 use crate::ask::answer::{Answer, Assumed, Experiment, answers};
-use crate::ask::outcome::{Measure, Outcome, State, row};
+use crate::ask::outcome::{Measure, Outcome, State, must_recover, row};
 use crate::ask::remedy::Change;
 use crate::ask::room::{self, Amounts};
 use crate::ask::script::quoted;
@@ -109,7 +109,8 @@ fn is_whole(trial: &Trial, study: &Study) -> bool {
     let mut judged =
         trial.survey.judged().filter(|own| !(study.options.force && own.class == Class::Bare));
     let is_old = |pod: &Pod| trial.watch.hopeless.contains(&pod.metadata.uid) || pod.is_terminal();
-    judged.all(|own| own.is_bound_to_nodes() || trial.watch.serving(&own.owner) >= own.needs(model))
+    judged
+        .all(|own| !must_recover(trial, own) || trial.watch.serving(&own.owner) >= own.needs(model))
         && model.pods_on(&Str::new()).all(is_old)
 }
 

@@ -118,6 +118,18 @@ impl Dump {
         self.add(("v1", "Service", name), json!({ "spec": spec }));
     }
 
+    /// A DaemonSet with a Service, in a cluster of one node.
+    pub(super) fn daemon_set(&mut self, name: &str, node: &str) {
+        let (labels, spec) = (json!({"app": name}), pod_spec(name, "500m"));
+        let template = json!({"metadata": {"labels": labels}, "spec": spec});
+        let rest = json!({"spec": {"selector": {"matchLabels": labels}, "template": template}});
+        let set = self.add(("apps/v1", "DaemonSet", name), rest);
+        let metadata = json!({"labels": labels, "ownerReferences": owner(&set)});
+        self.pod((&format!("{name}-0"), node), &spec, metadata);
+        let spec = json!({"clusterIP": "10.96.2.1", "selector": labels, "ports": [{"port": 8080}]});
+        self.add(("v1", "Service", name), json!({ "spec": spec }));
+    }
+
     pub(super) fn crashes(&mut self, pod: &str) {
         let containers = json!([{"name": "app", "ready": false, "restartCount": 9, "image": "shop/bad:1",
             "state": {"waiting": {"reason": "CrashLoopBackOff"}}, "lastState": {"terminated": {"exitCode": 1}}}]);

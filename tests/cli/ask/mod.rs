@@ -301,3 +301,100 @@ fn many_nodes_go_together_up_to_the_first_that_a_rule_holds() {
     let answer = ask("remove-nodes", "passed", &place_with("together", &dump));
     assert_says(&answer["summary"], "5 of 8 nodes can go together");
 }
+
+#[test]
+fn the_kept_scenario_of_a_loss_passes_once_a_pod_runs_elsewhere() {
+    // With another scheduler, a broken "keeps a ready pod" alone would be inconclusive.
+    for more in [json!({}), json!({"schedulerName": "other"})] {
+        let dump = |nodes: &[&str]| {
+            let mut dump = Dump::of(&[("n-1", "a"), ("n-2", "a")]);
+            dump.deployment(("db", "500m"), nodes, &more);
+            dump
+        };
+        let place = place_with("cure", &dump(&["n-1", "n-1"]));
+        let answer = ask("lose-node n-1", "failed", &place);
+        assert_says(&answer["first_break"]["cause"], "all its 2 ready pods run on n-1");
+        for (nodes, is_cured) in [(&["n-1", "n-2"][..], true), (&["n-1", "n-1", "n-1"], false)] {
+            std::fs::write(place.join("dump.json"), dump(nodes).text()).unwrap();
+            let run = english("run kept/lose-node-n-1.ron -q", &place);
+            assert_eq!(code(&run), i32::from(!is_cured), "{more} {nodes:?}: {}", out(&run));
+        }
+    }
+}
+
+#[test]
+fn a_budget_that_waits_for_a_slow_start_does_not_block_a_drain() {
+    let mut dump = Dump::of(&[("n-1", "a"), ("n-2", "a"), ("n-3", "a")]);
+    let mut spec = pod_spec("web", "500m");
+    spec["containers"][0]["readinessProbe"]["initialDelaySeconds"] = 480.into();
+    dump.deployment(("web", "500m"), &["n-1", "n-1"], &spec);
+    dump.budget("web", json!({"maxUnavailable": 1}));
+    let words = "drain-all --selector kubernetes.io/hostname=n-1";
+    let answer = ask(words, "passed", &place_with("slow", &dump));
+    assert!(answer["measure"]["value"].as_u64().unwrap() > 480, "{answer:#}");
+}
+
+#[test]
+fn what_preempts_a_daemon_set_that_clients_call_does_not_fit() {
+    let mut dump = Dump::of(&[("n-1", "a")]);
+    dump.daemon_set("ingress", "n-1");
+    let place = place_with("daemon", &dump);
+    let class =
+        "apiVersion: scheduling.k8s.io/v1\nkind: PriorityClass\nmetadata: {name: high}\nvalue: 9\n";
+    write_deployment(&place, (1, "4"), class);
+    assert_eq!(
+        ask("fits new.yaml", "failed", &place)["first_break"]["object"],
+        "daemonset/shop/ingress"
+    );
+}
+
+#[test]
+fn a_job_that_is_refused_or_deleted_before_it_gets_a_node_does_not_fit() {
+    let job = |cpu| {
+        let mut spec = pod_spec("report", cpu);
+        spec["restartPolicy"] = "Never".into();
+        json!({"activeDeadlineSeconds": 10, "ttlSecondsAfterFinished": 0, "template": {"spec": spec}})
+    };
+    let write = |place: &PathBuf, kind: &str, spec: Value| {
+        let object = json!({"apiVersion": "batch/v1", "kind": kind, "metadata": {"name": "report", "namespace": "shop"}, "spec": spec});
+        std::fs::write(place.join("job.json"), object.to_string()).unwrap();
+    };
+    let mut dump = pair();
+    let place = place_with("deadline", &dump);
+    write(&place, "Job", job("1"));
+    ask("fits job.json", "passed", &place);
+    write(&place, "Job", job("9"));
+    assert_says(
+        &ask("fits job.json", "failed", &place)["first_break"]["cause"],
+        "Insufficient cpu",
+    );
+    let none = json!({"count/jobs.batch": "0"});
+    let quota = json!({"spec": {"hard": none}, "status": {"hard": none, "used": none}});
+    dump.add(("v1", "ResourceQuota", "team"), quota);
+    let place = place_with("deadline", &dump);
+    write(&place, "CronJob", json!({"schedule": "0 3 1 7 *", "jobTemplate": {"spec": job("1")}}));
+    let answer = ask("fits job.json", "failed", &place);
+    assert_eq!(changes(&answer), ["raise count/jobs.batch of quota shop/team to 1"]);
+}
+
+#[test]
+fn a_manifest_that_leaves_a_broken_workload_as_it_is_is_not_blamed() {
+    let mut dump = pair();
+    let mut spec = pod_spec("bad", "500m");
+    spec["containers"][0]
+        .as_object_mut()
+        .unwrap()
+        .retain(|name, _| name != "env" && name != "args");
+    dump.deployment(("bad", "500m"), &["n-1"], &spec);
+    dump.crashes("bad-h-0");
+    let place = place_with("unchanged", &dump);
+    let labels = json!({"app": "bad"});
+    for (replicas, status) in [(1, "passed"), (30, "failed")] {
+        let deployment = json!({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "bad", "namespace": "shop"},
+            "spec": {"replicas": replicas, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": spec}}});
+        std::fs::write(place.join("bad.json"), deployment.to_string()).unwrap();
+        let output = english("ask dump.json fits bad.json --seeds 1 --json", &place);
+        let report: Value = serde_json::from_str(&out(&output)).unwrap();
+        assert_eq!(report["status"], status, "{report:#}");
+    }
+}
