@@ -72,8 +72,6 @@ pub struct ActiveFaults {
     members: Vec<etcd_member_faults::Lasting>,
     last_member_fault: u64,
     backups: OrderedMap<String, Backup>,
-    /// By etcd member: how many slow disks with an end there are, and the speed before the first.
-    slow_disks: OrderedMap<u32, (u32, Dist)>,
 }
 
 /// What a step can do while it is carried out.
