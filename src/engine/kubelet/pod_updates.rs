@@ -156,7 +156,14 @@ impl Hub {
             }
             Stage::Active => {}
             Stage::Stopping => self.hurry(cx, worker),
-            Stage::Stopped => self.remove_if_done(cx, worker),
+            Stage::Stopped => {
+                // An earlier status that a frozen API server held back has overwritten the last one.
+                // Source: kubernetes/kubernetes:pkg/kubelet/status/status_manager.go `needsReconcile`.
+                if foreign && !worker.is_terminal() {
+                    self.report(cx, worker, true);
+                }
+                self.remove_if_done(cx, worker);
+            }
         }
     }
 
