@@ -18,6 +18,10 @@ crate::texts! {
             tr: "senaryonun ya da parçanın yazılacağı klasör; yoksa bulunduğunuz klasör",
             en: "The folder for the scenario or the shard; default: the current one",
         },
+        BadKind {
+            tr: "`{word}` diye bir fırtına türü yok; olanlar: {names}",
+            en: "there is no storm called `{word}`; the kinds are: {names}",
+        },
         BadRuns {
             tr: "`--runs` 1 ile {most} arasında olmalı, son tohum da 64 bite sığmalı",
             en: "`--runs` must be from 1 to {most}, and the last seed must fit in 64 bits",

@@ -58,6 +58,7 @@ fn a_bug_is_found_shrunk_and_written_as_a_scenario_that_breaks_the_same_property
 fn a_storm_refuses_what_it_cannot_play() {
     let place = folder("storm-usage");
     for (line, part) in [
+        ("storm hail", "cluster"),
         ("storm cluster --runs 0", "--runs"),
         ("storm cluster --seed 18446744073709551615 --runs 2", "64"),
         ("storm cluster --time soon", "--time 60s"),

@@ -40,12 +40,15 @@ struct Description {
     bugs: Vec<String>,
 }
 
+fn kind_names() -> String {
+    KINDS.iter().map(|kind| kind.name).collect::<Vec<_>>().join(", ")
+}
+
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let kinds: Vec<&str> = KINDS.iter().map(|kind| kind.name).collect();
     let kind = positional(lang, "kind", "AD", Storms::KindHelp).help(format!(
         "{}: {}",
         Storms::KindHelp.text(lang),
-        kinds.join(", ")
+        kind_names()
     ));
     let bug = shared_options::override_args(lang).into_iter().filter(|arg| arg.get_id() == "bug");
     let of_job = [
@@ -54,7 +57,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         option(lang, ("time", "sure"), "60s", Storms::TimeHelp),
     ];
     sub(lang, names, Storms::About, "AD")
-        .arg(kind.value_parser(kinds).hide_possible_values(true).required_unless_present("merge"))
+        .arg(kind.required_unless_present("merge"))
         .args(of_job.into_iter().chain(bug).map(|arg| arg.requires("kind")))
         .arg(option(lang, ("out", "cikti"), "KLASÖR", Storms::OutHelp))
         .args(shards::args(lang))
@@ -108,10 +111,9 @@ fn play_and_report(matches: &ArgMatches, screen: &mut Screen) -> Result<Exit, Ex
 
 /// The job on the command line; none for `--merge` alone.
 fn job(matches: &ArgMatches, lang: Lang) -> Result<Option<Job<Description>>, String> {
-    let Some(kind) = shared_options::text(matches, "kind").and_then(|name| storm::kind(&name))
-    else {
-        return Ok(None);
-    };
+    let Some(word) = shared_options::text(matches, "kind") else { return Ok(None) };
+    let unknown = || Storms::BadKind.fill(lang, &[("word", &word), ("names", &kind_names())]);
+    let kind = storm::kind(&word).ok_or_else(unknown)?;
     let first = shared_options::integer(matches, "seed").unwrap_or(1);
     let runs = shared_options::integer(matches, "runs").unwrap_or(RUNS);
     let last =

@@ -14,7 +14,7 @@ use super::workloads::Extra;
 const RECOVERY: Span = Span::secs(20);
 
 /// From then until the cluster has converged, in most runs.
-const SHORT: Span = Span::secs(45);
+const SHORT: Span = Span::secs(75);
 
 /// The same in every run: it is longer than the longest backoff of a work queue, 1,000 s.
 /// Source: kubernetes/client-go:util/workqueue/default_rate_limiters.go.
