@@ -163,9 +163,8 @@ impl World for Cluster {
 
     fn deliver(&mut self, cx: &mut Cx<'_>, event: Event<Msg>) {
         let from = event.from.slot;
-        let role = self.role(event.to.slot);
-        match (event.msg, role) {
-            (msg, Role::Kubectl | Role::Kubelet(_)) if self.hosts.is_some() => {
+        match (event.msg, self.role(event.to.slot)) {
+            (msg, role @ (Role::Kubectl | Role::Kubelet(_))) if self.hosts.is_some() => {
                 self.deliver_by_hand(cx, from, (msg, role));
             }
             (Msg::ApiServer(ApiServerIn::Etcd(reply)), Role::Kubectl)

@@ -266,6 +266,16 @@ fn apply_line(f: &mut fmt::Formatter<'_>, objects: &[Object]) -> fmt::Result {
     }
 }
 
+fn grace_period_flags(f: &mut fmt::Formatter<'_>, seconds: Option<i64>) -> fmt::Result {
+    match seconds {
+        // Without `--force`, kubectl sends 1 in place of 0.
+        // Source: kubernetes/kubectl:pkg/cmd/delete/delete.go `Complete`.
+        Some(0) => f.write_str(" --grace-period=0 --force"),
+        Some(seconds) => write!(f, " --grace-period={seconds}"),
+        None => Ok(()),
+    }
+}
+
 impl fmt::Display for Command {
     /// The command line of the real kubectl.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -281,13 +291,7 @@ impl fmt::Display for Command {
             Command::Apply(objects) => apply_line(f, objects),
             Command::Delete { kind, key, grace_period_seconds } => {
                 write!(f, "kubectl delete {} {}", lower(kind), name(key))?;
-                match grace_period_seconds {
-                    // Without `--force`, kubectl sends 1 in place of 0.
-                    // Source: kubernetes/kubectl:pkg/cmd/delete/delete.go `Complete`.
-                    Some(0) => f.write_str(" --grace-period=0 --force"),
-                    Some(seconds) => write!(f, " --grace-period={seconds}"),
-                    None => Ok(()),
-                }
+                grace_period_flags(f, *grace_period_seconds)
             }
             Command::Scale { kind, key, replicas } => {
                 write!(f, "kubectl scale {} {} --replicas={replicas}", lower(kind), name(key))

@@ -70,7 +70,6 @@ pub enum EtcdTimer {
     /// Report progress to quiet watchers.
     WatchProgress,
     /// Not used: a member waits for its cluster without a limit.
-    #[doc(hidden)]
     ServeAnyway,
     /// The store's file is rewritten.
     Defragmented,
