@@ -114,7 +114,12 @@ impl Environment {
 /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `GeneratePodHostNameAndDomain`.
 pub(super) fn host_name(meta: &ObjectMeta, spec: &PodSpec) -> Option<String> {
     let own = spec.rest.get("hostname").and_then(|own| own.as_str());
-    let name = own.unwrap_or(&meta.name).chars().take(HOST_NAME_MAX).collect::<String>();
+    let whole: &str = own.unwrap_or(&meta.name);
+    // A name that is cut must not end in `-` or `.`: `truncatePodHostnameIfNeeded`.
+    let name = match whole.char_indices().nth(HOST_NAME_MAX) {
+        Some((end, _)) => whole.split_at(end).0.trim_end_matches(['-', '.']).to_owned(),
+        None => whole.to_owned(),
+    };
     (!spec.host_network && !name.is_empty()).then_some(name)
 }
 
