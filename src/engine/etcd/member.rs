@@ -262,7 +262,7 @@ impl Member {
             EtcdIn::Watch(request) => self.watch(cx, from, *request),
             EtcdIn::Peer(message) => {
                 // A peer that lags may still write to this machine's former member.
-                if !self.is_outsider(cx, message.from) && message.to == self.id {
+                if !self.is_outsider(cx, (from, message.from)) && message.to == self.id {
                     self.connections.heard(message.from, self.now(cx));
                     if !self.rejects_acknowledged(&message) {
                         self.node.step(*message);

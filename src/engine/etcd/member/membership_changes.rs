@@ -5,7 +5,7 @@
 
 use super::Member;
 use super::pending_requests::Client;
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{SimTime, Slot, Span};
 use crate::raft::NodeId;
 use crate::wire::Cx;
 use crate::wire::etcd::{
@@ -144,10 +144,10 @@ impl Member {
     }
 
     /// Who was removed and still speaks is told so. The answer goes to the process that spoke: by
-    /// now a new member may run on its machine.
-    pub(super) fn is_outsider(&self, cx: &mut Cx<'_>, from: NodeId) -> bool {
+    /// now a new member may run on its machine. A peer that only passes its read on is not meant.
+    pub(super) fn is_outsider(&self, cx: &mut Cx<'_>, (slot, from): (Slot, NodeId)) -> bool {
         let outside = self.store.was_removed(from.0);
-        if outside {
+        if outside && self.slot_of(from) == Some(slot) {
             cx.reply(EtcdIn::Removed);
         }
         outside

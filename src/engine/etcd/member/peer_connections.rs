@@ -123,7 +123,7 @@ impl Member {
         skew_ms: i64,
         dials: bool,
     ) {
-        if self.is_outsider(cx, id) {
+        if self.is_outsider(cx, (slot, id)) {
             return;
         }
         self.connections.heard(id, self.now(cx));
