@@ -16,6 +16,7 @@ mod control_plane;
 mod conventions;
 mod dashboard_command;
 mod differential;
+mod etcd_storm;
 mod explained;
 mod flags;
 mod input;

@@ -1,0 +1,75 @@
+//! `prova storm etcd`, and the shrunk scenarios of the bug switches.
+
+use std::path::{Path, PathBuf};
+
+use serde_json::Value;
+
+use crate::{code, err, folder, out, prova};
+
+fn said(words: &[&str], place: &PathBuf) -> (i32, String) {
+    let output = prova(words, place);
+    (code(&output), format!("{}{}", out(&output), err(&output)))
+}
+
+fn storm(line: &str, place: &PathBuf) -> (i32, Value) {
+    let output = prova(&line.split(' ').chain(["--json"]).collect::<Vec<_>>(), place);
+    (code(&output), serde_json::from_str(&out(&output)).expect(&err(&output)))
+}
+
+#[test]
+fn seeded_etcd_storms_are_clean_and_reach_rare_situations() {
+    let (exit, report) = storm("storm etcd --runs 15", &folder("etcd-storm-clean"));
+    assert_eq!((exit, &report["runs"]), (0, &15.into()), "{report}");
+    let situations = report["situations"].as_array().unwrap();
+    let reached = situations.iter().filter(|own| own["runs"] != 0).count();
+    assert!(reached >= 12, "{report}");
+}
+
+#[test]
+fn a_storm_finds_a_bug_and_writes_a_scenario_that_fails_only_with_it() {
+    let place = folder("etcd-storm-bug");
+    let (exit, report) = storm("storm etcd --bug commit-beyond-match --time 15s --runs 30", &place);
+    let found = &report["violation"];
+    assert_eq!((exit, found["property"].as_str()), (1, Some("state-machine-safety")), "{report}");
+    assert!(found["faults"].as_u64() < found["drawn_faults"].as_u64(), "{report}");
+    let file = found["scenario"].as_str().unwrap();
+    let (exit, text) = said(&["run", file, "--plain"], &place);
+    assert!(exit == 1 && text.contains("state-machine-safety"), "{text}");
+    assert_eq!(said(&["run", file, "--set", "etcd.bug=none"], &place).0, 0);
+}
+
+#[test]
+fn every_bug_has_a_scenario_that_breaks_its_property_and_holds_without_the_bug() {
+    let place = folder("bug-scenarios");
+    let bugs = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios/bugs");
+    let files: Vec<PathBuf> = bugs.read_dir().unwrap().map(|own| own.unwrap().path()).collect();
+    assert_eq!(files.len(), prova::etcd::Bug::all().count() + 3, "three safeguards besides");
+    for file in files {
+        let (name, path) = (file.file_stem().unwrap().to_str().unwrap(), file.to_str().unwrap());
+        let source = std::fs::read_to_string(&file).unwrap();
+        let property =
+            source.split_once("Bozulan özellik: `").unwrap().1.split('`').next().unwrap();
+        let (exit, text) = said(&["run", path, "--plain", "--lang", "en"], &place);
+        let is_broken = |line: &str| line.contains("failed:") && line.contains(property);
+        assert!(exit == 1 && text.lines().any(is_broken), "{name}: {text}");
+        let off = match name {
+            "no-pre-vote" => "pre-vote=true",
+            "no-check-quorum" => "check-quorum=true",
+            "no-leader-election" => "kube-controller-manager.leader-elect=true",
+            _ => {
+                assert!(source.contains(&format!("\"etcd.bug\": \"{name}\"")), "{name}");
+                "etcd.bug=none"
+            }
+        };
+        let (exit, text) = said(&["run", path, "--set", off], &place);
+        assert_eq!(exit, 0, "{name}: {text}");
+    }
+}
+
+#[test]
+fn a_member_that_passes_on_the_read_of_a_removed_one_keeps_running() {
+    let samples = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/samples/storms");
+    let file = samples.join("read-of-a-removed-member.ron");
+    let (exit, text) = said(&["run", file.to_str().unwrap()], &folder("etcd-storm-removed"));
+    assert_eq!(exit, 0, "{text}");
+}
