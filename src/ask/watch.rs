@@ -106,7 +106,7 @@ impl Watch {
             self.last_due = self.last_due.max(deadline.0);
         }
         // CronJobs and crash loops never come to rest.
-        if !exists && class != Class::Batch || !(class == Class::Batch || fails(pod)) {
+        if class != Class::Batch && (!exists || !fails(pod)) {
             self.changed = now;
         }
     }

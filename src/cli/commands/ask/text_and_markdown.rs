@@ -65,7 +65,7 @@ pub(super) fn print_answers(report: &Report, from: usize, screen: &mut Screen) {
     let mut follows_brief = false;
     for entry in report.entries.iter().skip(from) {
         let is_brief = screen.look.quiet || entry.answer.is_brief && !screen.look.verbose;
-        if !screen.look.quiet && !(is_brief && follows_brief) {
+        if !(screen.look.quiet || is_brief && follows_brief) {
             screen.line("");
         }
         follows_brief = is_brief;

@@ -1,5 +1,7 @@
 //! Plays the seeds of a storm on several threads, with a progress bar.
 
+#![expect(clippy::disallowed_types, reason = "the threads share a queue of seeds, never a run")]
+
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::IsTerminal as _;

@@ -115,7 +115,8 @@ pub(super) fn overcommitted_node(view: View<'_>) -> Option<Breach> {
         };
         let allocatable = &node.status.allocatable;
         let count = i64::try_from(pods.len()).unwrap_or(i64::MAX);
-        let rows: [(Str, i64, fn(&Quantity) -> i64, &str); 3] = [
+        type Amount = fn(&Quantity) -> i64;
+        let rows: [(Str, i64, Amount, &str); 3] = [
             (CPU, requested(&CPU, Quantity::milli_value), Quantity::milli_value, "m"),
             (MEMORY, requested(&MEMORY, Quantity::value), Quantity::value, ""),
             (PODS, count, Quantity::value, ""),
