@@ -12,6 +12,7 @@ use crate::scenario::source::Files;
 use crate::scenario::syntax_tree::deserializer::{self, Cx};
 use crate::scenario::syntax_tree::spanned::Spanned;
 
+use super::distribution_figures::Distribution;
 use super::figure_stills::Figure;
 use super::scenario_input_values::Input;
 use super::static_cluster_picture::Drawing;
@@ -32,6 +33,8 @@ pub struct Stages {
     pub drawings: Vec<Drawing>,
     /// Pictures that the reader plays and breaks.
     pub figures: Vec<Figure>,
+    /// Curves over many seeds.
+    pub distributions: Vec<Distribution>,
 }
 
 /// A number that a run gives.

@@ -138,6 +138,7 @@ fn directive_html(directive: &Directive<'_>, file: &str, shelf: &Shelf) -> Strin
             shelf.played.stages.get(first).cloned().unwrap_or_else(place)
         }
         "ayar" => shelf.played.dials.get(first).cloned().unwrap_or_default(),
+        "dagilim" => shelf.played.distributions.get(first).cloned().unwrap_or_default(),
         "cizim" => {
             let place = || format!("<span id=\"cizim-{}\"></span>", escape(first));
             shelf.played.drawings.get(first).cloned().unwrap_or_else(place)

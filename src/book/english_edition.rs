@@ -158,7 +158,7 @@ impl Shelf {
 
 /// Renders the figures of a translated stage file from what the runs recorded.
 fn render(file: &Stages, table: &BTreeMap<String, String>, played: &mut Played) {
-    let Played { stages, dials, drawings, figures, recorded, numbers, .. } = played;
+    let Played { stages, dials, drawings, figures, distributions, recorded, numbers, .. } = played;
     for stage in &file.stages {
         if let Some(scene) = recorded.scenes.get(&stage.id) {
             let scene = translated(scene, table);
@@ -169,6 +169,12 @@ fn render(file: &Stages, table: &BTreeMap<String, String>, played: &mut Played) 
     for dial in &file.dials {
         if let Some(rows) = recorded.dials.get(&dial.id) {
             dials.insert(dial.id.clone(), interactive_widgets::dial_in(Lang::En, dial, rows));
+        }
+    }
+    for one in &file.distributions {
+        if let Some(values) = recorded.distributions.get(&one.id) {
+            let html = super::distribution_figures::framed(Lang::En, one, values);
+            distributions.insert(one.id.clone(), html);
         }
     }
     for figure in &file.figures {

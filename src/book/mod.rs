@@ -18,6 +18,7 @@
 //! | `static_cluster_picture` `sequence_diagram` `dashboard_view_tables` | static pictures; sequence diagrams; dashboard tables |
 //! | `listings` `manifest_check` `kubectl_transcripts` `listing_html` | manifests and kubectl blocks: parsing, checking, running, HTML |
 //! | `figure_stills` `figure_html` | live figures: their stills; their HTML |
+//! | `distribution_figures` | distributions over many seeds, beside published quantiles |
 //! | `glossary` | terms, and the English term at first use |
 //! | `page_selection` | checking only some pages; counting runs |
 //! | `english_edition` `translation_overlay` `translation_check` `english_numbers` | the English edition: assembly, its overlay files, its checks, its numbers |
@@ -50,6 +51,8 @@ pub(crate) mod dashboard_page;
 pub mod dashboard_view_tables;
 pub mod directive_expansion;
 pub mod directive_parser;
+#[doc(hidden)]
+pub mod distribution_figures;
 pub(crate) mod embedded_sources;
 mod english_edition;
 mod english_numbers;

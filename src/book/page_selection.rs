@@ -92,6 +92,7 @@ impl Shelf {
             other.inputs.retain(|one| named.contains(&one.name));
             other.stages.retain(|one| named.contains(&one.id));
             other.dials.retain(|one| named.contains(&one.id));
+            other.distributions.retain(|one| named.contains(&one.id));
             other.figures.retain(|one| named.contains(&one.id));
             other.drawings.retain(|one| named.contains(&one.id));
         }

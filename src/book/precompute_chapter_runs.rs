@@ -32,6 +32,8 @@ pub struct Played {
     pub drawings: BTreeMap<String, String>,
     /// Live figures as HTML, without their captions.
     pub figures: BTreeMap<String, String>,
+    /// Distributions as HTML.
+    pub distributions: BTreeMap<String, String>,
     /// Where a scenario's bookmark is to be seen: stage and look.
     pub moments: BTreeMap<(String, String), (String, usize)>,
     /// What the kubectl blocks printed.
@@ -47,6 +49,7 @@ pub struct Played {
 pub struct Recorded {
     pub(super) scenes: BTreeMap<String, Scene>,
     pub(super) dials: BTreeMap<String, Vec<Vec<Option<u64>>>>,
+    pub(super) distributions: BTreeMap<String, Vec<Vec<u64>>>,
     pub(super) pictures: BTreeMap<String, Picture>,
     pub(super) stills: BTreeMap<String, super::figure_stills::Stills>,
 }
@@ -87,6 +90,7 @@ impl Shelf {
         self.stage(&all, &mut played, &mut faults);
         self.draw(&all, &mut played, &mut faults);
         self.draw_figures(&all, &mut played, &mut faults);
+        self.sweep_distributions(&all, &mut played, &mut faults);
         let pages = self.pages().filter(|(file, _)| self.is_selected(file));
         let pages: Vec<_> =
             pages.map(|(file, text)| (file, Listings::of(text, self.lang))).collect();

@@ -387,6 +387,11 @@ impl Shelf {
                 (!all.any(|one| one.id == first))
                     .then(|| format!("{first} ayarı book/stages içinde yok"))
             }
+            "dagilim" => {
+                let mut all = self.stages.iter().flat_map(|(_, one)| &one.distributions);
+                (!all.any(|one| one.id == first))
+                    .then(|| format!("{first} dağılımı book/stages içinde yok"))
+            }
             "cizim" => {
                 let mut all = self.stages.iter().flat_map(|(_, one)| &one.drawings);
                 (!all.any(|one| one.id == first))

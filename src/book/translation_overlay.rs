@@ -63,6 +63,10 @@ pub(super) fn sentences(file: &mut Stages) -> Vec<&mut String> {
             all.extend(talk.arrows.iter_mut().map(|arrow| &mut arrow.say));
         }
     }
+    for one in &mut file.distributions {
+        all.extend([&mut one.title, &mut one.axis, &mut one.published_in, &mut one.credit]);
+        all.extend(one.curves.iter_mut().map(|curve| &mut curve.name));
+    }
     for switch in file.figures.iter_mut().flat_map(|figure| &mut figure.switches) {
         all.extend([&mut switch.say, &mut switch.undo]);
     }

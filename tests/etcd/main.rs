@@ -3,6 +3,7 @@
 mod checked_properties;
 #[path = "../dialogue/mod.rs"]
 mod dialogue;
+mod election_times;
 mod etcd_dialogues;
 mod etcd_scenarios;
 #[path = "../etcd_stage/mod.rs"]

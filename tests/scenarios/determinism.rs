@@ -47,6 +47,9 @@ fn early_digest(plan: &Arc<Plan>, seed: u64) -> String {
 /// enough for them.
 const LATER: [&str; 4] = ["-campaign", "-six", "-twenty", "-two"];
 
+/// The benchmarks of elections, which are no part of the course's list.
+const RAFT: [&str; 3] = ["raft/randomized-timeouts", "raft/wan-one-failed", "raft/wan-two-failed"];
+
 /// Plays a scenario in every manner; the digest that all of them have.
 fn digest_of_all(name: &str) -> String {
     let plan = common::plan(name);
@@ -66,7 +69,8 @@ fn digest_of_all(name: &str) -> String {
 
 #[test]
 fn every_scenario_is_the_same_run_every_time() {
-    let names = common::scenario_names();
+    let mut names = common::scenario_names();
+    names.extend(RAFT.map(String::from));
     let digests = side_by_side::each(&names, |name| digest_of_all(name));
     let found = names.into_iter().zip(digests).collect();
     compare_with_the_pinned(&found);
