@@ -5,7 +5,8 @@ use crate::api::Pod;
 use crate::api::PodPhase;
 use crate::kernel::SimTime;
 use crate::kernel::Span;
-use crate::observe::is_of_system;
+use crate::observe::{What, is_of_system};
+use crate::wire::Note;
 
 use super::run::Run;
 
@@ -28,11 +29,7 @@ pub const MEASURES: &[Measure] = &[
         name: "leaderless-time",
         unit: "ms",
         about: "every stretch without an etcd leader, after the first election",
-        take: |run| {
-            let seen = run.seen().into_iter();
-            let stretches = seen.flat_map(|seen| seen.metrics.leaderless_until(run.now()));
-            stretches.map(|(_, span)| span.as_millis()).collect()
-        },
+        take: leaderless,
     },
     Measure {
         name: "write-gap",
@@ -121,6 +118,20 @@ impl Measure {
 
 fn of(run: &Run, take: impl Fn(&crate::observe::Observation) -> Option<u64>) -> Vec<u64> {
     run.seen().and_then(take).into_iter().collect()
+}
+
+/// Every stretch without a leader; in a run with election trials, the one of each trial.
+fn leaderless(run: &Run) -> Vec<u64> {
+    let Some(seen) = run.seen() else { return Vec::new() };
+    let is_crash =
+        |what: &What| matches!(what, What::Noted(Note::Fault { name: "trial_crash", .. }));
+    let crashes = seen.facts.iter().filter(|(_, fact)| is_crash(&fact.what));
+    let crashes: Vec<SimTime> = crashes.map(|(_, fact)| fact.at).collect();
+    let counts = |(since, span): &(SimTime, Span)| {
+        crashes.is_empty() || crashes.iter().any(|at| (*since..=*since + *span).contains(at))
+    };
+    let stretches = seen.metrics.leaderless_until(run.now()).filter(counts);
+    stretches.map(|(_, span)| span.as_millis()).collect()
 }
 
 /// From the first fault to the end of the last stretch in which some pod was not ready.
