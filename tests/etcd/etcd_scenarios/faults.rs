@@ -107,7 +107,8 @@ fn copied_and_late_messages_slow_a_write_down_and_apply_it_once() {
 #[test]
 fn each_bug_of_the_member_does_its_harm_and_correct_code_does_not() {
     let slow = r#"slow_disk(etcd(1), fsync: "700ms", for: "1s")"#;
-    let cases: [(&str, &[(u32, &str)], &str); 5] = [
+    type Steps<'a> = &'a [(u32, &'a str)];
+    let cases: [(&str, Steps<'_>, &str); 5] = [
         (
             "ack-before-fsync",
             &[
