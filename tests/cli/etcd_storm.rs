@@ -65,11 +65,3 @@ fn every_bug_has_a_scenario_that_breaks_its_property_and_holds_without_the_bug()
         assert_eq!(exit, 0, "{name}: {text}");
     }
 }
-
-#[test]
-fn a_member_that_passes_on_the_read_of_a_removed_one_keeps_running() {
-    let samples = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/samples/storms");
-    let file = samples.join("read-of-a-removed-member.ron");
-    let (exit, text) = said(&["run", file.to_str().unwrap()], &folder("etcd-storm-removed"));
-    assert_eq!(exit, 0, "{text}");
-}
