@@ -191,7 +191,7 @@ fn slow_election(all: &mut Schedule<'_>) {
 
 /// Nobody hears the leader any more, while late copies of old answers tell it that it still leads.
 /// It hears nothing of the minority, from which its successor may come.
-fn muted_leader(all: &mut Schedule<'_>) {
+pub(super) fn muted_leader(all: &mut Schedule<'_>) {
     let (delay, lasting) = (all.timeouts(400, 700), all.timeouts(400, 600));
     all.make_room(delay + lasting);
     let leader = all.topology.members;
@@ -204,6 +204,14 @@ fn muted_leader(all: &mut Schedule<'_>) {
     if !minority.is_empty() {
         all.fault("partition", &format!("{one}, {}", side(&minority)), lasting);
     }
+}
+
+/// The leader is cut off and paused, and goes on before it can hear of its successor.
+pub(super) fn frozen_leader(all: &mut Schedule<'_>) {
+    all.wait(100, 300);
+    let everybody = side(&all.topology.everybody());
+    all.fault_for("partition", &format!("[{LEADER}], {everybody}"), (500, 600));
+    all.fault_for("pause", LEADER, (200, 400));
 }
 
 /// Two members are cut off in turn, while the others catch up slowly, so that each of the two leads

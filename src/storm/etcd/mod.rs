@@ -27,6 +27,7 @@ use crate::observe::BrokenProperty;
 use crate::texts::Lang;
 use crate::wire::etcd_properties::Property;
 
+use super::draw::percent;
 use super::plan::Plan;
 use super::{Kind, Violation};
 use topology::Topology;
@@ -40,6 +41,10 @@ const START: Span = Span::secs(2);
 fn draw(random: &mut Stream, time: Span) -> Plan {
     let topology = Topology::draw(random);
     let steps = schedule::draw(random, &topology, time);
+    if percent(random, 15) {
+        let topology = topology.for_one_pattern(random);
+        return Plan::new(Arc::new(topology), schedule::draw_one_pattern(random, &topology, time));
+    }
     Plan::new(Arc::new(topology), steps)
 }
 

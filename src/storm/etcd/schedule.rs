@@ -60,6 +60,24 @@ pub(super) fn draw(random: &mut Stream, topology: &Topology, time: Span) -> Vec<
     all.steps
 }
 
+/// A busy load and one pattern that takes a leader by surprise. In a mix, other faults mostly spoil the
+/// long sequence that it needs.
+pub(super) fn draw_one_pattern(random: &mut Stream, topology: &Topology, time: Span) -> Vec<Step> {
+    let mut all = Schedule { random, topology, now: START, end: START + time, steps: Vec::new() };
+    all.act(format!("etcd_load(\"{time}\", rate: 30, watchers: 0, mix: (put: 1, get: 1))"));
+    let (pattern, timeouts): (Pattern, u64) = match topology.flow_limits {
+        Some(_) => (faults::alternating_leaders, 25),
+        None if percent(all.random, 60) => (faults::muted_leader, 10),
+        None => (faults::frozen_leader, 10),
+    };
+    let period = topology.election_timeout.saturating_mul(timeouts);
+    for episode in 0..(time.as_millis() / period.as_millis()).max(1) {
+        all.now = START + period.saturating_mul(episode);
+        pattern(&mut all);
+    }
+    all.steps
+}
+
 impl Schedule<'_> {
     /// Clients of one kind, for the whole time.
     fn load(&mut self, time: Span) {

@@ -54,6 +54,12 @@ impl Topology {
         }
     }
 
+    /// Three members whose logs stay whole, half of the time with appends of one entry.
+    pub(super) fn for_one_pattern(self, random: &mut Stream) -> Topology {
+        let flow_limits = percent(random, 50).then_some((1, 1));
+        Topology { members: 3, pre_vote: true, snapshots: None, flow_limits, ..self }
+    }
+
     /// The members that may lose their data or their place.
     ///
     /// Invariant: the others are a quorum of every configuration, so the cluster can always recover.
