@@ -28,6 +28,8 @@ pub struct Played {
     pub faults: u64,
     /// The virtual time that it took.
     pub virtual_ms: u64,
+    /// Whether a fault outside etcd's fault model explains a broken property.
+    pub is_excused: bool,
     /// The first violation.
     pub violation: Option<Violation>,
 }
@@ -41,6 +43,16 @@ pub struct Violation {
     pub at_ns: u64,
     /// What was seen instead.
     pub seen: String,
+    /// The same in Turkish, if the check words it so.
+    pub seen_in_turkish: Option<String>,
+}
+
+impl Violation {
+    /// What was seen instead, for a reader.
+    #[must_use]
+    pub fn seen_in(&self, lang: Lang) -> &str {
+        self.seen_in_turkish.as_ref().filter(|_| lang == Lang::Tr).unwrap_or(&self.seen)
+    }
 }
 
 /// A plan after its run.
@@ -91,6 +103,7 @@ pub(super) fn once(plan: Plan) -> Result<Trial, String> {
         property,
         at_ns: at.as_nanos(),
         seen: seen.to_owned(),
+        seen_in_turkish: None,
     };
     let checks = plan.ending().checks;
     let expected = checks.iter().zip(&report.outcomes).filter_map(|(check, outcome)| {
@@ -123,6 +136,7 @@ pub(super) fn drawn(mut plan: Plan, situations: &[Situation]) -> (Trial, Played)
         situations: reached.map(|own| own.name.to_owned()).collect(),
         faults: u64::try_from(trial.plan.fault_count()).unwrap_or(u64::MAX),
         virtual_ms: trial.run.now().since(SimTime::ZERO).as_millis(),
+        is_excused: trial.run.broken_properties().iter().any(|own| own.excuse.is_some()),
         violation: trial.violations.first().cloned(),
     };
     (trial, played)

@@ -198,7 +198,7 @@ impl Counterexample {
             ("command", command.to_owned()),
             ("property", self.violation.property.clone()),
             ("at", self.moment().to_string()),
-            ("seen", self.violation.seen.clone()),
+            ("seen", self.violation.seen_in(lang).to_owned()),
             ("before", self.drawn.step_count().to_string()),
             ("after", self.plan.step_count().to_string()),
         ];

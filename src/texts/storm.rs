@@ -11,8 +11,8 @@ crate::texts! {
         RunsHelp { tr: "koşu sayısı; yoksa 100", en: "Number of runs; default: 100" },
         SeedHelp { tr: "ilk koşunun tohumu; yoksa 1", en: "The seed of the first run; default: 1" },
         TimeHelp {
-            tr: "her koşuda arızaların başladığı süre, sanal saatte",
-            en: "For how long faults begin in each run, in virtual time",
+            tr: "her koşudaki arıza evresinin süresi (sanal zaman)",
+            en: "Length of the fault phase of each run, in virtual time",
         },
         OutHelp {
             tr: "senaryonun ya da parçanın yazılacağı klasör; yoksa bulunduğunuz klasör",
@@ -29,6 +29,14 @@ crate::texts! {
         BadTime {
             tr: "`{word}` bir fırtınanın süresi olamaz; 1s ile {most} arasında bir süre yazın: `--time 60s`",
             en: "a storm cannot last `{word}`; give a duration from 1s to {most}: `--time 60s`",
+        },
+        TwoBugs {
+            tr: "etcd'nin kusurları birer birer açılır; `{first}` ve `{second}` için ayrı fırtınalar çalıştırın",
+            en: "only one bug of etcd can be on; run one storm for `{first}` and one for `{second}`",
+        },
+        BugOfKubernetes {
+            tr: "`{name}` bir Kubernetes kusurudur; şunu deneyin: prova storm cluster --bug {name}",
+            en: "`{name}` is a bug of Kubernetes; try: prova storm cluster --bug {name}",
         },
         Unknown {
             tr: "parçalar, bu sürümün bilmediği bir fırtınaya ait: {word}",
@@ -55,6 +63,10 @@ crate::texts! {
         Totals {
             tr: "koşu: {runs} · arıza: {faults} · sanal süre: {seconds} s",
             en: "runs: {runs} · faults: {faults} · virtual time: {seconds} s",
+        },
+        Excused {
+            tr: "eski bir diskin ya da yanlış bir saatin özellik bozduğu koşular (ihlal sayılmaz): {runs}",
+            en: "runs in which an old disk or a wrong clock broke a property (no violation): {runs}",
         },
         Reached {
             tr: "Erişilen ender durumlar ({reached}/{all}) ve koşu sayıları",

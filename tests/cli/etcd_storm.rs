@@ -39,6 +39,26 @@ fn a_storm_finds_a_bug_and_writes_a_scenario_that_fails_only_with_it() {
 }
 
 #[test]
+fn a_storm_refuses_a_bug_that_would_have_no_effect() {
+    let place = folder("etcd-storm-idle-bug");
+    for (bugs, hint) in [
+        ("ack-before-fsync --bug no-log-check", "only one bug"),
+        ("no-leader-election", "prova storm cluster"),
+    ] {
+        let line = format!("storm etcd --runs 1 --lang en --bug {bugs}");
+        let (exit, text) = said(&line.split(' ').collect::<Vec<_>>(), &place);
+        assert!(exit == 2 && text.contains(hint), "{text}");
+    }
+}
+
+#[test]
+fn a_violation_of_etcd_is_told_in_turkish() {
+    let line = "storm etcd --runs 1 --time 1s --lang tr --bug ack-before-fsync";
+    let (exit, text) = said(&line.split(' ').collect::<Vec<_>>(), &folder("etcd-storm-turkish"));
+    assert!(exit == 1 && text.contains("kesinleşmiş") && !text.contains("committed"), "{text}");
+}
+
+#[test]
 fn every_bug_has_a_scenario_that_breaks_its_property_and_holds_without_the_bug() {
     let place = folder("bug-scenarios");
     let bugs = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios/bugs");

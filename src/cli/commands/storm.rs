@@ -127,9 +127,26 @@ fn job(matches: &ArgMatches, lang: Lang) -> Result<Option<Job<Description>>, Str
         })
     })?;
     let bugs = shared_options::texts(matches, "bug");
+    check_bugs(kind.name, &bugs, lang)?;
     let description = Description { kind: kind.name.to_owned(), time_ms: time.as_millis(), bugs };
     let command = description.command(first, runs);
     Ok(Some(Job { verb: VERB.name, command, seeds: first..=last, description }))
+}
+
+/// A bug that is named but has no effect would make a clean storm a false pass.
+fn check_bugs(kind: &str, bugs: &[String], lang: Lang) -> Result<(), String> {
+    let sets =
+        |name: &str, prefix| bug_option::setting(name).is_some_and(|it| it.starts_with(prefix));
+    let mut of_etcd = bugs.iter().filter(|name| sets(name, "etcd.bug="));
+    if let Some(first) = of_etcd.next()
+        && let Some(second) = of_etcd.find(|name| *name != first)
+    {
+        return Err(Storms::TwoBugs.fill(lang, &[("first", first), ("second", second)]));
+    }
+    match bugs.iter().find(|name| kind == "etcd" && sets(name, "kube-")) {
+        Some(name) => Err(Storms::BugOfKubernetes.fill(lang, &[("name", name)])),
+        None => Ok(()),
+    }
 }
 
 impl Description {

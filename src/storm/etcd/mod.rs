@@ -63,7 +63,8 @@ pub(super) fn judge(run: &Run, violations: &mut Vec<Violation>) {
         let property = broken.property.name().to_owned();
         if violations.iter().all(|own| own.property != property) {
             let (at_ns, seen) = (broken.at.as_nanos(), etcd_evidence(broken, Lang::En));
-            violations.push(Violation { property, at_ns, seen });
+            let seen_in_turkish = Some(etcd_evidence(broken, Lang::Tr));
+            violations.push(Violation { property, at_ns, seen, seen_in_turkish });
         }
     }
 }

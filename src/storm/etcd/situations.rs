@@ -25,9 +25,9 @@ situations! {
     DeposedLeaderAsked "bir istemci böyle bir lidere başvurdu" "a client asked such a leader";
     LeaderTransfer "liderlik devredildi" "leadership was transferred";
     SnapshotInstalled "bir üye liderin anlık görüntüsünü yükledi" "a member installed a snapshot";
-    LogTruncated "çakışan kayıtlar silindi" "conflicting entries were removed";
-    UnsyncedEntriesLost "diske yazılmamış kayıtlar çöküşte kayboldu" "a crash lost unsynced entries";
-    OldTermCommitted "önceki dönemin bir kaydı kesinleşti" "an entry of an earlier term was committed";
+    LogTruncated "çakışan girdiler silindi" "conflicting entries were removed";
+    UnsyncedEntriesLost "diske yazılmamış girdiler çöküşte kayboldu" "a crash lost unsynced entries";
+    OldTermCommitted "önceki dönemin bir girdisi kesinleşti" "an entry of an earlier term was committed";
     MembershipChange "üyeler değişti" "the members changed";
     MembershipChangeUnderPartition "üyeler ağ bölünmüşken değişti" "they changed during a partition";
     LeaseExpired "bir kiranın süresi doldu" "a lease expired";

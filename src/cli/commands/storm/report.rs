@@ -18,6 +18,8 @@ pub(super) struct Summary<'j> {
     job: &'j Job<Description>,
     runs: u64,
     faults: u64,
+    /// The runs in which a fault outside the fault model broke a property.
+    excused: u64,
     virtual_ms: u64,
     /// Each with the number of runs that reached it.
     situations: Vec<(&'static Situation, u64)>,
@@ -34,10 +36,18 @@ pub(super) struct Found {
 impl<'j> Summary<'j> {
     pub(super) fn of(job: &'j Job<Description>, storm: &Storm, all: Vec<Option<Played>>) -> Self {
         let situations = storm.kind.situations.iter().map(|own| (own, 0)).collect();
-        let mut summary =
-            Summary { job, runs: 0, faults: 0, virtual_ms: 0, situations, violating_seed: None };
+        let mut summary = Summary {
+            job,
+            runs: 0,
+            faults: 0,
+            excused: 0,
+            virtual_ms: 0,
+            situations,
+            violating_seed: None,
+        };
         for (seed, played) in job.seeds.clone().zip(all.into_iter().map_while(|own| own)) {
             summary.runs += 1;
+            summary.excused += u64::from(played.is_excused);
             summary.faults = summary.faults.saturating_add(played.faults);
             summary.virtual_ms = summary.virtual_ms.saturating_add(played.virtual_ms);
             for (situation, runs) in &mut summary.situations {
@@ -82,6 +92,10 @@ impl<'j> Summary<'j> {
             screen.line(&Storms::Bugs.fill(lang, &args));
         }
         screen.line(&Storms::Totals.fill(lang, &args));
+        if self.excused > 0 {
+            let runs = number_format::count(lang, self.excused);
+            screen.line(&Storms::Excused.fill(lang, &[("runs", runs)]));
+        }
     }
 
     fn print_situations(&self, screen: &mut Screen) {
@@ -115,6 +129,7 @@ impl<'j> Summary<'j> {
             "bugs": description.bugs,
             "status": if found.is_some() { "failed" } else { "passed" },
             "runs": self.runs,
+            "excused_runs": self.excused,
             "faults": self.faults,
             "virtual_ms": self.virtual_ms,
             "situations": self.situations.iter().map(situation).collect::<Vec<_>>(),
@@ -140,7 +155,7 @@ impl Found {
             ("faults_before", drawn.fault_count().to_string()),
             ("faults_after", plan.fault_count().to_string()),
             ("at", number_format::moment(lang, SimTime::from_nanos(violation.at_ns))),
-            ("seen", violation.seen.clone()),
+            ("seen", violation.seen_in(lang).to_owned()),
         ];
         let title = screen.painted(&Storms::Violated.fill(lang, &args), Paint::Bad);
         screen.line(&format!("{} {title}", screen.mark(false)));
