@@ -356,6 +356,13 @@ impl Member {
         cx.stream(client, ApiServerIn::Etcd(reply));
     }
 
+    /// What the member's monotonic clock shows at a true time.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn clock_at(&self, now: SimTime) -> SimTime {
+        self.clock.at(now)
+    }
+
     /// The time on the member's monotonic clock.
     fn now(&self, cx: &Cx<'_>) -> SimTime {
         self.clock.at(cx.now())

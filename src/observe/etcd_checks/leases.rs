@@ -45,14 +45,18 @@ impl Leases {
         sent >= self.contested + SETTLING
     }
 
+    /// A fault of the leader's clock explains no more than the time that this clock has gained.
     pub(super) fn revocation_proposed(
         &mut self,
         entry: Position,
         lease: LeaseId,
-        (now, excuse): (SimTime, Excuse),
+        now: SimTime,
+        (fault, gained): (Excuse, Span),
     ) {
         if let Some(until) = self.promised.get(&lease).filter(|until| now < **until) {
-            self.early.insert((entry.index, entry.term), (until.since(now), excuse));
+            let early = until.since(now);
+            self.early
+                .insert((entry.index, entry.term), (early, fault.filter(|_| early <= gained)));
         }
     }
 

@@ -119,8 +119,13 @@ impl EtcdChecks {
         (entry, command): (Position, &Command),
     ) {
         if let Mutation::LeaseRevoke(lease) = command.mutation {
-            let excuse = self.view_of(marks.id).and_then(|view| view.wrong_clock);
-            self.leases.revocation_proposed(entry, lease, (self.findings.now, excuse));
+            let clock = self.view_of(marks.id).map(|view| (view.wrong_clock, view.gained));
+            self.leases.revocation_proposed(
+                entry,
+                lease,
+                self.findings.now,
+                clock.unwrap_or_default(),
+            );
         }
         if !changes_configuration(command) || marks.role != Role::Leader {
             return;

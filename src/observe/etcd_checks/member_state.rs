@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use crate::etcd::Member;
+use crate::kernel::SimTime;
 use crate::raft::{Entry, HardState, Index, NodeId, Position, Role, Term, VoterSet};
 use crate::wire::etcd::{Command, KeyRange, KeyValue, RangeRequest, Revision};
 
@@ -37,6 +38,8 @@ pub struct Marks {
 pub trait Inspect {
     /// Its numbers.
     fn marks(&self) -> Marks;
+    /// What its monotonic clock shows at a true time.
+    fn clock_at(&self, now: SimTime) -> SimTime;
     /// Its configuration.
     fn voters(&self) -> &VoterSet;
     /// The term of an entry of its log, or of the last one in its snapshot.
@@ -65,6 +68,10 @@ impl Inspect for Member {
             durable: disk.hard_state(),
             durable_last: disk.last_index(),
         }
+    }
+
+    fn clock_at(&self, now: SimTime) -> SimTime {
+        Member::clock_at(self, now)
     }
 
     fn voters(&self) -> &VoterSet {

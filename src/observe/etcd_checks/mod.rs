@@ -26,7 +26,7 @@ mod watches;
 
 use std::fmt;
 
-use crate::kernel::{Chunks, EventId, SimTime, Slot};
+use crate::kernel::{Chunks, EventId, SimTime, Slot, Span};
 use crate::raft::{NodeId, Position, Role, Term, VoterSet};
 use crate::wire::etcd::member_number;
 use crate::wire::etcd_load_messages::ClientNote;
@@ -98,9 +98,18 @@ struct View {
     /// The fault that made it forget promises, and the newest term of those.
     forgotten: Option<(&'static str, Term)>,
     wrong_clock: Excuse,
+    /// The true time of the last inspection, and what its clock showed then.
+    clock: (SimTime, SimTime),
+    /// By how much its clock has run ahead, in all. Time that it lost does not make up for that.
+    gained: Span,
 }
 
 impl View {
+    fn read_clock(&mut self, now: SimTime, shown: SimTime) {
+        let (then, shown_then) = std::mem::replace(&mut self.clock, (now, shown));
+        self.gained += (then + shown.since(shown_then)).since(now);
+    }
+
     fn forgot_up_to(&self, term: Term) -> Excuse {
         self.forgotten.filter(|(_, newest)| term <= *newest).map(|(fault, _)| fault)
     }
@@ -178,6 +187,8 @@ impl EtcdChecks {
         let kept = |view: &View| View {
             is_down: view.is_down,
             wrong_clock: view.wrong_clock,
+            clock: view.clock,
+            gained: view.gained,
             ..View::default()
         };
         self.views = self.views.iter().map(kept).collect();
@@ -236,6 +247,7 @@ impl EtcdChecks {
         let (Some(member), Some(view)) = (members(place), self.views.get_mut(place)) else {
             return;
         };
+        view.read_clock(self.findings.now, member.clock_at(self.findings.now));
         let new = member.marks();
         let is_new_life = std::mem::take(&mut view.is_new_life);
         if view.marks == Some(new) && !is_new_life {

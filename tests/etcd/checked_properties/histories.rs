@@ -1,6 +1,6 @@
 //! Client histories that are wrong in one way each, and a long one that is right.
 
-use prova::kernel::{SimTime, Slot};
+use prova::kernel::{SimTime, Slot, Span};
 use prova::wire::etcd::{
     EtcdRequest, EtcdResponse, Event, KeyRange, LeaseGrantRequest, LeaseGrantResponse, PutResponse,
     RangeRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest, WatchCreate, WatchResponse,
@@ -143,8 +143,15 @@ fn a_lease_ends_early_only_on_request_or_by_a_wrong_clock() {
     assert_eq!(revoke(5, |_| {}), NOTHING);
     assert_eq!(revoke(4, |_| {}), ["lease-expiry"]);
     assert_eq!(revoke(4, |it| it.send(10, EtcdRequest::LeaseRevoke(7))), NOTHING);
-    assert_eq!(revoke(4, |it| it.checks.fault(0, "clock_drift")), ["lease-expiry (clock_drift)"]);
-    assert_eq!(revoke(4, |it| it.checks.fault(2, "clock_drift")), ["lease-expiry"]);
+    assert_eq!(revoke(4, |it| drift(it, 0, 1_000)), ["lease-expiry (clock_drift)"]);
+    assert_eq!(revoke(4, |it| drift(it, 0, 999)), ["lease-expiry"]);
+    assert_eq!(revoke(4, |it| drift(it, 2, 1_000)), ["lease-expiry"]);
+}
+
+/// The clock of the member in a place gains so many milliseconds.
+fn drift(stage: &mut Stage, place: usize, millis: u64) {
+    stage.checks.fault(place, "clock_drift");
+    stage.change(place, |member| member.clock_ahead = Span::millis(millis));
 }
 
 fn event(revision: i64) -> Event {

@@ -7,6 +7,7 @@ mod runs;
 
 use std::sync::Arc;
 
+use prova::kernel::{SimTime, Span};
 use prova::observe::{Base, EtcdChecks, Inspect, Marks};
 use prova::raft::{Entry, HardState, Index, NodeId, Payload, Position, Role, Term, VoterSet};
 use prova::wire::etcd::{Command, KeyValue, Mutation, PutRequest};
@@ -26,6 +27,7 @@ struct Fake {
     revision: i64,
     voters: VoterSet,
     pairs: Option<Vec<Arc<KeyValue>>>,
+    clock_ahead: Span,
 }
 
 impl Fake {
@@ -41,6 +43,10 @@ impl Fake {
 }
 
 impl Inspect for Fake {
+    fn clock_at(&self, now: SimTime) -> SimTime {
+        now + self.clock_ahead
+    }
+
     fn marks(&self) -> Marks {
         let last = self.log.last().map(Entry::position).unwrap_or_default();
         Marks {
@@ -90,6 +96,7 @@ impl Stage {
         let member = |id| Fake {
             id,
             term: 1,
+            clock_ahead: Span::ZERO,
             role: Role::Follower,
             vote: None,
             log: Vec::new(),
