@@ -39,6 +39,12 @@ fn a_storm_finds_a_bug_and_writes_a_scenario_that_fails_only_with_it() {
 }
 
 #[test]
+fn a_run_whose_history_an_old_disk_has_split_is_counted_and_is_no_violation() {
+    let (exit, report) = storm("storm etcd --seed 5241 --runs 1", &folder("etcd-storm-split"));
+    assert_eq!((exit, &report["excused_runs"]), (0, &1.into()), "{report}");
+}
+
+#[test]
 fn a_storm_refuses_a_bug_that_would_have_no_effect() {
     let place = folder("etcd-storm-idle-bug");
     for (bugs, hint) in [

@@ -17,10 +17,6 @@ const CONVERGENCE: &str = "convergence";
 const ONE_WAY_PROGRESS: &str = "one-way-progress";
 const LEADER_STABILITY: &str = "leader-stability";
 
-/// The properties that are checked here.
-pub(super) const LIVENESS: [&str; 4] =
-    [MAJORITY_PROGRESS, CONVERGENCE, ONE_WAY_PROGRESS, LEADER_STABILITY];
-
 /// Lets a step take effect before a check begins.
 const MOMENT: Span = Span::millis(100);
 

@@ -49,15 +49,17 @@ fn draw(random: &mut Stream, time: Span) -> Plan {
 }
 
 /// Adds the safety properties that a run has broken without an excuse. Once an old disk has split the
-/// history, etcd does not promise to converge either.
+/// history, neither etcd nor Kubernetes above it promises anything.
 pub(super) fn judge(run: &Run, violations: &mut Vec<Violation>) {
-    let splits = |own: &BrokenProperty| {
-        let of_history =
-            [Property::ElectionSafety, Property::LeaderCompleteness, Property::StateMachineSafety];
-        own.excuse.is_some() && of_history.contains(&own.property)
-    };
-    if run.broken_properties().iter().any(splits) {
-        violations.retain(|own| !ending::LIVENESS.contains(&own.property.as_str()));
+    let of_history = [
+        Property::ElectionSafety,
+        Property::LogMatching,
+        Property::LeaderCompleteness,
+        Property::StateMachineSafety,
+    ];
+    let splits = |own: &&BrokenProperty| own.excuse.is_some() && of_history.contains(&own.property);
+    if let Some(split) = run.broken_properties().iter().filter(splits).map(|own| own.at).min() {
+        violations.retain(|own| own.at_ns < split.as_nanos());
     }
     for broken in run.broken_properties().iter().filter(|own| own.excuse.is_none()) {
         let property = broken.property.name().to_owned();

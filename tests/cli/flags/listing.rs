@@ -88,7 +88,9 @@ fn the_manual_shows_what_the_program_prints() {
 
 #[test]
 fn the_tables_of_the_manual_hold() {
-    let rows = MANUAL.lines().filter(|line| line.starts_with("| `"));
+    // From there on the tables give defaults and the names of bugs.
+    let (spellings, _) = MANUAL.split_once("## Raft and its bugs").unwrap();
+    let rows = spellings.lines().filter(|line| line.starts_with("| `"));
     let rows: Vec<Vec<&str>> =
         rows.map(|row| row.split('`').skip(1).step_by(2).collect()).collect();
     assert!(rows.len() > 12);
