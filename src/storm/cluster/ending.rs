@@ -63,6 +63,10 @@ fn repairs(topology: &Topology, steps: &[Step], at: Span) -> Vec<Step> {
         all.extend(has(format!("scale({of:?}")).then(|| format!("scale({of:?}, {replicas})")));
         all.extend(workload.has(Extra::Finalizer).then(|| release(workload)));
     }
+    // A paused member takes its SIGTERM when it goes on, perhaps after the step's `for`.
+    if has("stop_member".into()) && has("pause(".into()) {
+        all.extend((1..=topology.etcd).map(|member| format!("recover(etcd({member}))")));
+    }
     all.push(CANARY.to_owned());
     let mut all: Vec<Step> = all.into_iter().map(|words| Step::new(at, words)).collect();
     let changes_members = |step: &&Step| destroys_data(step) || step.words.starts_with("etcdctl(");
