@@ -65,6 +65,24 @@ fn a_violation_of_etcd_is_told_in_turkish() {
 }
 
 #[test]
+fn the_dashboard_says_what_broke_at_the_moment_of_a_violation() {
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/bugs/no-log-check.ron");
+    let place = folder("violation-headline");
+    let frame =
+        |at| said(&["frame", file, "--at", at, "--lang", "en", "--size", "160x40"], &place).1;
+    let (before, then) = (frame("1s"), frame("violation"));
+    assert!(then.contains("leader-completeness broke at"), "{then}");
+    assert!(!before.contains("broke at"), "{before}");
+}
+
+#[test]
+fn a_sweep_gives_short_times_in_milliseconds() {
+    let line = "sweep raft/randomized-timeouts --seeds 1..5 --measure leaderless-time --lang en";
+    let (_, text) = said(&line.split(' ').collect::<Vec<_>>(), &folder("sweep-milliseconds"));
+    assert!(text.contains("leaderless-time [ms]"), "{text}");
+}
+
+#[test]
 fn every_bug_has_a_scenario_that_breaks_its_property_and_holds_without_the_bug() {
     let place = folder("bug-scenarios");
     let bugs = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios/bugs");

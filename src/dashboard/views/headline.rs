@@ -7,8 +7,9 @@ use crate::api::{Kind, Node, Object, ObjectKey, well_known_constants};
 use crate::dashboard::page_model::{Block, Page, Role, Target, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::Scene;
-use crate::kernel::{ActorState, EventId};
+use crate::kernel::{ActorState, EventId, Span};
 use crate::tell::fact_sentence;
+use crate::tell::verdict::broken_property;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::headlines::Frame as W;
 
@@ -31,6 +32,9 @@ impl View {
         if let Some(says) = self.why_empty(scene) {
             return new(says, "");
         }
+        if let Some(says) = just_broken(scene) {
+            return new(says, "");
+        }
         let has_own = matches!(page.blocks.first(), Some(Block::Diagram(_)));
         let of_view = || self.headline.map(|headline| headline(scene));
         let found = match scene.inside {
@@ -45,6 +49,14 @@ impl View {
         };
         found.unwrap_or_else(|| of_page(page))
     }
+}
+
+/// The first property of etcd that broke in the last second: no picture shows that.
+fn just_broken(scene: &Scene<'_>) -> Option<String> {
+    let now = scene.run.now();
+    let mut all = scene.run.broken_properties().iter();
+    let broken = all.find(|own| own.at <= now && now < own.at + Span::secs(1))?;
+    (scene.inside.is_none() && !scene.asks).then(|| broken_property(broken, scene.lang))
 }
 
 /// What a page says of itself: in its picture, its diagram, its title or its first paragraph.

@@ -22,8 +22,10 @@ pub(super) fn distributions(result: &Series, measures: &[&Measure], screen: &mut
     screen.line(&screen.painted(&title, Paint::Bold));
     for (place, measure) in measures.iter().enumerate() {
         let values = result.values(place);
-        // People read seconds; `--json` and `--csv` keep the measure's own unit.
-        let (unit, size) = if measure.unit == "ms" { ("s", 1_000.0) } else { (measure.unit, 1.0) };
+        // People read seconds, unless most values would round away; `--json` and `--csv` keep the unit.
+        let short = values.iter().filter(|value| (1..1_000).contains(*value)).count();
+        let in_seconds = measure.unit == "ms" && short * 2 <= values.len();
+        let (unit, size) = if in_seconds { ("s", 1_000.0) } else { (measure.unit, 1.0) };
         let unit = if unit == "1" { String::new() } else { format!(" [{unit}]") };
         screen.line("");
         screen.line(&format!(
