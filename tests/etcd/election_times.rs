@@ -41,7 +41,7 @@ fn assert_near(times: &[u64], published: [f64; 2]) {
 #[test]
 fn median_and_mean_are_within_a_tenth_of_the_published_ones() {
     assert_near(&times(LAN, &["raft.election_timeout=150ms..300ms"], 100), [171.3, 180.6]);
-    assert_near(&times(LAN, &["raft.election_timeout=150ms..155ms"], 200), [287.3, 345.0]);
+    assert_near(&times(LAN, &["raft.election_timeout=150ms..155ms"], 1_000), [287.3, 345.0]);
     assert_near(&times(WAN, &[], 200), [469.0, 630.0]);
 }
 
