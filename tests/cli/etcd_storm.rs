@@ -13,7 +13,8 @@ fn said(words: &[&str], place: &PathBuf) -> (i32, String) {
 
 fn storm(line: &str, place: &PathBuf) -> (i32, Value) {
     let output = prova(&line.split(' ').chain(["--json"]).collect::<Vec<_>>(), place);
-    (code(&output), serde_json::from_str(&out(&output)).expect(&err(&output)))
+    let report = serde_json::from_str(&out(&output));
+    (code(&output), report.unwrap_or_else(|why| panic!("{why}: {}", err(&output))))
 }
 
 #[test]
