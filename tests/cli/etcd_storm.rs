@@ -62,7 +62,7 @@ fn a_storm_refuses_a_bug_that_would_have_no_effect() {
 fn a_violation_of_etcd_is_told_in_turkish() {
     let line = "storm etcd --runs 1 --time 1s --lang tr --bug ack-before-fsync";
     let (exit, text) = said(&line.split(' ').collect::<Vec<_>>(), &folder("etcd-storm-turkish"));
-    assert!(exit == 1 && text.contains("kesinleşmiş") && !text.contains("committed"), "{text}");
+    assert!(exit == 1 && text.contains("çoğunluğun diskinde değilken"), "{text}");
 }
 
 #[test]

@@ -179,7 +179,7 @@ mod tests {
 
     #[test]
     fn kubectl_accepts_the_line_of_every_offer_that_is_not_a_fault() {
-        let beyond_kubectl = ["recover", "resume", "heal", "etcdctl", "snapshot_save"];
+        let beyond_kubectl = ["recover", "resume", "heal", "etcdctl", "etcd_load", "snapshot_save"];
         let (stage, offers) = all_offers("node-failure");
         let unoffered = ["uncordon(\"n1\")".to_owned()];
         let mut verbs = std::collections::BTreeSet::new();
