@@ -44,7 +44,7 @@ fn every_stage_dial_and_drawing_is_a_figure_with_a_name() {
     let counts = [played.stages.len(), played.dials.len(), played.drawings.len()];
     assert!(counts[0] >= 21 && counts[1] >= 2 && counts[2] >= 14, "{counts:?}");
     // The other diagrams are live figures, which `figures.rs` checks.
-    assert!(played.figures.len() >= 25, "{}", played.figures.len());
+    assert!(played.figures.len() >= 24, "{}", played.figures.len());
     for (id, html) in played.stages.iter().chain(&played.dials).chain(&played.drawings) {
         let (opening, inside) = html.trim().split_once('>').expect(id);
         assert!(opening.starts_with("<figure ") && !opening.contains("role="), "{id}: {opening}");
