@@ -89,8 +89,13 @@ impl Member {
     }
 
     /// Proposes the end of leases that nobody renewed.
+    ///
+    /// The lessor hears of a new leader only once the disk is free. Until then it misses the renewals,
+    /// so Raft is asked whether this member still leads.
+    /// Simplified: Raft goes on ticking during an fsync here, so it knows without a linearizable read.
+    /// Source: etcd-io/etcd:server/etcdserver/server.go, `ensureLeadership`.
     pub(super) fn end_leases(&mut self, cx: &mut Cx<'_>) {
-        if !self.store.lessor().is_primary() {
+        if !(self.store.lessor().is_primary() && self.is_leader()) {
             self.lease_timer = false;
             return;
         }
