@@ -7,7 +7,7 @@
 
 use super::{Member, place_of, timer};
 use crate::kernel::{SimTime, Slot, Span};
-use crate::raft::NodeId;
+use crate::raft::{NodeId, ReadOnly};
 use crate::wire::etcd::{EtcdIn, EtcdTimer};
 use crate::wire::{Cx, FaultEffect};
 
@@ -74,9 +74,12 @@ impl Member {
         if self.peers.len() > 1 {
             self.send_link_heartbeats(cx, true);
         }
+        // Before its restart it may have promised a leader to elect nobody for a whole timeout.
+        let may_owe_lease =
+            self.config.raft_options().read_only == ReadOnly::Lease && self.node.term() > 0;
         if self.store.members().count() == 1 {
             self.advance_ticks(cx, 1);
-        } else if self.config.initial_election_tick_advance {
+        } else if self.config.initial_election_tick_advance && !may_owe_lease {
             cx.after(PEER_CHECK_INTERVAL, timer(EtcdTimer::PeersConnected));
         }
     }
