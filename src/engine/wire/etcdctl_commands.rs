@@ -62,7 +62,8 @@ impl FromStr for Etcdctl {
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let text = text.trim().trim_start_matches("etcdctl ").trim();
         let is_txn = |line: &str| line.split_whitespace().any(|word| word == "txn");
-        let split = ["<<<", "\n"].into_iter().find_map(|mark| text.split_once(mark));
+        let split = txn::here_document(text)
+            .or_else(|| ["<<<", "\n"].into_iter().find_map(|mark| text.split_once(mark)));
         let (line, input) = split.filter(|(line, _)| is_txn(line)).unwrap_or((text, ""));
         let (words, mut flags) = Arguments::read(line)?;
         let mut text = flags.with_equals_signs(line.trim());
@@ -140,8 +141,10 @@ fn alarm(action: AlarmAction) -> EtcdRequest {
     EtcdRequest::Alarm(AlarmRequest { action, member_id: 0, alarm: None })
 }
 
-/// `etcd-2` or `2`.
+/// `etcd-2`, `2` or `https://etcd-2:2379`.
 fn number(member: &str) -> Result<u32, &'static str> {
+    let member = member.split_once("://").map_or(member, |(_, host)| host);
+    let member = member.strip_suffix(":2379").unwrap_or(member);
     let number = member.strip_prefix("etcd-").unwrap_or(member).parse();
     number.ok().filter(|number| *number > 0).ok_or("members are called etcd-1, etcd-2, …")
 }
@@ -162,7 +165,8 @@ mod tests {
     #[test]
     fn command_lines_are_read_as_etcdctl_reads_them() {
         let read = |text: &str| text.parse::<Etcdctl>();
-        let stale = read("get /registry/pods --prefix --consistency=s --endpoints=etcd-2");
+        let stale =
+            read("get /registry/pods --prefix --consistency=s --endpoints=http://etcd-2:2379");
         let stale = stale.expect("a good line");
         assert_eq!(stale.endpoints, Endpoints::Members(vec![2]));
         let EtcdctlRequest::Plain(EtcdRequest::Range(range)) = stale.request else { panic!() };
@@ -173,6 +177,8 @@ mod tests {
             "",
             "get",
             "get a b c",
+            "del a -w=json",
+            "get a -wjson",
             "txn <<< size(a) = 1",
             "lease revoke xyz",
             "put a 'b",
@@ -184,5 +190,16 @@ mod tests {
         ] {
             assert!(read(bad).is_err(), "{bad}");
         }
+    }
+
+    #[test]
+    fn a_transaction_is_the_same_in_one_line_and_as_a_here_document() {
+        let read = |text: &str| text.parse::<Etcdctl>();
+        let line = read("txn <<< value(k) = 1; ; put k 2; ; get k").expect("a good line");
+        for (start, end) in [("<<EOF", "\nEOF"), ("<< 'END'", "\n\nEND"), ("<<-EOF", "")] {
+            let text = format!("txn {start}\nvalue(k) = 1\n\nput k 2\n\nget k{end}");
+            assert_eq!(read(&text), Ok(line.clone()), "{text}");
+        }
+        assert!(read("txn <<< value(k) = 1; put k 2").is_err_and(|why| why.contains("`; ;`")));
     }
 }

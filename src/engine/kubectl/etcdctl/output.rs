@@ -20,7 +20,11 @@ pub(super) fn answer(request: &EtcdRequest, result: &EtcdResult) -> Result<Str, 
         EtcdResponse::Put(done) => put(done),
         EtcdResponse::DeleteRange(gone) => deleted(gone),
         EtcdResponse::Txn(done) => txn(done),
-        EtcdResponse::Compact(header) => format!("compacted revision {}", header.revision),
+        EtcdResponse::Compact(_) => {
+            let revision =
+                if let EtcdRequest::Compact(asked) = request { asked.revision } else { 0 };
+            format!("compacted revision {revision}")
+        }
         EtcdResponse::Alarm(alarms) => line(alarms.alarms.iter().map(alarm)),
         EtcdResponse::Status(status) => told_status(status),
         EtcdResponse::Defragment(header) => {

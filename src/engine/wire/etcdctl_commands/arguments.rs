@@ -30,7 +30,9 @@ impl Arguments {
         let mut arguments = Arguments { flags: Vec::new(), spaced: Vec::new() };
         let mut words = words(line)?.into_iter();
         while let Some(word) = words.next() {
-            if WITH_VALUE.contains(&word.as_str()) {
+            if chooses_format(&word) {
+                return Err("there is one output format here: leave -w and --write-out out");
+            } else if WITH_VALUE.contains(&word.as_str()) {
                 let value = words.next().ok_or("a flag lacks its value")?;
                 arguments.flags.push(format!("{word}={value}"));
                 arguments.spaced.push(word);
@@ -136,6 +138,13 @@ impl Arguments {
             ..PutRequest::new(key, value)
         })
     }
+}
+
+/// Whether a word is the flag `-w`, which would otherwise be taken for a key or a value.
+fn chooses_format(word: &str) -> bool {
+    let format = word.strip_prefix("--write-out").or_else(|| word.strip_prefix("-w"));
+    let known = ["", "simple", "json", "table", "fields", "protobuf"];
+    format.is_some_and(|format| format.starts_with('=') || known.contains(&format))
 }
 
 /// A lease's ID in hexadecimal, `$lease` for the newest, or `$lease1` for the first.

@@ -7,7 +7,16 @@ use super::arguments::{Arguments, Error, lease_id, word, words};
 use crate::wire::etcd::{Compare, CompareOp, CompareTarget, RequestOp, TxnRequest};
 
 const MALFORMED: Error =
-    "a comparison is value(\"KEY\") = \"TEXT\", or the same with version, create, mod or lease";
+    "a comparison is value(KEY) = TEXT, or the same with version, create, mod or lease";
+
+/// Takes a here-document apart: the command line before `<<WORD`, and the lines up to `WORD`.
+pub(super) fn here_document(text: &str) -> Option<(&str, &str)> {
+    let (first, rest) = text.split_once('\n')?;
+    let (line, mark) = first.split_once("<<").filter(|(_, mark)| !mark.starts_with('<'))?;
+    let mark = mark.trim().trim_start_matches('-').trim().trim_matches(['"', '\'']);
+    let (input, last) = rest.rsplit_once('\n').unwrap_or(("", rest));
+    Some((line, if last.trim() == mark { input } else { rest }))
+}
 
 /// The lines of the input, without the empty ones at its end.
 pub(super) fn lines(input: &str) -> Vec<&str> {
@@ -30,7 +39,7 @@ pub(super) fn lines(input: &str) -> Vec<&str> {
 
 pub(super) fn read(lines: &[&str]) -> Result<TxnRequest, Error> {
     if lines.is_empty() {
-        return Err("txn needs its input: txn <<< value(\"k\") = \"1\"; ; put k 2; ; get k");
+        return Err("txn needs its input: txn <<< value(k) = 1; ; put k 2; ; get k");
     }
     let mut parts = lines.split(|line| line.is_empty());
     let mut part = || parts.next().unwrap_or_default().iter().copied();
@@ -47,6 +56,11 @@ pub(super) fn read(lines: &[&str]) -> Result<TxnRequest, Error> {
 
 /// Source: etcd-io/etcd:etcdctl/ctlv3/command/txn_command.go, `ParseCompare`.
 fn compare(line: &str) -> Result<Compare, Error> {
+    if matches!(line.split_whitespace().next(), Some("get" | "put" | "del")) {
+        return Err(
+            "an empty line, or `; ;`, ends the comparisons: txn <<< value(k) = 1; ; put k 2",
+        );
+    }
     let (field, rest) = line.split_once('(').ok_or(MALFORMED)?;
     let (key, rest) = word(rest, |letter| letter == ')')?;
     let rest = words(rest.strip_prefix(')').ok_or(MALFORMED)?)?;
