@@ -163,7 +163,8 @@ impl EtcdChecks {
             return;
         }
         if revision < open.floor {
-            let excuse = self.amnesia(header.raft_term).or(self.lease_reads.filter(|_| !wrote));
+            let lease = self.lease_reads.filter(|_| !wrote && self.has_uneven_ticks);
+            let excuse = self.amnesia(header.raft_term).or(lease);
             self.findings.report(Evidence::StaleAnswer, excuse, &values);
         }
         self.history.floor = self.history.floor.max(revision);
@@ -270,5 +271,25 @@ fn first_key(txn: &TxnRequest) -> &str {
         Some(RequestOp::Put(put)) => &put.key,
         Some(RequestOp::DeleteRange(delete)) => &delete.range.key,
         Some(RequestOp::Txn(_)) | None => "",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::observe::etcd_checks::View;
+
+    #[test]
+    fn lease_reads_excuse_a_stale_answer_only_once_a_clock_was_wrong() {
+        for (fault, excuse) in [("clock_jump", None), ("monotonic_stall", Some("lease"))] {
+            let (lease_reads, views) = (Some("lease"), vec![View::default()]);
+            let mut checks = EtcdChecks { lease_reads, views, ..EtcdChecks::default() };
+            checks.fault(0, fault);
+            let open =
+                Open { txn: TxnRequest::default(), sent: SimTime::ZERO, floor: 1, committed: 1 };
+            checks.answered(&open, &ResponseHeader::at(0), (true, &[]));
+            let stale = checks.broken().iter().find(|own| own.evidence == Evidence::StaleAnswer);
+            assert_eq!(stale.map(|own| own.excuse), Some(excuse), "{fault}");
+        }
     }
 }

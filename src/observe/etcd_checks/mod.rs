@@ -59,6 +59,8 @@ pub struct EtcdChecks {
     forgotten: Option<(&'static str, Term)>,
     /// The setting with which the leader answers reads without asking a quorum.
     lease_reads: Excuse,
+    /// Whether a pause or a wrong clock has let the members tick at different rates.
+    has_uneven_ticks: bool,
     /// The place of the member that handles the present event.
     acting: Option<usize>,
     /// Messages from before this event belong to the cluster before a restore.
@@ -70,6 +72,7 @@ pub struct EtcdChecks {
     /// Whether a write and a linearizable read that were sent since then have succeeded.
     served: (bool, bool),
     requests: LoadCounts,
+    last_summary: (usize, bool, bool),
     elected_at: Chunks<SimTime>,
     /// When each term got its first candidate.
     campaigns: Chunks<SimTime>,
@@ -212,7 +215,7 @@ impl EtcdChecks {
     /// A member has exited on a failed assertion.
     pub fn panicked(&mut self, place: usize, reason: &str) {
         // The leader may still count on entries that this member has forgotten.
-        let own = self.views.get(place).and_then(|view| view.forgot_up_to(0));
+        let own = self.views.get(place).and_then(|view| view.forgot_up_to(view.marks?.term));
         let member = Name(place as u64 + 1);
         self.findings.report(Evidence::Panicked, own, &[("member", &member), ("reason", &reason)]);
     }

@@ -20,8 +20,11 @@ const OLD_DISK: &str = "old_disk";
 
 /// The faults of clocks, each with its name in traces when it strikes the monotonic clock, by which etcd
 /// measures leases.
-const CLOCK_FAULTS: [(&str, &str); 2] =
-    [("clock_drift", "clock_drift"), ("clock_jump", "monotonic_jump")];
+const CLOCK_FAULTS: [(&str, &str); 3] = [
+    ("clock_drift", "clock_drift"),
+    ("clock_jump", "monotonic_jump"),
+    ("clock_jump", "monotonic_stall"),
+];
 
 /// What a member reports when it exits where etcd panics.
 const PANICKED: &str = "member_panicked";
@@ -54,9 +57,10 @@ impl Observation {
     #[inline]
     pub(crate) fn run_etcd_checks(&mut self, world: &Cluster, notes: &[Noted<Note>]) {
         let Some(checks) = &mut self.etcd_checks else { return };
-        let before = checks.summary();
         checks.after(world, notes);
-        if checks.summary() != before {
+        // `before` finds violations too, so the last summary is that of the event before.
+        let summary = checks.summary();
+        if std::mem::replace(&mut checks.last_summary, summary) != summary {
             self.changes += 1;
             self.journal.push(Entry::Etcd);
         }
@@ -158,6 +162,7 @@ impl EtcdChecks {
                 return false;
             };
             (view.is_down, view.is_new_life) = (!is_up, view.is_new_life || is_new_life);
+            self.has_uneven_ticks |= matches!(kernel, KernelNote::Paused(_));
             self.findings.event = noted.event;
             return true;
         }
@@ -188,6 +193,7 @@ impl EtcdChecks {
             view.damage = Some(OLD_DISK);
         } else if let Some((word, _)) = CLOCK_FAULTS.iter().find(|(_, told)| *told == name) {
             view.wrong_clock = Some(word);
+            self.has_uneven_ticks = true;
         }
     }
 }

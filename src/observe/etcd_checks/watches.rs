@@ -47,13 +47,16 @@ impl Watches {
             watch.created_at = response.revision;
             watch.next = if watch.next == 0 { response.revision + 1 } else { watch.next };
             None
+        } else if response.canceled && response.compact_revision == 0 {
+            // It comes after all events up to its revision, as a progress notification does.
+            watch.deliver(response, store)
         } else if response.canceled {
             let floor = response.compact_revision;
             let is_compacted = watch.next < floor && floor <= store.compacted;
             if is_compacted {
                 findings.reach(Situation::WatchCompacted);
             }
-            (floor != 0 && !is_compacted)
+            (!is_compacted)
                 .then(|| (Evidence::ResumedElsewhere, watch.wish.range.key.clone(), watch.next))
         } else {
             if response.events.first().is_some_and(|it| it.kv.mod_revision <= watch.created_at) {

@@ -174,6 +174,22 @@ fn watched(responses: Vec<Vec<Event>>) -> Vec<String> {
 }
 
 #[test]
+fn a_watch_that_has_fallen_silent_is_found_when_it_is_cancelled() {
+    for (delivered, expected) in [(&[2, 3][..], &[][..]), (&[2], &["watch-reliable"])] {
+        let found = after(|it| {
+            let all = WatchCreate::new(KeyRange::all());
+            it.note(&ClientNote::Watches(WatchCreate { start_revision: 2, prev_kv: true, ..all }));
+            let events = delivered.iter().copied().map(event).collect();
+            let last = WatchResponse { revision: 3, canceled: true, ..WatchResponse::default() };
+            for response in [WatchResponse { events, ..WatchResponse::default() }, last] {
+                it.note(&ClientNote::Heard(Arc::new(response)));
+            }
+        });
+        assert_eq!(found, expected);
+    }
+}
+
+#[test]
 fn each_guarantee_of_a_watch_is_checked() {
     let of = |responses: &[&[i64]]| {
         watched(responses.iter().map(|own| own.iter().copied().map(event).collect()).collect())

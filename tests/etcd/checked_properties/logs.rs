@@ -157,4 +157,12 @@ fn an_old_disk_excuses_only_what_it_has_forgotten() {
         [0, 2].into_iter().for_each(|place| it.change(place, |own| own.lead(2)));
     });
     assert_eq!(later, ["monotonic-state (old_disk)", "election-safety"]);
+    for (term, panic) in [(1, "no-panic (old_disk)"), (2, "no-panic")] {
+        let found = after(|it| {
+            forget(it);
+            it.change(1, |second| second.term = term);
+            it.checks.panicked(1, "a reason");
+        });
+        assert_eq!(found, ["monotonic-state (old_disk)", panic]);
+    }
 }

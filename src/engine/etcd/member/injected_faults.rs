@@ -46,8 +46,8 @@ pub(super) struct Faults {
     tears_next_write: bool,
     duplicate: (u32, Span),
     reorder: (u32, Span),
-    /// It was started from an old disk, and may have forgotten what it had promised.
-    pub(super) has_forgotten: bool,
+    /// It was started from an old disk, and may have forgotten what it had promised up to this term.
+    pub(super) forgotten_term: Option<u64>,
     pub(super) trial_crash_term: Option<u64>,
 }
 
@@ -175,7 +175,8 @@ impl Member {
     pub fn restore_old_disk(&mut self) {
         let Some(mut old) = self.old_disk.take() else { return };
         old.disk.set_fsync(self.disk.fsync());
-        (old.clock, old.faults) = (self.clock, Faults { has_forgotten: true, ..self.faults });
+        let forgotten_term = self.faults.forgotten_term.max(Some(self.node.term()));
+        (old.clock, old.faults) = (self.clock, Faults { forgotten_term, ..self.faults });
         *self = *old;
     }
 
@@ -183,6 +184,6 @@ impl Member {
     pub(super) fn inherit_machine(&mut self, before: &Member) {
         self.disk.set_fsync(before.disk.fsync());
         (self.clock, self.faults) =
-            (before.clock, Faults { has_forgotten: false, ..before.faults });
+            (before.clock, Faults { forgotten_term: None, ..before.faults });
     }
 }

@@ -51,8 +51,10 @@ impl Member {
             Exit::Stopped => ("member_stopped", None),
             Exit::Trial => ("trial_crash", None),
             Exit::Torn => ("write_torn", None),
-            // After a restart from an old disk that is the fault's doing, and no bug.
-            Exit::Panic(reason) if !self.faults.has_forgotten => ("member_panicked", Some(reason)),
+            // In a term of which an old disk has lost promises, that is the fault's doing, and no bug.
+            Exit::Panic(reason) if Some(self.node.term()) > self.faults.forgotten_term => {
+                ("member_panicked", Some(reason))
+            }
             Exit::Fatal(reason) | Exit::Panic(reason) => ("member_exited", Some(reason)),
         };
         self.tell(cx, (name, FaultEffect::Silences), reason);

@@ -1,6 +1,7 @@
 //! The watchers of a load: each moves from member to member and resumes after its last revision.
 //!
-//! A member that dies says nothing, so every connection also ends after a few seconds.
+//! A member that dies says nothing, so every connection also ends after a few seconds. The history gets
+//! the responses up to the answer to that cancellation, which shows whether the watch had fallen silent.
 //!
 //! Source: etcd-io/etcd:client/v3/watch.go, `serveSubstream`.
 
@@ -8,7 +9,7 @@ use std::sync::Arc;
 
 use crate::kernel::{Slot, Span};
 use crate::wire::Cx;
-use crate::wire::etcd::{EtcdIn, KeyRange, WatchCreate, WatchRequest, WatchResponse};
+use crate::wire::etcd::{EtcdIn, KeyRange, WatchCreate, WatchId, WatchRequest, WatchResponse};
 use crate::wire::etcd_load_messages::{ClientNote, KEY_PREFIX, LoadIn};
 use crate::wire::kubectl_messages::KubectlIn;
 
@@ -23,6 +24,8 @@ pub(super) struct Watcher {
     wish: WatchCreate,
     member: Option<Slot>,
     is_created: bool,
+    /// The watch before, until its member has confirmed the cancellation.
+    closing: Option<(Slot, WatchId)>,
 }
 
 impl Running {
@@ -33,7 +36,7 @@ impl Running {
             let range = key.map_or_else(|| KeyRange::prefix(KEY_PREFIX), KeyRange::single);
             let wish =
                 WatchCreate { prev_kv: true, progress_notify: true, ..WatchCreate::new(range) };
-            self.watchers.push(Watcher { wish, member: None, is_created: false });
+            self.watchers.push(Watcher { wish, member: None, is_created: false, closing: None });
             self.reconnect(cx, number);
         }
     }
@@ -42,7 +45,7 @@ impl Running {
         let id = self.next_id().cast_signed();
         let Some(watcher) = self.watchers.get_mut(number as usize) else { return };
         let before = watcher.member;
-        watcher.disconnect(cx);
+        watcher.close(cx);
         if cx.now() >= self.ends {
             return;
         }
@@ -61,10 +64,15 @@ impl Running {
     pub(super) fn stream_broke(&mut self, cx: &mut Cx<'_>, member: Slot) {
         let struck = |watcher: &&mut Watcher| watcher.is_created && watcher.member == Some(member);
         self.watchers.iter_mut().filter(struck).for_each(|watcher| watcher.disconnect(cx));
+        let closes = |watcher: &&mut Watcher| watcher.closing.is_some_and(|(at, _)| at == member);
+        self.watchers.iter_mut().filter(closes).for_each(|watcher| watcher.forget_closing(cx));
     }
 
     pub(super) fn watched(&mut self, cx: &mut Cx<'_>, from: Slot, response: &Arc<WatchResponse>) {
         let id = response.watch_id;
+        if self.watchers.iter().any(|own| own.closing == Some((from, id))) {
+            note(cx, || ClientNote::Heard(Arc::clone(response)));
+        }
         let is_it = |own: &&mut Watcher| own.member.is_some() && own.wish.watch_id == id;
         let Some(watcher) = self.watchers.iter_mut().find(is_it) else {
             // The first cancellation may have been lost.
@@ -91,11 +99,26 @@ impl Running {
 }
 
 impl Watcher {
-    fn disconnect(&mut self, cx: &mut Cx<'_>) {
+    /// Cancels the watch, and listens to it until the member confirms that.
+    fn close(&mut self, cx: &mut Cx<'_>) {
+        self.forget_closing(cx);
         let Some(member) = self.member.take() else { return };
-        self.is_created = false;
         let id = self.wish.watch_id;
-        note(cx, || ClientNote::Unwatches(id));
+        self.closing = Some((member, id));
+        if !std::mem::take(&mut self.is_created) {
+            self.forget_closing(cx);
+        }
         cx.stream(member, EtcdIn::Watch(Box::new(WatchRequest::Cancel(id))));
+    }
+
+    fn disconnect(&mut self, cx: &mut Cx<'_>) {
+        self.close(cx);
+        self.forget_closing(cx);
+    }
+
+    fn forget_closing(&mut self, cx: &mut Cx<'_>) {
+        if let Some((_, id)) = self.closing.take() {
+            note(cx, || ClientNote::Unwatches(id));
+        }
     }
 }
