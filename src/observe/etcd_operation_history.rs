@@ -1,7 +1,11 @@
 //! The history of etcd client operations and their results, ordered by invocation and completion.
 
+use std::sync::Arc;
+
 use crate::api::Str;
 use crate::wire::Note;
+use crate::wire::etcd::EtcdRequest;
+use crate::wire::etcdctl_commands::{Etcdctl, EtcdctlRequest};
 
 /// One `etcdctl` command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,6 +22,8 @@ pub struct Operation {
 #[derive(Clone, Debug, Default)]
 pub struct History {
     operations: Vec<Operation>,
+    /// The request of each operation, if it is a single one.
+    requests: Vec<Option<Arc<EtcdRequest>>>,
     places: u64,
 }
 
@@ -26,6 +32,13 @@ impl History {
     #[must_use]
     pub fn operations(&self) -> &[Operation] {
         &self.operations
+    }
+
+    /// The commands that are a single request, each with that request.
+    #[doc(hidden)]
+    pub fn requests(&self) -> impl Iterator<Item = (&Operation, &EtcdRequest)> {
+        let all = self.operations.iter().zip(&self.requests);
+        all.filter_map(|(operation, request)| Some((operation, &**request.as_ref()?)))
     }
 
     /// A note was taken.
@@ -46,7 +59,16 @@ impl History {
             (None, waiting) => {
                 let began = waiting.map_or(self.places, |earlier| earlier.began);
                 self.operations.push(Operation { command: command.clone(), began, ended: None });
+                self.requests.push(request_of(command).map(Arc::new));
             }
         }
     }
+}
+
+/// The request of a command line, if it is a single one.
+fn request_of(command: &str) -> Option<EtcdRequest> {
+    let EtcdctlRequest::Plain(request) = command.parse::<Etcdctl>().ok()?.request else {
+        return None;
+    };
+    Some(request)
 }

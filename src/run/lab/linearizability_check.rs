@@ -5,15 +5,14 @@
 //! Source: Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects" (1990);
 //! etcd-io/etcd:tests/robustness/validate holds etcd against the same.
 //!
-//! Simplified: one key, which only `etcdctl` writes; `get`, `put` and `del`, and no transactions.
+//! Simplified: one key, which only `etcdctl` writes. Of a transaction only the writes count, and a key
+//! with a lease may vanish at any later time.
 
 mod search;
 
 use crate::observe::Operation;
 use crate::scenario::expect::predicate::Linearizable;
-
-/// Reads that do not show the present value of one key.
-const OTHER_READS: [&str; 4] = ["--limit", "--keys-only", "--count-only", "--rev"];
+use crate::wire::etcd::{EtcdRequest, NO_LEASE, PutRequest, RangeRequest, RequestOp};
 
 /// A command as the key sees it.
 #[derive(Clone, Copy, Debug)]
@@ -30,12 +29,16 @@ struct Call<'h> {
 /// Whether the history of a key is linearizable; if not, the first answer that cannot be.
 ///
 /// A history without an answered read is linearizable: nothing contradicts any order.
-pub(super) fn linearizable(what: &Linearizable, history: &[Operation]) -> (bool, String) {
-    let left_out = |one: &&Operation| {
-        what.without.as_ref().is_some_and(|part| one.command.contains(part.as_str()))
-    };
-    let all = history.iter().filter(|one| !left_out(one));
-    let calls: Vec<Call<'_>> = all.filter_map(|one| call(one, &what.key)).collect();
+pub(super) fn linearizable<'h>(
+    what: &Linearizable,
+    history: impl Iterator<Item = (&'h Operation, &'h EtcdRequest)>,
+) -> (bool, String) {
+    let mut calls = Vec::new();
+    for (operation, request) in history {
+        if !what.without.as_ref().is_some_and(|part| operation.command.contains(part.as_str())) {
+            add_calls(&mut calls, (operation, request), &what.key);
+        }
+    }
     if calls.iter().all(|call| call.writes) {
         return (true, "not seen".to_owned());
     }
@@ -45,30 +48,60 @@ pub(super) fn linearizable(what: &Linearizable, history: &[Operation]) -> (bool,
     }
 }
 
-/// What a command does with the key; none if nothing, or if it is a read without an answer.
-fn call<'h>(operation: &'h Operation, key: &str) -> Option<Call<'h>> {
-    let command = operation.command.as_str();
-    let (flags, words): (Vec<&str>, Vec<&str>) =
-        command.split_whitespace().skip(1).partition(|word| word.starts_with("--"));
-    let has = |name: &str| flags.iter().any(|flag| flag.starts_with(name));
-    let covers = |own: &str| own == key || has("--prefix") && key.starts_with(own);
+/// Adds what a command does with the key. A read without an answer does nothing.
+fn add_calls<'h>(
+    calls: &mut Vec<Call<'h>>,
+    (operation, request): (&'h Operation, &'h EtcdRequest),
+    key: &str,
+) {
     let answer = operation.ended.as_ref();
     let answer = answer.and_then(|(at, outcome)| Some((*at, outcome.as_ref().ok()?.as_str())));
-    let (writes, value) = match words[..] {
-        ["put", own, value] if own == key => (true, Some(value)),
-        ["del", own] if covers(own) => (true, None),
-        ["get", own] if covers(own) && !OTHER_READS.into_iter().any(has) => (
-            false,
-            answer?.1.split("; ").find_map(|pair| pair.strip_prefix(key)?.strip_prefix("  ")),
-        ),
-        _ => return None,
+    let (command, ended) = (operation.command.as_str(), answer.map(|(at, _)| at));
+    let deletion = Call { command, writes: true, value: None, began: operation.began, ended };
+    let add_put = |calls: &mut Vec<Call<'h>>, put: &'h PutRequest| {
+        if *put.key == *key {
+            calls.extend(
+                (!put.ignore_value).then(|| Call { value: put.value.as_text(), ..deletion }),
+            );
+            calls.extend((put.lease != NO_LEASE).then_some(Call { ended: None, ..deletion }));
+        }
     };
-    Some(Call { command, writes, value, began: operation.began, ended: answer.map(|(at, _)| at) })
+    if let EtcdRequest::Put(put) = request {
+        add_put(calls, put);
+    } else if let EtcdRequest::DeleteRange(delete) = request {
+        calls.extend(delete.range.contains(key).then_some(deletion));
+    } else if let (EtcdRequest::Range(read), Some((_, text))) = (request, answer) {
+        calls.extend(found(read, text, key).map(|value| Call { writes: false, value, ..deletion }));
+    } else if let EtcdRequest::Txn(txn) = request {
+        // Without an answer, either branch may have run.
+        let may_have_run = |word: &str| answer.is_none_or(|(_, text)| text.starts_with(word));
+        let branches = [("SUCCESS", &txn.success), ("FAILURE", &txn.failure)];
+        for own in branches.into_iter().filter(|(word, _)| may_have_run(word)).flat_map(|it| it.1) {
+            if let RequestOp::Put(put) = own {
+                add_put(calls, put);
+            } else if let RequestOp::DeleteRange(delete) = own {
+                calls.extend(delete.range.contains(key).then_some(deletion));
+            }
+        }
+    }
+}
+
+/// What a read has printed for the key; none for a read that does not show its present value.
+fn found<'h>(read: &RangeRequest, text: &'h str, key: &str) -> Option<Option<&'h str>> {
+    let is_whole = !read.keys_only && !read.count_only && read.limit == 0 && read.revision == 0;
+    let value = |pair: &'h str| match pair.strip_prefix(key)? {
+        "" => Some(""),
+        rest => rest.strip_prefix("  "),
+    };
+    (is_whole && read.range.contains(key)).then(|| {
+        if read.range.is_single() { value(text) } else { text.split("; ").find_map(value) }
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::wire::etcdctl_commands::{Etcdctl, EtcdctlRequest};
 
     /// Words, beginning, end and answer; the answer `!` is an error.
     fn holds(history: &[(&str, u64, u64, &str)]) -> bool {
@@ -81,8 +114,13 @@ mod tests {
             )),
         };
         let history: Vec<Operation> = history.iter().map(operation).collect();
-        let what = Linearizable { key: "k".to_owned(), without: Some("--left-out".to_owned()) };
-        linearizable(&what, &history).0
+        let request = |own: &Operation| match own.command.parse::<Etcdctl>().map(|it| it.request) {
+            Ok(EtcdctlRequest::Plain(request)) => request,
+            other => panic!("{other:?}"),
+        };
+        let requests: Vec<EtcdRequest> = history.iter().map(request).collect();
+        let what = Linearizable { key: "k".to_owned(), without: Some("--consistency=s".into()) };
+        linearizable(&what, history.iter().zip(&requests)).0
     }
 
     #[test]
@@ -111,10 +149,29 @@ mod tests {
     }
 
     #[test]
+    fn a_transaction_writes_what_the_branch_says_that_ran() {
+        let (one, txn) = (("put k 1", 1, 2, "OK"), "txn <<< value(k) = 1; ; put k 2; ; del k");
+        for (answer, possible) in [("SUCCESS; OK", "2"), ("FAILURE; 1", "-"), ("!", "12-")] {
+            for (mark, read) in [("1", "k  1"), ("2", "k  2"), ("-", "0 keys")] {
+                let history = [one, (txn, 3, 4, answer), ("get k", 5, 6, read)];
+                assert_eq!(holds(&history), possible.contains(mark), "{answer}, then {read}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_value_may_be_quoted_and_a_key_with_a_lease_may_vanish_once() {
+        assert!(holds(&[("put k 'a; b'", 1, 2, "OK"), ("get k", 3, 4, "k  a; b")]));
+        let (leased, gone) = (("put k 1 --lease=$lease", 1, 2, "OK"), ("get k", 3, 4, "0 keys"));
+        assert!(holds(&[leased, gone]));
+        assert!(!holds(&[leased, gone, ("get k", 5, 6, "k  1")]));
+    }
+
+    #[test]
     fn a_history_without_a_read_of_the_key_is_linearizable() {
         assert!(holds(&[]));
         let one = ("put k 1", 1, 2, "OK");
         assert!(holds(&[one, ("get k", 3, 4, "!"), ("get other", 5, 6, "0 keys")]));
-        assert!(holds(&[one, ("get k --left-out", 3, 4, "0 keys"), ("get k", 5, 6, "k  1")]));
+        assert!(holds(&[one, ("get k --consistency=s", 3, 4, "0 keys"), ("get k", 5, 6, "k  1")]));
     }
 }

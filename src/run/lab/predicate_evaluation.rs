@@ -79,7 +79,7 @@ pub fn holds(predicate: &Predicate, seen: &Observation) -> (bool, String) {
         Predicate::Data(what) => data(what, seen),
         Predicate::Answer(what) => answer(what, seen),
         Predicate::Linearizable(what) => {
-            super::linearizability_check::linearizable(what, seen.history.operations())
+            super::linearizability_check::linearizable(what, seen.history.requests())
         }
         Predicate::Holds(what) => super::etcd_properties::holds(what, seen),
         Predicate::Etcd(state) => super::etcd_properties::is_in(*state, seen),
