@@ -1,106 +1,34 @@
 //! The fault in which etcd members send Raft messages twice.
 
-use serde::Deserialize;
-
 use crate::etcd::MemberFault;
-use crate::kernel::{Span, Stream};
-use crate::scenario::check::{Check, Names};
-use crate::scenario::context::StepContext;
-use crate::scenario::faults::{Fault, Targets, arg, call, half, heal, lasting, quoted, shorter};
-use crate::scenario::scalar_types::{Duration, Ratio};
-use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
-use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::kernel::Span;
+use crate::scenario::faults::message_fault::{Disturbance, MessageFault};
+use crate::scenario::steps::Telling;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
 
-/// The default of `delay`.
-const DELAY: Span = Span::millis(500);
-
 /// `duplicate_messages(target: etcd(1), share: 0.3, for: "1m")`: a copy follows at most `delay` later.
-/// Raft must not mind. Forwarded proposals are never copied.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[non_exhaustive]
-pub struct DuplicateMessages {
-    /// Whose messages; without it, those of all members.
-    #[serde(default)]
-    pub target: Option<Spanned<Target>>,
-    /// The share of the messages that are sent twice.
-    pub share: Ratio,
-    /// The longest delay. Default: 500 ms.
-    #[serde(default)]
-    pub delay: Option<Duration>,
-    /// A name by which `heal` can end this one alone.
-    #[serde(default)]
-    pub name: Option<Spanned<String>>,
-    /// How long it lasts; without it, until a step ends it.
-    #[serde(default, rename = "for")]
-    pub lasting: Option<Duration>,
-}
+/// Forwarded proposals are never copied.
+pub type DuplicateMessages = MessageFault<Duplicate>;
 
-impl Act for DuplicateMessages {
+/// A message is sent twice.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Duplicate;
+
+impl Disturbance for Duplicate {
     const NAME: Pair = Pair { tr: "yinelenen iletiler", en: "duplicated messages" };
-    const TOLD: &'static [Telling] = &[Telling {
+    const OFFER: Pair = Pair { tr: "iletilerini yinele …", en: "duplicate its messages …" };
+    const TOLD: Telling = Telling {
         name: "duplicate_messages",
         effect: FaultEffect::Harms,
         text: Pair {
             tr: "arıza: Raft iletileri iki kez gönderiliyor: {target}",
             en: "fault: Raft messages are sent twice: {target}",
         },
-    }];
+    };
 
-    fn check(&self, check: &mut Check<'_>) {
-        if let Some(target) = &self.target {
-            check.target(target);
-            check.is_a_member(target);
-        }
-        if self.share.0 == 0 {
-            check.does_nothing("share");
-        }
-    }
-
-    fn effect(&self) -> Effect {
-        heal::until_healed(self.name.as_ref(), self.lasting)
-    }
-
-    fn names(&self, names: &mut Names) {
-        names.faults.extend(self.name.iter().map(|name| name.value.clone()));
-    }
-
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        let target = self.target.as_ref().map(|target| &target.value);
-        let slots = hands.strike_members(&Self::TOLD[0], target, &self.share.to_string());
-        let fault = MemberFault::Duplicate(self.share.0, self.delay.map_or(DELAY, |delay| delay.0));
-        let name = self.name.as_ref().map(|name| name.value.as_str());
-        hands.afflict(&slots, (fault, MemberFault::Duplicate(0, Span::ZERO)), (name, self.lasting));
-    }
-
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Member { number, of: 2.., .. } = on else { return Vec::new() };
-        let words = format!("duplicate_messages(target: etcd({number}), share: 0.3, for: \"60s\")");
-        vec![Offer::open("iletilerini yinele …", "duplicate its messages …", words)]
-    }
-}
-
-impl Fault for DuplicateMessages {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        let target = chance.happens(500_000).then(|| on.member(chance));
-        let share = Ratio(u32::try_from(chance.between(1, 5)).unwrap_or(1) * 100_000);
-        let delay = Some(Duration(Span::millis(50 << chance.below(8))));
-        Some(Self { target, share, delay, name: None, lasting: lasting(chance) })
-    }
-
-    fn simpler(&self) -> Vec<Self> {
-        let fewer = half(self.share.0.into(), 50_000).and_then(|it| u32::try_from(it).ok());
-        let fewer = fewer.map(|share| Self { share: Ratio(share), ..self.clone() });
-        let shorter = shorter(self.lasting).map(|it| Self { lasting: Some(it), ..self.clone() });
-        fewer.into_iter().chain(shorter).collect()
-    }
-
-    fn written(&self) -> String {
-        let target = self.target.as_ref().and_then(|target| arg("target", target));
-        let (share, delay) = (arg("share", self.share), quoted("delay", self.delay));
-        let (name, lasting) = (quoted("name", self.name.as_ref()), quoted("for", self.lasting));
-        call("duplicate_messages", [target, share, delay, name, lasting])
+    fn fault(share: u32, delay: Span) -> MemberFault {
+        MemberFault::Duplicate(share, delay)
     }
 }
