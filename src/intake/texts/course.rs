@@ -49,7 +49,7 @@ crate::texts! {
         NotPassed { tr: "{id}: {held}/{all} tuttu", en: "{id}: {held}/{all} held" },
         Passed { tr: "{id}: geçti", en: "{id}: passed" },
         PassedSeeds { tr: "{id}: geçti ({passed}/{all} tohum)", en: "{id}: passed ({passed}/{all} seed(s))" },
-        BrokenSeed { tr: "tohum {seed} ile bozuldu ({passed}/{all} tohum geçti); şansa güvenmeyen bir çözüm arayın", en: "it breaks on seed {seed} ({passed}/{all} seed(s) passed); look for a solution that needs no luck" },
+        BrokenSeed { tr: "{seed} numaralı tohumda tutmadı ({passed}/{all} tohum geçti); şansa güvenmeyen bir çözüm arayın", en: "it breaks on seed {seed} ({passed}/{all} seed(s) passed); look for a solution that needs no luck" },
         Seen { tr: "olan    : {at} anında {seen}", en: "seen    : at {at}: {seen}" },
         SeenPlain { tr: "olan    : {seen}", en: "seen    : {seen}" },
         About { tr: "nesne   : {object}", en: "object  : {object}" },

@@ -44,6 +44,8 @@ crate::texts! {
         Excused { tr: "{broken}; nedeni `{excuse}`: etcd bu durumda güvence vermez", en: "{broken}; `{excuse}` explains it: etcd gives no guarantee then" },
         Failed { tr: "Sonuç: etcd'nin {count} özelliği bozuldu", en: "Verdict: {count} propert(y|ies) of etcd broke" },
         Passed { tr: "Sonuç: etcd verdiği bütün güvenceleri korudu (beklenti yazılmamış)", en: "Verdict: etcd kept all its guarantees (no expectations were written)" },
+        Leaderless { tr: "Sonuç: etcd'nin hiçbir güvenlik özelliği bozulmadı, ama koşu bittiğinde lideri yok (beklenti yazılmamış)", en: "Verdict: no safety property of etcd broke, but it has no leader at the end (no expectations were written)" },
+        CommandsFailed { tr: "Sonuç: {count} komut başarısız oldu", en: "Verdict: {count} command(s) failed" },
         Stage { tr: "yalnızca etcd · {etcd} üye · tohum {seed}", en: "etcd alone · {etcd} member(s) · seed {seed}" },
         Started { tr: "etcd başladı: {etcd} üye", en: "etcd has started with {etcd} member(s)" },
         NoView { tr: "Bu kümede yalnızca etcd var; {view} görünümünün göstereceği bir şey yok. Raft görünümüne bakın.", en: "This cluster is etcd alone, so the view {view} has nothing to show. See the Raft view." },

@@ -34,8 +34,14 @@ pub fn headline(run: &Run, report: &Report, lang: Lang) -> String {
     if let count @ 1.. = properties.count() {
         return EtcdWords::Failed.fill(lang, &[("count", count.to_string())]);
     }
-    if run.plan().is_etcd_alone() && verdict.status == Status::Passed && all == 0 {
-        return EtcdWords::Passed.text(lang).to_owned();
+    if run.plan().is_etcd_alone() && report.outcomes.is_empty() && !verdict.found_a_bug() {
+        let has_leader = run.seen().is_none_or(|seen| seen.metrics.raft_leader.is_some());
+        if verdict.status == Status::Failed {
+            return EtcdWords::CommandsFailed.fill(lang, &[("count", unnamed.to_string())]);
+        } else if verdict.status == Status::Passed && all == 0 {
+            let key = if has_leader { EtcdWords::Passed } else { EtcdWords::Leaderless };
+            return key.text(lang).to_owned();
+        }
     }
     let (key, count) = match verdict.status {
         _ if verdict.found_a_bug() => (W::Broken, report.violations.len()),

@@ -61,6 +61,30 @@ fn a_member_that_has_not_applied_a_compaction_serves_no_history_with_holes() {
 }
 
 #[test]
+fn lease_reads_stay_fresh_when_the_followers_of_a_lost_leader_restart() {
+    let steps = r#"(at: "3s", do: etcdctl("move-leader etcd-1")),
+        (at: "4s", do: etcd_load("3s", rate: 200, clients: 9, keys: 1, watchers: 0, mix: (put: 1, get: 2))),
+        (at: "5s", do: partition([etcd(1)], [etcd(2), etcd(3), etcd(4), etcd(5)], for: "3s")),
+        (at: "5s50ms", do: crash(etcd(2), for: "10ms")),
+        (at: "5s50ms", do: crash(etcd(3), for: "10ms")),
+        (at: "5s50ms", do: crash(etcd(4), for: "10ms"))"#;
+    let cluster = format!(r#"{ALONE}, settings: {{"raft.read_only": "lease"}}"#);
+    for seed in 1..=3 {
+        assert_eq!(played(loaded(&cluster, steps, ""), seed).broken_properties(), [], "{seed}");
+    }
+}
+
+#[test]
+fn an_expectation_breaks_at_the_moment_of_a_second_vote() {
+    let text = include_str!("../../../scenarios/bugs/vote-not-persisted.ron");
+    let plan = load(&["t.ron"], &Overrides::default(), &Texts::new().with("t.ron", text));
+    let seed = plan.value.as_ref().expect("a plan").seed;
+    let run = played(plan, seed);
+    let at = run.broken_properties()[0].at;
+    assert!(matches!(&run.report().outcomes[0], Outcome::Broken(finding) if finding.at == at));
+}
+
+#[test]
 fn a_bug_switch_fails_the_run_unless_the_scenario_expects_it() {
     let cluster = format!(r#"{ALONE}, settings: {{"etcd.bug": "watch-skips-revision"}}"#);
     let run = |expect| played(loaded(&cluster, r#"(at: "2s", do: etcd_load("15s"))"#, expect), 1);
@@ -110,4 +134,6 @@ fn etcd_alone_refuses_what_needs_kubernetes() {
     assert_eq!(codes(ALONE, load, "always(that: leader(scheduler))"), ["P0581"]);
     assert_eq!(codes(ALONE, load, r#"always(that: holds("linear"))"#), ["P0582"]);
     assert_eq!(codes(ALONE, r#"etcd_load("1s", clients: 0)"#, ""), ["P0583"]);
+    assert_eq!(codes(ALONE, "clock_drift(target: etcd(1), faster: 0)", ""), ["P0509"]);
+    assert_eq!(codes(ALONE, "clock_drift(target: etcd(1), faster: 2)", ""), ["P0173"]);
 }

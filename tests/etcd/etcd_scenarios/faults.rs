@@ -42,6 +42,29 @@ fn a_lease_read_is_stale_when_the_clock_of_the_leader_stands_still() {
 }
 
 #[test]
+fn a_deposed_leader_with_a_stalled_disk_revokes_no_lease_that_is_kept_alive() {
+    let steps = [
+        (4, "$ lease grant 5"),
+        (5, "$ put k v --lease=$lease"),
+        (5, "$ lease keep-alive $lease --endpoints=etcd-2"),
+        (6, r#"slow_disk(etcd(1), "10s", for: "2s")"#),
+        (20, "$ get k"),
+    ];
+    play(3, "", &steps).tells(&[(20, "-> k  v")]);
+}
+
+#[test]
+fn a_fault_of_the_network_does_nothing_while_the_leader_that_it_names_is_missing() {
+    let steps = [
+        (4, "crash(etcd(1))"),
+        (4, r#"partition([leader(etcd)], [etcd(2)], for: "1s")"#),
+        (4, r#"slow_link(etcd(2), leader(etcd), latency: "1s", for: "1s")"#),
+    ];
+    let story = play(3, "", &steps);
+    assert_eq!((story.count("no_target"), story.count("heal")), (2, 0), "{:?}", story.lines);
+}
+
+#[test]
 fn a_torn_write_is_repaired_and_a_full_disk_ends_the_member_until_it_has_space() {
     let steps = [
         (4, r#"torn_write(etcd(2), for: "2s")"#),

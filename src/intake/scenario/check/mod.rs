@@ -32,7 +32,7 @@ pub(crate) use webhooks::webhooks;
 
 use crate::api::Kind;
 use crate::kernel::OrderedSet;
-use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
+use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::{FileId, Place, Span};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -165,9 +165,17 @@ impl Check<'_> {
         self.push(Diagnostic::error(&physics::EMPTY_SIDE, place));
     }
 
-    /// A fault that changes nothing.
+    /// A fault that changes nothing. A value that could not be read counts as 0, so after an error in
+    /// the step this would mislead.
     pub fn does_nothing(&mut self, fields: &str) {
-        let place = self.place(self.here);
-        self.push(Diagnostic::warning(&physics::DOES_NOTHING, place).arg("fields", fields));
+        let (place, step) = (self.place(self.here), self.here.start..self.here.end);
+        let is_inside = |own: &Diagnostic| {
+            own.severity == Severity::Error
+                && own.place.file == place.file
+                && step.contains(&own.place.span.start)
+        };
+        if !self.found.iter().any(is_inside) {
+            self.push(Diagnostic::warning(&physics::DOES_NOTHING, place).arg("fields", fields));
+        }
     }
 }

@@ -33,6 +33,7 @@ use crate::kernel::Span;
 use crate::kernel::{CutId, OrderedMap};
 use crate::scenario::faults::{crash, lose_disk};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
+use crate::scenario::steps::etcdctl::STAYS_REMOVED;
 use crate::scenario::steps::{Action, Telling};
 use crate::scenario::target::Target;
 use crate::wire::Note;
@@ -142,6 +143,18 @@ impl<'r> StepContext<'r> {
         self.objects.to_vec()
     }
 
+    /// Whether all targets are a leader, or the machine of a pod, that does not exist now; tells so.
+    pub(crate) fn finds_none<'t>(&mut self, targets: impl IntoIterator<Item = &'t Target>) -> bool {
+        let mut missing = None;
+        for target in targets {
+            if !target.is_late() || !self.processes(target).is_empty() {
+                return false;
+            }
+            missing = Some(target.to_string());
+        }
+        missing.map(|text| self.tell(&crash::NOBODY, text, &[])).is_some()
+    }
+
     /// Tells that something strikes a target, and gives the processes that it strikes.
     pub fn strike(&mut self, told: &Telling, target: &Target) -> Vec<Slot> {
         let slots = self.processes(target);
@@ -219,7 +232,9 @@ impl<'r> StepContext<'r> {
             self.sim.crash(slot);
             if !self.sim.world_mut().join_etcd(slot) {
                 let name = self.name_of(&[slot]);
-                self.tell(&lose_disk::EMPTY, name, &[slot]);
+                let is_removed = self.member(slot).is_some_and(|member| member.is_removed());
+                let why = if is_removed { &STAYS_REMOVED } else { &lose_disk::EMPTY };
+                self.tell(why, name, &[slot]);
                 return;
             }
         }

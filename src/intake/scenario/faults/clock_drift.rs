@@ -50,7 +50,7 @@ impl Act for ClockDrift {
             name: "clock_warning",
             effect: FaultEffect::Changes,
             text: Pair {
-                tr: "{target} saatinin öteki üyelerinkinden saptığını günlüğüne yazdı: prober found high clock drift",
+                tr: "{target} saatinin öteki üyelerinkinden saptığı uyarısını verdi: prober found high clock drift",
                 en: "{target} logs that its clock differs from those of its peers: prober found high clock drift",
             },
         },

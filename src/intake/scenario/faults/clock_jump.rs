@@ -41,7 +41,7 @@ impl Act for ClockJump {
             name: "clock_jump",
             effect: FaultEffect::Harms,
             text: Pair {
-                tr: "arıza: duvar saati sıçradı: {target}; etcd süreleri monoton saatle ölçtüğü için zamanlayıcıları etkilenmez",
+                tr: "arıza: duvar saati sıçradı: {target}; etcd süreleri monoton saatle ölçtüğü için sayaçları etkilenmez",
                 en: "fault: a wall clock jumps: {target}; etcd measures with the monotonic clock, so its timers are not affected",
             },
         },

@@ -75,6 +75,10 @@ impl Act for Partition {
     }
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
+        let mut sides = [&self.a, &self.b].into_iter();
+        if sides.any(|side| hands.finds_none(side.iter().map(|target| &target.value))) {
+            return;
+        }
         let side = |hands: &StepContext<'_>, targets: &[Spanned<Target>]| {
             targets.iter().flat_map(|target| hands.sites(&target.value)).collect::<Vec<_>>()
         };

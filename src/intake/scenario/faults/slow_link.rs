@@ -77,6 +77,9 @@ impl Act for SlowLink {
     }
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
+        if hands.finds_none([&self.a.value]) || hands.finds_none([&self.b.value]) {
+            return;
+        }
         let (a, b) = (hands.sites(&self.a.value), hands.sites(&self.b.value));
         let extra = LinkSpec {
             latency: self.latency.0,

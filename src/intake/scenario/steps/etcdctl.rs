@@ -27,17 +27,30 @@ pub struct Etcdctl {
     pub command: Spanned<String>,
 }
 
+/// How it is told that a removed member cannot be started.
+pub(in crate::scenario) const STAYS_REMOVED: Telling = Telling {
+    name: "stays_removed",
+    effect: FaultEffect::Harms,
+    text: Pair {
+        tr: "{target} başlayamadı: kümeden çıkarılan üye ancak `etcdctl member add` ile geri döner",
+        en: "{target} cannot start: a removed member returns only after `etcdctl member add`",
+    },
+};
+
 impl Act for Etcdctl {
     const NAME: Pair = Pair { tr: "etcdctl", en: "etcdctl" };
-    // The member itself reports this, whenever it learns of `member remove`.
-    const TOLD: &'static [Telling] = &[Telling {
-        name: "member_removed",
-        effect: FaultEffect::Silences,
-        text: Pair {
-            tr: "{target} etcd kümesinden çıkarıldığını öğrendi ve durdu",
-            en: "{target} learned that it was removed from the etcd cluster and stopped",
+    const TOLD: &'static [Telling] = &[
+        // The member itself reports this, whenever it learns of `member remove`.
+        Telling {
+            name: "member_removed",
+            effect: FaultEffect::Silences,
+            text: Pair {
+                tr: "{target} etcd kümesinden çıkarıldığını öğrendi ve durdu",
+                en: "{target} learned that it was removed from the etcd cluster and stopped",
+            },
         },
-    }];
+        STAYS_REMOVED,
+    ];
 
     fn check(&self, check: &mut Check<'_>) {
         check.etcdctl(&self.command);

@@ -118,10 +118,12 @@ super::codes! {
               "write number and unit: \"500ms\", \"50s\", \"1m30s\", \"2h\"";
         page: "Süreler tırnak içinde, sayı ve birimle yazılır. Birimler `ns`, `us`, `ms`, `s`, `m` \
                (dakika) ve `h` (saat); büyükten küçüğe art arda gelebilirler: \"1h30m\". Birimsiz \
-               sayı kabul edilmez, çünkü saniye mi milisaniye mi olduğu anlaşılmaz.",
+               sayı kabul edilmez, çünkü saniye mi milisaniye mi olduğu anlaşılmaz. Süre eksi olamaz; \
+               saati geri almak için `clock_jump` adımına `back: true` yazılır.",
               "Durations stand in quotes, number and unit. The units are `ns`, `us`, `ms`, `s`, `m` \
                (minutes) and `h`; they may follow each other: \"1h30m\". A number without a unit is \
-               refused because nobody can tell seconds from milliseconds.";
+               refused because nobody can tell seconds from milliseconds. A duration is never negative; \
+               `clock_jump` takes `back: true` to set a clock back.";
     }
     BAD_SIZE = "P0171" {
         "`{path}` bir boyut değil: `{found}`", "`{path}` is not a size: `{found}`";
