@@ -28,6 +28,11 @@ pub(super) trait Setup: Debug + Send + Sync {
     /// Names and values for `settings`.
     fn settings(&self) -> Vec<(&'static str, String)>;
 
+    /// Further settings, with which a fault could be taken for the work of a bug switch.
+    fn settings_without_bugs(&self) -> Vec<(&'static str, String)> {
+        Vec::new()
+    }
+
     /// Further fields of the scenario, one each: `apply: […]`.
     fn load(&self) -> Vec<String>;
 

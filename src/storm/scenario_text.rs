@@ -59,6 +59,9 @@ fn cluster(plan: &Plan, lang: Lang) -> Vec<String> {
         bugs.push((name, value));
     }
     let mut settings = plan.setup.settings();
+    if bugs.is_empty() {
+        settings.extend(plan.setup.settings_without_bugs());
+    }
     settings.retain(|(name, _)| bugs.iter().all(|(bug, _)| bug != name));
     if !(settings.is_empty() && bugs.is_empty()) {
         let remark = Written::Bug.text(lang);

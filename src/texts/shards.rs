@@ -71,8 +71,8 @@ crate::texts! {
         Damaged { tr: "dosya yarım kalmış ya da bozulmuş", en: "the file is cut off or damaged" },
         Foreign { tr: "dosya başka bir işe ait: {how}", en: "the file is from another job: {how}" },
         Stray {
-            tr: "uyarı: {file} başka bir işe ait, hesaba katılmadı",
-            en: "warning: {file} is from another job and is left out",
+            tr: "uyarı: {file} bu işin parçalarından biri değil, hesaba katılmadı",
+            en: "warning: {file} is not one of this job's shards and is left out",
         },
     }
 }

@@ -15,8 +15,12 @@ crate::texts! {
             en: "Length of the fault phase of each run, in virtual time",
         },
         OutHelp {
-            tr: "senaryonun ya da parçanın yazılacağı klasör; yoksa bulunduğunuz klasör",
-            en: "The folder for the scenario or the shard; default: the current one",
+            tr: "senaryonun ya da parçanın yazılacağı klasör; --shard ile zorunlu, yoksa bulunduğunuz klasör",
+            en: "The folder for the scenario or the shard; required with --shard, else the current one by default",
+        },
+        NoKind {
+            tr: "fırtınanın türünü yazın: {names}; örneğin `prova storm etcd`",
+            en: "name the kind of storm: {names}; for example `prova storm etcd`",
         },
         BadKind {
             tr: "`{word}` diye bir fırtına türü yok; olanlar: {names}",

@@ -45,11 +45,8 @@ fn kind_names() -> String {
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    let kind = positional(lang, "kind", "AD", Storms::KindHelp).help(format!(
-        "{}: {}",
-        Storms::KindHelp.text(lang),
-        kind_names()
-    ));
+    let help = format!("{}: {}", Storms::KindHelp.text(lang), kind_names());
+    let kind = positional(lang, "kind", "AD", Storms::KindHelp).help(help);
     let bug = shared_options::override_args(lang).into_iter().filter(|arg| arg.get_id() == "bug");
     let of_job = [
         number(lang, ("runs", "kosu"), Storms::RunsHelp),
@@ -57,8 +54,8 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         option(lang, ("time", "sure"), "60s", Storms::TimeHelp),
     ];
     sub(lang, names, Storms::About, "AD")
-        .arg(kind.required_unless_present("merge"))
-        .args(of_job.into_iter().chain(bug).map(|arg| arg.requires("kind")))
+        .arg(kind)
+        .args(of_job.into_iter().chain(bug))
         .arg(option(lang, ("out", "cikti"), "KLASÖR", Storms::OutHelp))
         .args(shards::args(lang))
         .arg(number(lang, ("threads", "iplik"), Help::Threads))
@@ -93,7 +90,7 @@ fn play_and_report(matches: &ArgMatches, screen: &mut Screen) -> Result<Exit, Ex
             let results = play(&job, job.seeds.clone(), screen)?;
             (job, results)
         }
-        // clap asks for the kind.
+        // `job` asks for the kind.
         (Mode::Shard(..) | Mode::Whole, None) => return Err(Exit::Usage),
     };
     let storm = job.description.storm(screen)?;
@@ -111,7 +108,12 @@ fn play_and_report(matches: &ArgMatches, screen: &mut Screen) -> Result<Exit, Ex
 
 /// The job on the command line; none for `--merge` alone.
 fn job(matches: &ArgMatches, lang: Lang) -> Result<Option<Job<Description>>, String> {
-    let Some(word) = shared_options::text(matches, "kind") else { return Ok(None) };
+    let Some(word) = shared_options::text(matches, "kind") else {
+        let describes = ["runs", "seed", "time", "bug"].iter().any(|id| matches.contains_id(id));
+        let is_merge_alone = matches.contains_id("merge") && !describes;
+        let missing = || Storms::NoKind.fill(lang, &[("names", kind_names())]);
+        return is_merge_alone.then_some(None).ok_or_else(missing);
+    };
     let unknown = || Storms::BadKind.fill(lang, &[("word", &word), ("names", &kind_names())]);
     let kind = storm::kind(&word).ok_or_else(unknown)?;
     let first = shared_options::integer(matches, "seed").unwrap_or(1);

@@ -23,21 +23,21 @@ situations! {
         |run| changes(run).any(is_unreachable);
     "taint-eviction" "bir pod leke yüzünden tahliye edildi" "a pod was evicted by a taint"
         |run| disrupted(run, "DeletionByTaintManager");
-    "pressure-eviction" "kubelet, kaynak sıkışınca bir pod'u tahliye etti" "a kubelet evicted a pod under pressure"
+    "pressure-eviction" "kubelet, kaynak sıkışınca bir podu tahliye etti" "a kubelet evicted a pod under pressure"
         |run| pods(run).any(|pod| pod.status.reason == "Evicted");
-    "preemption" "bir pod, öncelikli bir pod'a yer açtı" "a pod was preempted"
+    "preemption" "bir pod, öncelikli bir poda yer açtı" "a pod was preempted"
         |run| disrupted(run, "PreemptionByScheduler");
     "no-room" "bir pod hiçbir düğüme sığmadı" "a pod fitted on no node"
         |run| notes(run).any(|note| matches!(note, Note::Decision(it) if it.message.contains("Insufficient")));
     "eviction-refused" "kesinti bütçesi bir tahliyeyi geri çevirdi" "a disruption budget refused an eviction"
         |run| notes(run).any(|note| matches!(note, Note::EvictionRefused { .. }));
-    "forced-ordinal" "çalışan bir StatefulSet pod'u zorla silindi" "a running pod of a StatefulSet was deleted by force"
+    "forced-ordinal" "çalışan bir StatefulSet podu zorla silindi" "a running pod of a StatefulSet was deleted by force"
         |run| changes(run).any(is_forced_ordinal);
     "finalizer-wait" "silinen bir nesne sonlandırıcısını bekledi" "a deleted object waited for its finalizer"
         |run| changes(run).any(waits_for_finalizer);
     "oom-kill" "bir konteyner, bellek yetmediği için öldürüldü" "a container was killed for lack of memory"
         |run| pods(run).any(was_oom_killed);
-    "job-pod-failed" "bir Job'un pod'u başarısız oldu" "a pod of a Job failed"
+    "job-pod-failed" "bir Job'un podu başarısız oldu" "a pod of a Job failed"
         |run| pods(run).any(|pod| is_of(pod, Kind::Job) && pod.status.phase == PodPhase::Failed);
     "controller-failover" "başka bir denetleyici yöneticisi lider oldu" "another controller manager took over"
         |run| leaders(run, "kube-controller-manager") > 1;

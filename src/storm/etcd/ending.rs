@@ -8,7 +8,7 @@ use crate::kernel::{OrderedSet, Span};
 use crate::storm::plan::{Check, Ending, Patience, Step};
 
 use super::START;
-use super::membership::{changed_by, destroyed_by};
+use super::membership::{HEALTHY_AT, changed_by, destroyed_by};
 use super::schedule::{etcd, side};
 use super::topology::{Deaf, Topology};
 
@@ -40,17 +40,25 @@ pub(super) fn of(topology: &Topology, steps: &[Step], patience: Patience) -> End
     let destroyed: OrderedSet<u64> = steps.iter().filter_map(destroyed_by).collect();
     let touched: OrderedSet<u64> =
         steps.iter().filter_map(|step| destroyed_by(step).or(changed_by(step))).collect();
-    // Shrinking has taken members away, so that the others need not be a quorum any more.
-    if touched.iter().any(|member| !topology.minority().contains(member)) {
+    let is_resized = touched.iter().any(|member| !topology.minority().contains(member));
+    // A cluster of two can stall for good when one leaves: `scenarios/raft/leader-removes-itself.ron`.
+    // And where the shrinker has taken members away, those with data need not be a quorum any more.
+    let keeps_two = touched.iter().all(|member| member + 2 <= topology.members);
+    if is_resized && !(keeps_two && destroyed.is_empty()) {
         return Ending { until: calm + window, ..phases.ending };
     }
     phases.restart_stopped(topology, steps);
     let has_minority = !topology.minority().is_empty();
-    if has_minority && topology.has_outage || !touched.is_empty() {
-        phases.majority_alone(topology, &destroyed);
+    if is_resized {
+        phases.grow(&touched);
+    } else {
+        if has_minority && topology.has_outage || !touched.is_empty() {
+            phases.majority_alone(topology, &destroyed);
+        }
+        phases.replace(&destroyed, &touched);
     }
-    phases.replace(&destroyed, &touched);
     phases.eventually(CONVERGENCE, "all([etcd(converged), etcd(serving)])");
+    phases.all_returned(topology, &touched);
     // Without pre-vote a member that returns does depose the leader, in etcd too.
     if let Some(deaf) = topology.deaf_member.filter(|_| has_minority && topology.pre_vote) {
         phases.deaf_member(topology, deaf);
@@ -116,6 +124,35 @@ impl Phases {
         for member in touched.iter() {
             self.etcdctl(&format!("member add etcd-{member}"));
             self.step(format!("recover({})", etcd(*member)));
+        }
+    }
+
+    /// The members of a smaller cluster converge too, so those that were away are looked for.
+    fn all_returned(&mut self, topology: &Topology, touched: &OrderedSet<u64>) {
+        if touched.is_empty() {
+            return;
+        }
+        let listed = |member| {
+            format!("answer(to: \"etcdctl member list\", says: \"etcd-{member}, started\")")
+        };
+        let that = touched.iter().map(listed).collect::<Vec<_>>().join(", ");
+        let (property, from, within) = (CONVERGENCE, self.ending.until, self.pause);
+        let call =
+            format!("eventually(that: all([{that}]), note: {property:?}, within: \"{within}\"");
+        self.ending.checks.push(Check { property, call, from, until: None, is_liveness: true });
+        // The last member is never away, so it is no learner, which would refuse.
+        self.etcdctl(&format!("member list --endpoints=etcd-{}", topology.members));
+    }
+
+    /// Starts the members that were added, and adds the others, each once the cluster is healthy.
+    fn grow(&mut self, touched: &OrderedSet<u64>) {
+        touched.iter().for_each(|member| self.step(format!("recover({})", etcd(*member))));
+        // A removal that has timed out may still be committed in this phase.
+        self.eventually(MAJORITY_PROGRESS, "etcd(serving)");
+        for member in touched.iter() {
+            self.etcdctl(&format!("member add etcd-{member}"));
+            self.step(format!("recover({})", etcd(*member)));
+            self.ending.until += HEALTHY_AT;
         }
     }
 

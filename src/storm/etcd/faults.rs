@@ -53,7 +53,7 @@ fn power_loss(all: &mut Schedule<'_>) {
 }
 
 fn slow_disks(all: &mut Schedule<'_>) {
-    let fsync = one_of(all.random, [20, 50, 120, 400, 1_500]);
+    let fsync = one_of(all.random, [20, 50, 120, 400, 1_500, 4_000, 9_000]);
     let (lasting, first) = (all.timeouts(200, 1_500), all.member());
     let share = one_of(all.random, [0, 50, 100]);
     for member in all.topology.everybody() {

@@ -1,4 +1,4 @@
-//! The patterns that change the members or destroy their data. They touch only the minority.
+//! The patterns that change the members or destroy their data. All but `resize` touch only the minority.
 
 use crate::kernel::Span;
 use crate::storm::draw::{one_of, percent};
@@ -11,7 +11,7 @@ pub(super) const PATTERNS: &[(Pattern, usize)] =
     &[(replacement, 5), (simultaneous_changes, 2), (old_disk, 2)];
 
 /// etcd refuses most changes until its members have been connected for five seconds.
-const HEALTHY_AT: Span = Span::secs(6);
+pub(super) const HEALTHY_AT: Span = Span::secs(6);
 
 /// The faults after which a member must be replaced.
 const DESTROYS_DATA: [&str; 3] = ["lose_disk", "corrupt_disk", "old_disk"];
@@ -78,6 +78,27 @@ fn replacement(all: &mut Schedule<'_>) {
         all.strike(&format!("lose_disk({})", etcd(member)));
         all.wait(10, 100);
         all.act(format!("recover({})", etcd(member)));
+    }
+}
+
+/// The cluster shrinks to two members or to one, and grows again, one member at a time.
+pub(super) fn resize(all: &mut Schedule<'_>) {
+    let leaving = 1..=all.topology.members.saturating_sub(one_of(all.random, [1, 2, 2]));
+    all.now = HEALTHY_AT;
+    for member in leaving.clone() {
+        all.etcdctl(&format!("member remove etcd-{member}"));
+        all.wait(1, 100);
+    }
+    for member in leaving.rev() {
+        let learner = one_of(all.random, ["", " --learner"]);
+        all.etcdctl(&format!("member add etcd-{member}{learner}"));
+        all.wait(1, 100);
+        all.act(format!("recover({})", etcd(member)));
+        all.wait(20, 100);
+        if !learner.is_empty() {
+            all.etcdctl(&format!("member promote etcd-{member}"));
+        }
+        all.now += Span::secs(one_of(all.random, [0, 5, 5]));
     }
 }
 

@@ -30,6 +30,7 @@ use crate::wire::etcd_properties::Property;
 use super::draw::percent;
 use super::plan::Plan;
 use super::{Kind, Violation};
+use schedule::Members;
 use topology::Topology;
 
 pub(super) const KIND: Kind =
@@ -39,12 +40,15 @@ pub(super) const KIND: Kind =
 const START: Span = Span::secs(2);
 
 fn draw(random: &mut Stream, time: Span) -> Plan {
-    let topology = Topology::draw(random);
-    let steps = schedule::draw(random, &topology, time);
+    let mut topology = Topology::draw(random);
+    let mut steps = schedule::draw(random, &topology, time, Members::Replaced);
     if percent(random, 15) {
-        let topology = topology.for_one_pattern(random);
-        return Plan::new(Arc::new(topology), schedule::draw_one_pattern(random, &topology, time));
+        topology = topology.for_one_pattern(random);
+        steps = schedule::draw_one_pattern(random, &topology, time);
+    } else if percent(random, 12) {
+        steps = schedule::draw(random, &topology, time, Members::Resized);
     }
+    topology.lease_reads = percent(random, 12);
     Plan::new(Arc::new(topology), steps)
 }
 

@@ -24,14 +24,31 @@ pub(super) struct Schedule<'s> {
     steps: Vec<Step>,
 }
 
-pub(super) fn draw(random: &mut Stream, topology: &Topology, time: Span) -> Vec<Step> {
+/// What happens to the members of a run. The two do not mix: a cluster that has shrunk has no minority
+/// that could lose its data.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Members {
+    /// Those of the minority may be destroyed and replaced.
+    Replaced,
+    /// The cluster shrinks and grows again.
+    Resized,
+}
+
+pub(super) fn draw(
+    random: &mut Stream,
+    topology: &Topology,
+    time: Span,
+    members: Members,
+) -> Vec<Step> {
     let mut all = Schedule { random, topology, now: START, end: START + time, steps: Vec::new() };
     all.load(time);
     let mut patterns = faults::PATTERNS.to_vec();
     if topology.members >= 2 {
         patterns.extend(faults::OF_THE_NETWORK);
     }
-    if topology.members >= 3 {
+    if members == Members::Resized {
+        membership::resize(&mut all);
+    } else if topology.members >= 3 {
         patterns.extend(membership::PATTERNS);
         if percent(all.random, 10) {
             membership::begin_with_a_learner(&mut all);

@@ -38,14 +38,19 @@ situations! {
     TxnConflict "bir işlemin karşılaştırması tutmadı" "a transaction's comparison failed";
     @own
     "learner-promoted" "yeni bir üye oy hakkı kazandı" "a learner was promoted to a voter"
-        has_promoted;
+        |run| members_after(run, "promote").next().is_some();
+    "single-member-grown" "tek üyeli kümeye ikinci bir üye eklendi" "a cluster of one member got a second one"
+        |run| members_after(run, "add").any(|members| members == 2);
     "log-repaired" "bir üye yarım kalmış bir yazmayı onardı" "a member repaired a torn write"
         |run| has_told(run, "log_repaired");
 }
 
-fn has_promoted(run: &Run) -> bool {
-    let mut answers = run.seen().into_iter().flat_map(|seen| seen.answers.iter());
-    answers.any(|(command, answer)| command.starts_with("etcdctl member promote") && answer.is_ok())
+/// How many members each successful `etcdctl member VERB` has listed.
+fn members_after(run: &Run, verb: &str) -> impl Iterator<Item = usize> {
+    let start = format!("etcdctl member {verb}");
+    let answers = run.seen().into_iter().flat_map(|seen| seen.answers.iter());
+    let own = answers.filter(move |(command, _)| command.starts_with(&start));
+    own.filter_map(|(_, answer)| Some(answer.as_ref().ok()?.matches("etcd-").count()))
 }
 
 fn has_told(run: &Run, told: &str) -> bool {

@@ -19,6 +19,8 @@ pub(super) struct Topology {
     pub(super) election_timeout: Span,
     pub(super) pre_vote: bool,
     advances_ticks: bool,
+    /// `raft.read_only=lease`.
+    pub(super) lease_reads: bool,
     /// `snapshot-count` and `snapshot-catchup-entries`.
     snapshots: Option<(u64, u64)>,
     /// `raft.max_size_per_msg` and `raft.max_inflight_msgs`.
@@ -47,6 +49,7 @@ impl Topology {
             election_timeout: Span::millis(one_of(random, [500, 1_000])),
             pre_vote: percent(random, 75),
             advances_ticks: percent(random, 75),
+            lease_reads: false,
             snapshots: percent(random, 45).then_some(snapshots),
             flow_limits: percent(random, 40).then_some(flow_limits),
             has_outage: percent(random, 60),
@@ -98,6 +101,10 @@ impl Setup for Topology {
         all
     }
 
+    fn settings_without_bugs(&self) -> Vec<(&'static str, String)> {
+        self.lease_reads.then(|| ("raft.read_only", "lease".into())).into_iter().collect()
+    }
+
     fn load(&self) -> Vec<String> {
         Vec::new()
     }
@@ -115,6 +122,7 @@ impl Setup for Topology {
         let plainer = [
             Topology { deaf_member: None, ..*self },
             Topology { has_outage: false, ..*self },
+            Topology { lease_reads: false, ..*self },
             Topology { snapshots: None, ..*self },
             Topology { flow_limits: None, ..*self },
             Topology { advances_ticks: true, ..*self },
