@@ -49,7 +49,8 @@ fn a_bug_is_found_shrunk_and_written_as_a_scenario_that_breaks_the_same_property
     assert_eq!(code(&again), 1, "{}", err(&again));
     assert!(out(&again).contains(found["seen"].as_str().unwrap()), "{}", out(&again));
     assert_eq!(found["dashboard"], format!("prova dashboard {file} --at ihlal"));
-    assert_eq!(code(&prova(&["frame", file, "--at", "ihlal"], &place)), 0);
+    let frame = out(&prova(&["frame", file, "--at", "ihlal"], &place));
+    assert!(frame.contains("no-surplus-pods bozuldu"), "{frame}");
     let mended = ["run", file, "--set", "kube-controller-manager.leader-elect=true"];
     assert_eq!(code(&prova(&mended, &place)), 0);
 }

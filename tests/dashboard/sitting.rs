@@ -369,7 +369,7 @@ fn a_lucky_solution_is_compared_with_a_seed_that_passes() {
     }
     assert_eq!(app.progress().state(id), State::Tried);
     let text = said(&mut app);
-    assert!(text.contains("tohum 13 ile bozuldu"), "{text}");
+    assert!(text.contains("13 numaralı tohumda tutmadı"), "{text}");
     keys(&mut app, "f");
     settle(&mut app);
     let text = said(&mut app);

@@ -40,7 +40,7 @@ pub struct Seat {
     pub asks_first: bool,
     /// Its term.
     pub term: Term,
-    /// What is left of its patience with a leader that says nothing \[thousandths\].
+    /// What is left of its election timeout \[thousandths\].
     pub patience: Option<u64>,
     /// The votes that it got, itself included.
     pub votes: usize,

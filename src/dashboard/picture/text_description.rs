@@ -285,7 +285,7 @@ fn of_ballot<'a>(ballot: &'a Ballot, lang: Lang, said: &mut Vec<Said<'a>>) {
             parts.push(votes);
         }
         if let Some(patience) = seat.patience {
-            parts.push(format!("{} %{}", Label::Patience.text(lang), patience / 10));
+            parts.push(format!("{} %{}", Label::Timer.text(lang), patience / 10));
         }
         if let Some(name) = &seat.voted {
             parts.push(Label::VotedFor.fill(lang, &[("name", name.as_str())]));

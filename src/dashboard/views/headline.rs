@@ -8,10 +8,13 @@ use crate::dashboard::page_model::{Block, Page, Role, Target, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::Scene;
 use crate::kernel::{ActorState, EventId, Span};
-use crate::tell::fact_sentence;
+use crate::lab::Outcome;
+use crate::scenario::expect::Expectation;
 use crate::tell::verdict::broken_property;
+use crate::tell::{fact_sentence, number_format, observed_values};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::headlines::Frame as W;
+use crate::texts::etcd_properties::EtcdWords;
 
 use super::View;
 use super::shared_helpers::{
@@ -51,12 +54,35 @@ impl View {
     }
 }
 
-/// The first property of etcd that broke in the last second: no picture shows that.
+/// The first property of etcd, or guarantee of Kubernetes, that broke in the last second: no picture
+/// shows that.
 fn just_broken(scene: &Scene<'_>) -> Option<String> {
-    let now = scene.run.now();
-    let mut all = scene.run.broken_properties().iter();
-    let broken = all.find(|own| own.at <= now && now < own.at + Span::secs(1))?;
-    (scene.inside.is_none() && !scene.asks).then(|| broken_property(broken, scene.lang))
+    if scene.inside.is_some() || scene.asks {
+        return None;
+    }
+    let of_etcd = super::raft_election::recent_violation(scene);
+    of_etcd.map(|broken| broken_property(broken, scene.lang)).or_else(|| broken_guarantee(scene))
+}
+
+fn broken_guarantee(scene: &Scene<'_>) -> Option<String> {
+    let (run, lang) = (scene.run, scene.lang);
+    let mut all = run.plan().expect.iter().map(|own| &own.value);
+    if !all.clone().any(|own| matches!(own, Expectation::Guarantee(_))) {
+        return None;
+    }
+    run.outcomes().into_iter().find_map(|outcome| {
+        let (Some(Expectation::Guarantee(guarantee)), Outcome::Broken(found)) =
+            (all.next(), outcome)
+        else {
+            return None;
+        };
+        let args = [
+            ("property", guarantee.name.value.clone()),
+            ("at", number_format::moment(lang, found.at)),
+            ("seen", observed_values::sentence(&found.seen, lang)),
+        ];
+        (run.now() < found.at + Span::secs(1)).then(|| EtcdWords::Broken.fill(lang, &args))
+    })
 }
 
 /// What a page says of itself: in its picture, its diagram, its title or its first paragraph.

@@ -1,11 +1,13 @@
 //! The Raft view as a picture: election timeouts, votes, logs and messages in flight.
 
+use std::ops::RangeInclusive;
+
 use crate::cluster::Role as Seating;
 use crate::dashboard::page_model::{Block, Page, Target, Text};
 use crate::dashboard::picture::{Ballot, Headline, Picture, Seat, Standing, Ticket, Word};
 use crate::dashboard::view_context::Scene;
 use crate::kernel::{OrderedSet, SimTime, Slot, Span};
-use crate::observe::Delivery;
+use crate::observe::{BrokenProperty, Delivery};
 use crate::raft::{Index, NodeId, Role as RaftRole};
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -46,11 +48,27 @@ pub(super) fn slots(scene: &Scene<'_>) -> Vec<Slot> {
     (0..count).map(|number| scene.seen.directory.slot(Seating::Etcd(number))).collect()
 }
 
+/// The first property of etcd that broke in the last second.
+pub(super) fn recent_violation<'s>(scene: &Scene<'s>) -> Option<&'s BrokenProperty> {
+    let now = scene.run.now();
+    let mut all = scene.run.broken_properties().iter();
+    all.find(|own| own.at <= now && now < own.at + Span::secs(1))
+}
+
+/// So many indexes of the logs: the last ones, or up to the one after that which a violation names.
+pub(super) fn log_window(scene: &Scene<'_>, length: u64) -> RangeInclusive<Index> {
+    let members = scene.run.sim().world().etcd();
+    let end = members.map(|member| member.node().last().index).max().unwrap_or(0);
+    let mut values = recent_violation(scene).into_iter().flat_map(|own| &own.values);
+    let named = values.find(|(name, _)| *name == "index").and_then(|(_, it)| it.parse().ok());
+    let last = named.map_or(end, |index: Index| end.min(index + 1));
+    last.saturating_sub(length - 1).max(1)..=last
+}
+
 pub(super) fn ballot(scene: &Scene<'_>) -> Ballot {
     let world = scene.run.sim().world();
     let slots = slots(scene);
-    let last = world.etcd().map(|member| member.node().last().index).max().unwrap_or(0);
-    let first = last.saturating_sub(LOG - 1).max(1);
+    let (first, last) = log_window(scene, LOG).into_inner();
     let seats =
         world.etcd().zip(&slots).map(|(member, slot)| seat(scene, member, *slot, first..=last));
     let majority = world.etcd().next().map_or(0, |member| member.node().voters().majority());
@@ -71,11 +89,11 @@ fn seat(
     scene: &Scene<'_>,
     member: &crate::etcd::Member,
     slot: Slot,
-    window: std::ops::RangeInclusive<Index>,
+    window: RangeInclusive<Index>,
 ) -> Seat {
     let (node, directory) = (member.node(), &scene.seen.directory);
     let stands = standing(scene, (slot, member), leader(scene));
-    let patience = node.election_timeout().filter(|timeout| *timeout > 0).map(|timeout| {
+    let time_left = node.election_timeout().filter(|timeout| *timeout > 0).map(|timeout| {
         let left = u64::from(timeout.saturating_sub(node.election_elapsed()));
         left * 1_000 / u64::from(timeout)
     });
@@ -91,7 +109,7 @@ fn seat(
         led: stands != Standing::Leader && node.role() == RaftRole::Leader,
         asks_first: node.role() == RaftRole::PreCandidate,
         term: node.term(),
-        patience: patience.filter(|_| stands == Standing::Follower),
+        patience: time_left.filter(|_| stands == Standing::Follower),
         votes: node.votes().iter().filter(|(_, granted)| *granted).count(),
         voted: node.vote().and_then(name).filter(|_| stands == Standing::Follower),
         log: window.map(|index| node.term_at(index)).collect(),

@@ -67,16 +67,14 @@ impl One {
     }
 }
 
-/// The last indexes of the longest log.
+/// The indexes of the logs that are shown.
 fn window(scene: &Scene<'_>) -> RangeInclusive<Index> {
     let shown = match scene.tier {
         Tier::Small => 6,
         Tier::Normal => 8,
         Tier::Wide | Tier::Huge => 12,
     };
-    let world = scene.run.sim().world();
-    let last = world.etcd().map(|member| member.node().last().index).max().unwrap_or(0);
-    last.saturating_sub(shown - 1).max(1)..=last
+    raft_election::log_window(scene, shown)
 }
 
 fn members(scene: &Scene<'_>) -> Vec<One> {

@@ -32,7 +32,7 @@ crate::texts! {
         SeedsNone { tr: "dosya bu haliyle, denenen {all} koşunun (tohumun) hiçbirinde geçmiyor", en: "as it stands, the file passes in none of {all} runs (seeds)" },
         SeedsSome { tr: "geçen tohum {passed}/{all}: sonuç şansa bağlı", en: "it passes on {passed} of {all} seed(s): it depends on chance" },
         SeedsFirst { tr: "yalnızca ilk tohumda geçmiyor ({all} tohumun hepsinde geçti): sonuç şansa bağlı", en: "only the first seed fails (all {all} others passed): it depends on chance" },
-        SeedBroken { tr: "tohum {seed} ile bozuldu; şansa güvenmeyen bir çözüm arayın", en: "it breaks on seed {seed}; look for a solution that needs no luck" },
+        SeedBroken { tr: "{seed} numaralı tohumda tutmadı; şansa güvenmeyen bir çözüm arayın", en: "it breaks on seed {seed}; look for a solution that needs no luck" },
         Done { tr: "Bitti. Enter sıradakini açar; {key_solution} çözümü, {key_exercises} bütün alıştırmaları gösterir.", en: "Done. Enter opens the next; {key_solution} shows our solution, {key_exercises} all exercises." },
         WhyItWorked { tr: "Neden böyle oldu?", en: "Why did it work?" },
         InRealClusters { tr: "Gerçek kümelerde", en: "In real clusters" },

@@ -124,7 +124,7 @@ fn member(
     }
 }
 
-/// The votes of a candidate, or the patience of a follower.
+/// The votes of a candidate, or the election timer of a follower.
 fn mind(
     canvas: &mut Canvas<'_>,
     (x, y): (usize, usize),
@@ -154,11 +154,11 @@ fn mind(
                 canvas.put(spot, row, sign, Tint::Text);
             }
         }
-    } else if let Some(patience) = seat.patience {
-        let end = canvas.put(x, y, &cut(Label::Patience.text(lang), room), Tint::Quiet);
+    } else if let Some(time_left) = seat.patience {
+        let end = canvas.put(x, y, &cut(Label::Timer.text(lang), room), Tint::Quiet);
         let (start, row, room) = after(end, 4);
-        let left = usize::try_from(patience).unwrap_or(0) * room / 1_000;
-        // Little patience is no fault yet; it is the bar that says so.
+        let left = usize::try_from(time_left).unwrap_or(0) * room / 1_000;
+        // A timer that is nearly over is no fault yet; it is the bar that says so.
         let end = canvas.put(start, row, &"━".repeat(left), Tint::Text);
         canvas.put(end, row, &"─".repeat(room - left), Tint::Rest);
     }

@@ -30,7 +30,7 @@ pub(super) fn band(canvas: &mut Canvas<'_>, y: usize, cluster: &Cluster, members
         canvas.on(right, y, &word, (Tint::OnHeld, Tint::Held));
         right = right.saturating_sub(2);
     }
-    if members {
+    if members && left + signs <= right + 1 {
         right = right.saturating_sub(5 + 2 * cluster.etcd.len());
         etcd(canvas, (right, y), &cluster.etcd, true);
         right = right.saturating_sub(2);

@@ -63,7 +63,7 @@ crate::texts! {
         GivenUp { tr: "{count} ?", en: "{count} ?" },
         Minutes { tr: "{count} dk", en: "{count} min" },
         MorePods { tr: "+{count}", en: "+{count}" },
-        Patience { tr: "sabır", en: "patience" },
+        Timer { tr: "sayaç", en: "timer" },
         Votes { tr: "oylar", en: "votes" },
         Log { tr: "günlük", en: "log" },
         Term { tr: "dönem {term}", en: "term {term}" },
@@ -81,8 +81,8 @@ crate::texts! {
             en: "In a term everyone votes once; so a term has one leader at most.",
         },
         Rule2 {
-            tr: "Liderden ses gelmedikçe sabır azalır; sabrı ilk tükenen aday olur.",
-            en: "While the leader is silent, patience runs out; whoever loses it first becomes a candidate.",
+            tr: "Liderden ses gelmedikçe seçim sayacı işler; süresi ilk dolan aday olur.",
+            en: "While the leader is silent, election timers run; the first to time out becomes a candidate.",
         },
     }
 }
@@ -330,8 +330,8 @@ crate::texts! {
         Probes { tr: "{name} yokluyor: aday olsa oy alır mı?", en: "{name} asks first: would it get votes?" },
         AsksMore { tr: "{all} üyeli kümede lider olmak için {majority} oy gerekir.", en: "Whoever gets the votes of {majority} of {all} member(s) leads." },
         Leads { tr: "{name} lider; dönem {term}.", en: "{name} leads in term {term}." },
-        LeadsMore { tr: "Liderden ses geldikçe sabır tazelenir.", en: "While the leader is heard, patience is renewed." },
-        Leaderless { tr: "Lider yok: sabrı ilk tükenen aday olacak.", en: "No leader: whoever loses patience first becomes a candidate." },
+        LeadsMore { tr: "Yaşam sinyalleri seçim sayaçlarını sıfırlar.", en: "Its heartbeats reset the election timers." },
+        Leaderless { tr: "Lider yok: süresi ilk dolan aday olacak.", en: "No leader: the first to time out becomes a candidate." },
         ShortQuota { tr: "{quota} kotası yeni {name} podlarına izin vermiyor.", en: "The quota {quota} allows no new {name} pods." },
         Short { tr: "Yeni {name} podları yaratılamıyor.", en: "No new {name} pods can be created." },
         ShortMore {

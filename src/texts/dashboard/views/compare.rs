@@ -27,7 +27,7 @@ crate::texts! {
         Unreachable { tr: "Susan düğümün podları {old} yerine {new} bekletildi.", en: "The pods of a silent node were waited for {new} instead of {old}." },
         NotReady { tr: "Hazır olmayan düğümün podları {old} yerine {new} bekletildi.", en: "The pods of a node that is not ready were waited for {new} instead of {old}." },
         Grace { tr: "Kubernetes susan bir düğüm için {old} yerine {new} bekledi.", en: "Kubernetes waited {new} instead of {old} for a silent node." },
-        Election { tr: "etcd üyeleri liderden ses gelmeyince {old} yerine {new} sabretti.", en: "The members of etcd were patient with a silent leader for {new} instead of {old}." },
+        Election { tr: "etcd üyeleri liderden ses gelmeyince {old} yerine {new} bekledi.", en: "The members of etcd waited for a silent leader for {new} instead of {old}." },
         Flag { tr: "{flag}: {old} yerine {new}.", en: "{flag}: {new} instead of {old}." },
         Seed { tr: "Tohum {old} yerine {new}: aynı senaryo, başka rastlantılar.", en: "Seed {new} instead of {old}: the same scenario with other random choices." },
         SeedNote { tr: "tohum {seed}", en: "seed {seed}" },

@@ -9,7 +9,7 @@ pub const NAME: Pair = Pair { tr: "Raft", en: "Raft" };
 
 /// What it shows, and what to try there.
 pub const HINT: Pair = Pair {
-    tr: "etcd üyeleri: kim lider, hangi dönemde, kimin sabrı ne zaman tükenecek, günlükte neler kesinleşti. {key_next_event} ile bir seçimi olay olay izleyin.",
+    tr: "etcd üyeleri: kim lider, hangi dönemde, kimin seçim süresi ne zaman dolacak, günlükte neler kesinleşti. {key_next_event} ile bir seçimi olay olay izleyin.",
     en: "The members of etcd: who leads, in which term, whose election timeout expires when, what is committed. Follow an election with {key_next_event}.",
 };
 
