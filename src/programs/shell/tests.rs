@@ -173,6 +173,13 @@ fn the_forms_of_bash_are_read() {
 }
 
 #[test]
+fn a_host_name_that_is_cut_ends_in_no_dash() {
+    let meta = ObjectMeta { name: format!("{}-0", "a".repeat(62)).into(), ..meta() };
+    let name = container_env_and_command::host_name(&meta, &PodSpec::default());
+    assert_eq!(name, Some("a".repeat(62)));
+}
+
+#[test]
 fn guards_are_passed_and_retries_succeed() {
     let rows = [
         ("[[ $HOSTNAME =~ -([0-9]+)$ ]] || exit 1\nsleep 2", exits(2, 0)),
