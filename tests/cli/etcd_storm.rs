@@ -24,6 +24,8 @@ fn seeded_etcd_storms_are_clean_and_reach_rare_situations() {
     let situations = report["situations"].as_array().unwrap();
     let reached = situations.iter().filter(|own| own["runs"] != 0).count();
     assert!(reached >= 12, "{report}");
+    let has_grown = |own: &Value| own["name"] == "single-member-grown" && own["runs"] != 0;
+    assert!(situations.iter().any(has_grown), "{report}");
 }
 
 #[test]
@@ -43,6 +45,21 @@ fn a_storm_finds_a_bug_and_writes_a_scenario_that_fails_only_with_it() {
 fn a_run_whose_history_an_old_disk_has_split_is_counted_and_is_no_violation() {
     let (exit, report) = storm("storm etcd --seed 5241 --runs 1", &folder("etcd-storm-split"));
     assert_eq!((exit, &report["excused_runs"]), (0, &1.into()), "{report}");
+}
+
+#[test]
+fn the_stall_that_etcd_has_too_is_a_scenario_that_holds() {
+    let words = ["run", "raft/leader-removes-itself", "--lang", "en"];
+    let (exit, text) = said(&words, &folder("etcd-stall"));
+    assert!(exit == 0 && text.contains("a removed member returns only after"), "{text}");
+}
+
+#[test]
+fn a_storm_without_a_kind_names_the_kinds() {
+    for line in ["storm --lang en", "storm --merge shards --runs 5 --lang en"] {
+        let (exit, text) = said(&line.split(' ').collect::<Vec<_>>(), &folder("storm-no-kind"));
+        assert!(exit == 2 && text.contains("etcd, cluster"), "{text}");
+    }
 }
 
 #[test]
@@ -74,6 +91,32 @@ fn the_dashboard_says_what_broke_at_the_moment_of_a_violation() {
     let (before, then) = (frame("1s"), frame("violation"));
     assert!(then.contains("leader-completeness broke at"), "{then}");
     assert!(!before.contains("broke at"), "{before}");
+}
+
+#[test]
+fn the_raft_view_shows_the_entry_that_a_violation_names() {
+    let words = ["frame", "bugs/commit-old-term", "--at", "violation", "--lang", "en"];
+    let (_, frame) = said(&[&words[..], &["--size", "120x36"]].concat(), &folder("violation-log"));
+    assert!(frame.contains("the committed entry 41"), "{frame}");
+    assert_eq!(frame.matches(" 42  │").count(), 3, "each log ends one entry later: {frame}");
+}
+
+#[test]
+fn the_verdict_of_etcd_alone_names_a_missing_leader_and_failed_commands() {
+    let place = folder("etcd-alone-verdicts");
+    for (step, exit, told) in [
+        (r#"etcdctl("compact 1")"#, 0, "compacted revision 1"),
+        (r#"etcdctl("compact 9")"#, 1, "Verdict: 1 command failed"),
+        ("corrupt_disk(etcd(1))", 0, "it has no leader at the end"),
+    ] {
+        let text = format!(
+            r#"(title: "t", until: "5s", cluster: (control_planes: 0, etcd: 1, nodes: []),
+                steps: [(at: "2s", do: etcdctl("put k 1")), (at: "3s", do: {step})])"#
+        );
+        std::fs::write(place.join("t.ron"), text).unwrap();
+        let (code, text) = said(&["run", "t.ron", "--lang", "en"], &place);
+        assert!(code == exit && text.contains(told), "{text}");
+    }
 }
 
 #[test]

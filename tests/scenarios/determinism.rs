@@ -47,8 +47,13 @@ fn early_digest(plan: &Arc<Plan>, seed: u64) -> String {
 /// enough for them.
 const LATER: [&str; 4] = ["-campaign", "-six", "-twenty", "-two"];
 
-/// The benchmarks of elections, which are no part of the course's list.
-const RAFT: [&str; 3] = ["raft/randomized-timeouts", "raft/wan-one-failed", "raft/wan-two-failed"];
+/// The scenarios of Raft alone, which are no part of the course's list.
+const RAFT: [&str; 4] = [
+    "raft/leader-removes-itself",
+    "raft/randomized-timeouts",
+    "raft/wan-one-failed",
+    "raft/wan-two-failed",
+];
 
 /// Plays a scenario in every manner; the digest that all of them have.
 fn digest_of_all(name: &str) -> String {
