@@ -56,6 +56,15 @@ fn a_bug_is_found_shrunk_and_written_as_a_scenario_that_breaks_the_same_property
 }
 
 #[test]
+fn a_watch_cache_skips_no_event_at_a_failover_and_a_torn_vote_is_no_vote() {
+    for seed in [11_855, 11_283] {
+        let line = format!("storm cluster --seed {seed} --runs 1");
+        let (exit, report) = json(&line, &empty("storm-found-before"));
+        assert_eq!(exit, 0, "{report}");
+    }
+}
+
+#[test]
 fn a_storm_refuses_what_it_cannot_play() {
     let place = folder("storm-usage");
     for (line, part) in [

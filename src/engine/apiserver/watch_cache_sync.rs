@@ -80,7 +80,7 @@ impl ApiServer {
         if self.etcd.may_turn(cx.now()) {
             self.etcd.watch(cx, WatchRequest::CloseStream);
             self.etcd.turn(cx.now());
-            self.stream = None;
+            self.forget_stream();
         }
         self.watch_again_later(cx);
     }
@@ -103,9 +103,16 @@ impl ApiServer {
 
     /// The stream of watches lost something, or never began: a new one, soon.
     pub(super) fn restart_stream(&mut self, cx: &mut Cx<'_>) {
-        self.stream = None;
+        self.forget_stream();
         self.stream_since = cx.now();
         self.watch_again_later(cx);
+    }
+
+    /// Invariant: a progress notification moves only the caches whose watch is on its stream. A client's
+    /// watch may begin the next stream before they are, and they would skip the events in between.
+    fn forget_stream(&mut self) {
+        self.stream = None;
+        self.caches.iter_mut().for_each(|cache| cache.is_fed = false);
     }
 
     /// Once a second: a stream that does not begin, or a watch that etcd does not confirm, was

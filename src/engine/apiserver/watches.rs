@@ -249,6 +249,7 @@ impl ApiServer {
     fn feed_cache(&mut self, cx: &mut Cx<'_>, kind: Kind, response: &WatchResponse) {
         let cache = &mut self.caches[kind.index()];
         if response.canceled {
+            cache.is_fed = false;
             self.etcd_watches.remove(&response.watch_id);
             if response.compact_revision == 0 {
                 return self.etcd_cannot_serve(cx);
