@@ -44,6 +44,8 @@ pub struct Invariants {
     votes: OrderedMap<(u64, u64), u64>,
     /// The vote that each process is writing to its disk: a crash takes it back before anybody hears of it.
     unsynced: OrderedMap<Slot, (u64, u64)>,
+    /// The vote in the last write that ended. It is lost after all if that write was torn.
+    last_written: Option<(u64, u64)>,
     /// Whether `etcd_checks` runs.
     pub(super) skips_raft: bool,
     roles: OrderedMap<u64, (u64, RaftRole)>,
@@ -75,6 +77,11 @@ impl Invariants {
         }
         if let Note::Kernel(KernelNote::Crashed(slot)) = &noted.note
             && let Some(vote) = self.unsynced.remove(slot)
+        {
+            self.votes.remove(&vote);
+        }
+        if let Note::Fault { name: "write_torn", .. } = &noted.note
+            && let Some(vote) = self.last_written.take()
         {
             self.votes.remove(&vote);
         }
@@ -122,7 +129,7 @@ impl Invariants {
                 log.insert(*index, *term);
             }
             RaftNote::Persisted { .. } => {
-                self.unsynced.remove(&noted.actor);
+                self.last_written = self.unsynced.remove(&noted.actor);
             }
         }
     }
