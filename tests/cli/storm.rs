@@ -56,8 +56,9 @@ fn a_bug_is_found_shrunk_and_written_as_a_scenario_that_breaks_the_same_property
 }
 
 #[test]
-fn a_watch_cache_skips_no_event_at_a_failover_and_a_torn_vote_is_no_vote() {
-    for seed in [11_855, 11_283] {
+fn seeds_with_rare_races_are_clean() {
+    // A client's watch during a failover of etcd; a torn vote; a grant and deletions in one event.
+    for seed in [11_855, 11_283, 21_323] {
         let line = format!("storm cluster --seed {seed} --runs 1");
         let (exit, report) = json(&line, &empty("storm-found-before"));
         assert_eq!(exit, 0, "{report}");

@@ -137,8 +137,14 @@ impl Guarantees {
         // A restored etcd is another history, of which only the state can be judged.
         let Some(entries) = entries else { return self.check_state(view, |_| true) };
         let (mut objects, mut nodes) = (false, false);
+        // One event may apply several revisions, and the model shows the last. So a grant is judged once
+        // the pods that are missing from the model are accounted for.
+        let mut of_budgets = Vec::new();
         for entry in entries {
             match entry {
+                Entry::Object(change) if change.kind == Kind::PodDisruptionBudget => {
+                    of_budgets.push(change);
+                }
                 Entry::Object(change) if !matches!(change.kind, Kind::Lease | Kind::Event) => {
                     self.change(change, view);
                     (objects, nodes) = (true, nodes || change.kind == Kind::Node);
@@ -148,6 +154,7 @@ impl Guarantees {
                 }
             }
         }
+        of_budgets.into_iter().for_each(|change| self.change(change, view));
         self.check_state(view, |property| match property {
             Property::NodeNotOvercommitted => nodes,
             Property::ReplicasConverged | Property::EndpointsConverged => objects,
