@@ -84,7 +84,7 @@ fn unusable_shards_are_named_with_commands_that_make_them() {
         "5/7: the file is from another job: its input files had other content",
         "6/7: the file is from another job: it was written by Prova 9.",
         "7/7: the file is cut off or damaged",
-        "shard-1-of-2.jsonl is from another job",
+        "shard-1-of-2.jsonl is not one of this job's shards",
     ];
     let said = says("--merge o", &place, 6, &parts);
     for command in said.lines().filter_map(|line| line.trim().strip_prefix("prova sweep ")) {
