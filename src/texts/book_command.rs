@@ -13,11 +13,11 @@ crate::texts! {
         },
         Taught {
             tr: "bitmiş bölüm {finished} · notlarda geçip anlatılan {named} · düzeltilen {wrong}",
-            en: "chapters finished {finished} · things of the notes taught {named} · corrected {wrong}",
+            en: "chapters finished {finished} · topics of the notes taught {named} · corrected {wrong}",
         },
         Shown {
             tr: "notlardaki {shown} ad bir koşuda görülür; yalnızca anlatılanlar: {told}",
-            en: "{shown} thing(s) of the notes (is|are) shown by a run; told in prose only: {told}",
+            en: "{shown} topic(s) of the notes (is|are) shown by a run; covered in prose only: {told}",
         },
         Uncovered {
             tr: "henüz hiçbir bölümün ele almadığı satırlar: {rows}",
@@ -51,7 +51,7 @@ crate::texts! {
         },
         Partial {
             tr: "yalnızca şu sayfalar oynatıldı ve denetlendi: {pages}",
-            en: "only these pages were played and checked: {pages}",
+            en: "only these pages were run and checked: {pages}",
         },
         Runs { tr: "koşu {ended}/{planned}", en: "run {ended}/{planned}" },
         Edition {
@@ -95,7 +95,7 @@ crate::texts! {
         },
         NotAnEngine {
             tr: "`{folder}` bir motor klasörü değil: {file} okunamadı ({why}); klasörü Prova'nın kaynak kodundaki .ci/web-engine betiğiyle oluşturun",
-            en: "`{folder}` is no engine folder: cannot read {file} ({why}); make one with .ci/web-engine in Prova's sources",
+            en: "`{folder}` is not an engine folder: cannot read {file} ({why}); make one with .ci/web-engine in Prova's sources",
         },
         OtherEngine {
             tr: "`{folder}` içindeki motor başka bir Prova sürümüne ait (motor: {found}, bu program: {wanted}); onu bu sürümün kaynak kodunda .ci/web-engine ile yeniden derleyin ya da kitabı bu klasör olmadan kurun",

@@ -38,7 +38,7 @@ crate::texts! {
         Because { tr: "Çünkü:", en: "Because:" },
         YourName { tr: "Adınız:", en: "Your name:" },
         OnlyThisSheet { tr: "Yalnızca bu kâğıdı seç", en: "Select only this sheet" },
-        PlayIt { tr: "Panelde oynatın: <code>prova dashboard {args}</code>", en: "Play it in the dashboard: <code>prova dashboard {args} --lang en</code>" },
+        PlayIt { tr: "Panelde oynatın: <code>prova dashboard {args}</code>", en: "Run it in the dashboard: <code>prova dashboard {args} --lang en</code>" },
         OpenIt { tr: "Panelde açın: <code>prova dashboard {args}</code>", en: "Open it in the dashboard: <code>prova dashboard {args} --lang en</code>" },
         MoreChanges { tr: "; ve {count} değişiklik daha", en: "; further changes: {count}" },
         Never { tr: "hiç", en: "never" },

@@ -329,7 +329,7 @@ crate::texts! {
         RunIt { tr: "oynatmak için: prova run {shell_file}", en: "to run it: prova run {shell_file}" },
         PlainHow {
             tr: "Bir satır yazın: tuşlar (örnek: 3 · shift+right · {key_why}), iki noktayla bir komut (:git 60s) ya da seç 5 (5. cümlenin anlattığı). {key_help} bütün tuşları sayar, {key_quit} çıkar.",
-            en: "Type a line: keys (for example 3 · shift+right · {key_why}), a command after a colon (:go 60s), or select 5 (what sentence 5 speaks of). {key_help} lists all keys, {key_quit} leaves.",
+            en: "Type a line: keys (for example 3 · shift+right · {key_why}), a command after a colon (:go 60s), or select 5 (what sentence 5 refers to). {key_help} lists all keys, {key_quit} quits.",
         },
         NoChoice { tr: "{number}. cümlede seçilebilecek bir şey yok", en: "sentence {number} has nothing to select" },
         StaysAsItIs { tr: "{file} zaten vardı, olduğu gibi kaldı", en: "{file} already exists and is unchanged" },

@@ -59,7 +59,7 @@ crate::texts! {
         Time { tr: "Sanal zaman", en: "Virtual time" },
         Open { tr: "Bu anı panelde açın", en: "Open this moment in the dashboard" },
         Loading { tr: "Benzetim yükleniyor…", en: "Loading the simulator…" },
-        Failed { tr: "Şekil oynatılamadı:", en: "The figure could not be played:" },
+        Failed { tr: "Şekil oynatılamadı:", en: "The figure could not be run:" },
         NoEngine {
             tr: "Bu kopyada şekiller durağan. Oynatmak için:",
             en: "In this copy the figures are stills. To play them:",

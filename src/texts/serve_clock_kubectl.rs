@@ -78,7 +78,7 @@ crate::texts! {
         NoComment { tr: "adımda yorum bulunamaz", en: "a step cannot contain a comment" },
         IsPaused { tr: "{now} · duraklatıldı", en: "{now} · paused" },
         Plays { tr: "{now} · akıyor, hız: {speed}", en: "{now} · playing at speed {speed}" },
-        InThePast { tr: "geçmişte; oynatılan en ileri an: {furthest}", en: "in the past; played up to {furthest}" },
+        InThePast { tr: "geçmişte; oynatılan en ileri an: {furthest}", en: "in the past; simulated up to {furthest}" },
         KubectlAbout {
             tr: "Yerleşik kubectl'i bir koşunun istenen anında çalıştırır",
             en: "Run the built-in kubectl at any moment of a run",

@@ -5,7 +5,7 @@ crate::texts! {
     pub(crate) enum Shards {
         ShardHelp {
             tr: "Tohumların yalnızca bu parçasını oynatır, sonucu --out klasörüne yazar; 0/64 ile 64/64 aynıdır",
-            en: "Play only this shard of the seeds and write it to --out; 0/64 is the same as 64/64",
+            en: "Run only this shard of the seeds and write it to --out; 0/64 is the same as 64/64",
         },
         OutHelp { tr: "Parçaların yazılacağı klasör", en: "The folder for the shards" },
         MergeHelp {

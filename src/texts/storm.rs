@@ -5,7 +5,7 @@ crate::texts! {
     pub enum Storms {
         About {
             tr: "rastgele kümelerde rastgele arızalar dener; bulduğu ihlali küçültüp senaryo olarak yazar",
-            en: "Play random faults on random clusters; shrink a violation and write it as a scenario",
+            en: "Inject random faults into random clusters; shrink a violation and write it as a scenario",
         },
         KindHelp { tr: "fırtınanın türü", en: "The kind of storm" },
         RunsHelp { tr: "koşu sayısı; yoksa 100", en: "Number of runs; default: 100" },

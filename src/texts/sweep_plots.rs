@@ -5,7 +5,7 @@ crate::texts! {
     pub(crate) enum Plots {
         VaryHelp {
             tr: "Bütün tohumları bu ayarla ayrı bir seri olarak oynatır; karşılaştırmak için yineleyin",
-            en: "Play all seeds with this setting, as a series of its own; repeat it to compare",
+            en: "Run all seeds with this setting, as a series of its own; repeat it to compare",
         },
         PlotHelp {
             tr: "Dağılımları terminalde çizer; dosya adı verilirse SVG olarak yazar",

@@ -5,7 +5,7 @@
 //! `seç 3` to stand on what the third sentence speaks of. While the kubectl prompt is open, a line
 //! is a kubectl command.
 
-#![expect(clippy::disallowed_types, reason = "a served cluster plays in real time")]
+#![expect(clippy::disallowed_types, reason = "a served cluster runs in real time")]
 
 use std::time::Instant;
 

@@ -11,17 +11,17 @@ crate::texts! {
         },
         Silent {
             tr: "program {seconds} saniyedir yanıt vermiyor; bitmeyen bir döngü olabilir. Son soru:\n{question}",
-            en: "the program has not answered for {seconds} second(s); there may be a loop without end. The last question:\n{question}",
+            en: "the program has not answered for {seconds} second(s); there may be an infinite loop. The last question:\n{question}",
         },
         Ended { tr: "program yanıt vermeden bitti. Son soru:\n{question}", en: "the program ended without an answer. The last question:\n{question}" },
         NotAnAnswer {
             tr: "program “{line}” dedi; beklenen `create AD` ya da `delete AD`. Adda yalnızca küçük harf, rakam ve tire olur",
-            en: "the program said “{line}”; `create NAME` or `delete NAME` was expected. A name has only small letters, digits and dashes",
+            en: "the program printed “{line}”; `create NAME` or `delete NAME` was expected. A name has only lower-case letters, digits and dashes",
         },
-        NotAScore { tr: "program “{line}” dedi; puan 0 ile 100 arasında olmalı", en: "the program said “{line}”; a score is between 0 and 100" },
+        NotAScore { tr: "program “{line}” dedi; puan 0 ile 100 arasında olmalı", en: "the program printed “{line}”; a score is between 0 and 100" },
         Wrote {
             tr: "programın yaptıkları bu senaryonun adımlarıdır, onsuz da oynar: {file}",
-            en: "what the program did are the steps of this scenario, which plays without it: {file}",
+            en: "the program's actions are the steps of this scenario, which runs without it: {file}",
         },
         InTerminal {
             tr: "bu alıştırmada bir program yazarsınız: buradan çıkıp `prova learn {shell_id}` yazın ya da başka bir alıştırma seçin",

@@ -260,7 +260,7 @@ pub fn assert_complete<K: Key>() {
 pub fn assert_pair(name: &str, pair: Pair) {
     assert!(!pair.tr.trim().is_empty(), "{name}: Turkish is missing");
     assert!(!pair.en.trim().is_empty(), "{name}: English is missing");
-    assert_eq!(holes(pair.tr), holes(pair.en), "{name}: the languages have different holes");
+    assert_eq!(holes(pair.tr), holes(pair.en), "{name}: the languages have different placeholders");
 }
 
 #[cfg(test)]

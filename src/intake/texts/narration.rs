@@ -60,11 +60,11 @@ crate::texts! {
         },
         NodeShort {
             tr: "{node} adlı düğümde kaynak daraldı: {condition}",
-            en: "node {node} runs short: {condition}",
+            en: "node {node} reports: {condition}",
         },
         NodeRelieved {
             tr: "{node} adlı düğüm rahatladı: {condition} kalktı",
-            en: "node {node} has enough again: {condition} is over",
+            en: "node {node} has recovered: {condition} is over",
         },
         NodeTainted { tr: "{node} adlı düğüme leke kondu: {taints}", en: "node {node} was tainted: {taints}" },
         NodeUntainted { tr: "{node} adlı düğümden leke kalktı: {taints}", en: "node {node} lost the taint: {taints}" },
@@ -128,7 +128,7 @@ crate::texts! {
         Follower { tr: "takipçi", en: "follower" },
         PreCandidate { tr: "ön aday", en: "pre-candidate" },
         Leading { tr: "{lease}: {identity} lider oldu", en: "{lease}: {identity} leads" },
-        LeadingLost { tr: "{lease}: {identity} liderliği bıraktı", en: "{lease}: {identity} leads no more" },
+        LeadingLost { tr: "{lease}: {identity} liderliği bıraktı", en: "{lease}: {identity} lost the lead" },
         PodsCreated { tr: "{workload}: {count} pod yaratıldı", en: "{workload}: {count} pod(s) created" },
         PodsReady { tr: "{workload}: {count} pod hazır ({nodes})", en: "{workload}: {count} pod(s) ready ({nodes})" },
         LastAt { tr: "{text}; sonuncusu {at}", en: "{text}; the last one at {at}" },
@@ -261,7 +261,7 @@ crate::texts! {
         Warned { tr: "API sunucusu uyardı: {message}", en: "the API server warns: {message}" },
         DeniedPassword {
             tr: "kullanıcı adı ve parola kimlik sayılmaz: basic auth Kubernetes 1.19'da kaldırıldı; istek system:anonymous olarak işlendi",
-            en: "a user name with a password proves nothing: basic auth was removed in Kubernetes 1.19; the call counts as system:anonymous",
+            en: "a user name with a password is ignored: basic auth was removed in Kubernetes 1.19; the call counts as system:anonymous",
         },
         DeniedRights {
             tr: "{user} için {rules} kurala bakıldı, hiçbiri buna izin vermiyor. Yetecek en küçük rol: {enough}",
@@ -313,10 +313,10 @@ crate::texts! {
         Closed { tr: "servis dışarıya kapalı", en: "the Service is closed to the outside" },
         PendingAddress { tr: "dış adres henüz yok", en: "no external address yet" },
         NoName { tr: "böyle bir ad yok (NXDOMAIN)", en: "no such name (NXDOMAIN)" },
-        Leaves { tr: "ad kümenin dışını gösteriyor", en: "the name leads out of the cluster" },
+        Leaves { tr: "ad kümenin dışını gösteriyor", en: "the name is outside the cluster" },
         NoRule { tr: "404, bu adres için bir kural yok", en: "404, no rule for this address" },
         Unavailable { tr: "503, kuralın götürdüğü serviste hazır pod yok", en: "503, no ready pod behind the rule" },
-        BadBackend { tr: "500, kuralın gösterdiği yere istek gönderilemiyor", en: "500, the rule names something that it cannot lead to" },
+        BadBackend { tr: "500, kuralın gösterdiği yere istek gönderilemiyor", en: "500, the rule names an invalid backend" },
         NoDns { tr: "küme DNS'i yanıt vermiyor", en: "the cluster's DNS does not answer" },
         AllWorkloads { tr: "bütün iş yükleri", en: "all workloads" },
         AndMore { tr: "ve {count} tane daha", en: "and {count} more" },
@@ -331,7 +331,7 @@ crate::texts! {
         Good { tr: "iyi", en: "good" },
         Neutral { tr: "bilgi", en: "info" },
         Warning { tr: "uyarı", en: "warning" },
-        Bad { tr: "sorun", en: "trouble" },
+        Bad { tr: "sorun", en: "problem" },
         Act { tr: "komut", en: "command" },
         Mark { tr: "işaret", en: "mark" },
         Lead { tr: "lider", en: "leader" },
@@ -348,7 +348,7 @@ crate::texts! {
         SameFor { tr: "{count} nesnede daha aynı durum ({what}): {names}", en: "the same for {count} more ({what}): {names}" },
         MoreOfCode {
             tr: "{code} kodlu {count} bulgu daha gösterilmedi; `--json` hepsini listeler",
-            en: "{count} more finding(s) with the code {code} (is|are) not shown; `--json` lists all",
+            en: "{count} more diagnostic(s) with the code {code} (is|are) not shown; `--json` lists all",
         },
         EtcdFull {
             tr: "etcd doldu: veritabanı `quota-backend-bytes` sınırını aştı (NOSPACE alarmı); yer açılıp `etcdctl alarm disarm` çalıştırılana kadar yazmalar reddedilir",

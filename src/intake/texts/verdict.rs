@@ -44,20 +44,20 @@ crate::texts! {
             en: "Verdict: inconclusive; {count} thing(s) that (is|are) not simulated could change the result",
         },
         Waits { tr: "{object}: {field} konteynerlerin başlamasını engelleyebilir", en: "{object}: {field} could keep containers from starting" },
-        Ends { tr: "{object}: {field} içindeki program kendiliğinden bitebilir; bu, çalıştırılmadan bilinemez", en: "{object}: the program in {field} could end by itself; nobody can tell without running it" },
+        Ends { tr: "{object}: {field} içindeki program kendiliğinden bitebilir; bu, çalıştırılmadan bilinemez", en: "{object}: the program in {field} could end by itself; that cannot be known without running it" },
         Fails {
             tr: "{object}: {field} başarıyla da bitebilir, başarısız da olabilir; bu, ayraç içindekine bağlı",
-            en: "{object}: {field} could succeed or fail; that depends on what stands in brackets",
+            en: "{object}: {field} could succeed or fail; that depends on the part in brackets",
         },
         Forbidden {
             tr: "{object}: programın gerek duyduğu izin verilmemiş ({field}); program bu yüzden başarısız olabilir",
-            en: "{object}: {field} has not been given the right that its program asks for; the program could fail because of that",
+            en: "{object}: {field} has not been given the permission that its program asks for; the program could fail because of that",
         },
         Blocks { tr: "{object}: {field} isteklerin ulaşmasını engelleyebilir", en: "{object}: {field} could keep requests from arriving" },
         Opens { tr: "{object}: {field} dışarıdan gelenlere bir kapı açabilir; onu işletecek bir denetleyici burada yok", en: "{object}: {field} could let clients in from outside; there is no controller here that acts on it" },
         Brings { tr: "{object}: {field} bildirimlerde yok; oradaki programlardan biri onu sonradan yaratabilir", en: "{object}: {field} is not in the manifests, but one of their programs could create it" },
         Accepted { tr: "uygulanan her nesne kabul edilir", en: "every object that is applied is accepted" },
-        Asks { tr: "{object}: {field} kümenin dışında bir depolama ister; orada olup olmadığı buradan bilinemez", en: "{object}: {field} needs storage outside the cluster; nobody can tell from here whether it is there" },
+        Asks { tr: "{object}: {field} kümenin dışında bir depolama ister; orada olup olmadığı buradan bilinemez", en: "{object}: {field} needs storage outside the cluster; Prova cannot check that it exists" },
         Vetoes { tr: "{object}: {field} bu nesneyi reddedebilir", en: "{object}: {field} could refuse this object" },
         Up { tr: "koşu bittiğinde her şey ayakta", en: "everything that was applied is up at the end" },
         StartsAgain {
@@ -66,11 +66,11 @@ crate::texts! {
         },
         Unnoticed {
             tr: "{node} makinesinde yanıt vermiyor; Kubernetes onu hâlâ hazır sanıyor",
-            en: "it answers nobody on {node}; Kubernetes still takes it for ready",
+            en: "it does not respond on {node}; Kubernetes still considers it ready",
         },
         Stale {
             tr: "Koşu bittiğinde kontrol düzlemi hiçbir şey yazamıyor: küme kendini onaramaz, nesneler son yazıldıkları haliyle görünür.",
-            en: "At the end the control plane can write nothing: the cluster cannot mend itself, and objects stand as they were last written.",
+            en: "At the end the control plane can write nothing: the cluster cannot heal itself, and objects stay as they were last written.",
         },
         Unheeded { tr: "son değişikliğini hiçbir denetleyici işlemedi", en: "no controller has acted on its last change" },
         NoControllers {
@@ -81,17 +81,17 @@ crate::texts! {
             tr: "Koşu bittiğinde hiçbir zamanlayıcı çalışmıyor: yeni podlar düğümsüz bekler.",
             en: "At the end no scheduler works: new pods wait without a node.",
         },
-        NobodyListens { tr: "podlarında {port} numaralı portu dinleyen yok, bağlantılar reddedilir", en: "nobody in its pods listens on port {port}: connections are refused" },
+        NobodyListens { tr: "podlarında {port} numaralı portu dinleyen yok, bağlantılar reddedilir", en: "nothing in its pods listens on port {port}: connections are refused" },
         GaveUp { tr: "Job başarısız oldu ({why})", en: "the Job failed ({why})" },
         NoNode {
             tr: "{count} düğümün hiçbiri podlarına uymuyor; hiç podu yok",
             en: "its pods suit no node ({count} in the cluster), so it has none",
         },
-        NoTarget { tr: "ölçekleyeceği nesne yok: {object}", en: "what it scales is not there: {object}" },
+        NoTarget { tr: "ölçekleyeceği nesne yok: {object}", en: "its scale target is missing: {object}" },
         NotServed { tr: "istekler hata alıyor: {why}", en: "its requests get errors: {why}" },
         NotScaling { tr: "ölçekleme yapamıyor: {why}", en: "it cannot scale: {why}" },
         Unbound { tr: "talebe birim (volume) verilmiyor: {why}", en: "it gets no volume: {why}" },
-        NoBackend { tr: "istekleri göndereceği nesne yok: {object}", en: "what it sends requests to is not there: {object}" },
+        NoBackend { tr: "istekleri göndereceği nesne yok: {object}", en: "its backend does not exist: {object}" },
         DnsAssumed {
             tr: "Kontrol düzlemine ulaşılamazken de adların çözüldüğü varsayıldı. CoreDNS yalnızca orada çalışıyorsa (kubeadm init sonrasında öyledir) servisi adıyla çağıranlar yanıt alamaz. Görmek için: --set dns-queries=true",
             en: "Names were assumed to resolve while the control plane was out of reach. Where CoreDNS runs only there, as after kubeadm init, calls by name fail. To see it: --set dns-queries=true",
@@ -99,7 +99,7 @@ crate::texts! {
         NoPort { tr: "istekleri göndereceği port yok: {object}, port {port}", en: "it sends requests to a port that is not there: {object}, port {port}" },
         Closed {
             tr: "{object}: {field} değerini dinleyen yok gibi görünüyor; istekler karşılıksız kalabilir",
-            en: "{object}: nobody seems to listen on {field}; requests could be refused",
+            en: "{object}: nothing seems to listen on {field}; requests could be refused",
         },
         Evicts {
             tr: "{object}: {field} sınırından fazlası yazılıyor; kubelet podu tahliye edebilir (Evicted)",
@@ -302,7 +302,7 @@ crate::texts! {
             tr: "aynı: {count} damganın tümü eşleşti ({end} sanal süre, damga {digest})",
             en: "the same: all {count} digests match ({end} of virtual time, digest {digest})",
         },
-        Differs { tr: "farklı: koşu kayıttan ayrıldı", en: "different: the run left the recording" },
+        Differs { tr: "farklı: koşu kayıttan ayrıldı", en: "different: the run diverged from the recording" },
         Between {
             tr: "{after} anında hâlâ aynıydı, {at} anında farklı",
             en: "still equal at {after}, different at {at}",
@@ -344,7 +344,7 @@ crate::texts! {
         Count { tr: "n", en: "n" },
         Smallest { tr: "en az", en: "min" },
         Greatest { tr: "en çok", en: "max" },
-        MeasureLeaderless { tr: "etcd'nin lidersiz kaldığı her süre", en: "every stretch without an etcd leader" },
+        MeasureLeaderless { tr: "etcd'nin lidersiz kaldığı her süre", en: "every period without an etcd leader" },
         MeasureWriteGap { tr: "iki yazma arasındaki en uzun süre", en: "longest time between two writes" },
         MeasureRecovery {
             tr: "ilk arızadan, bütün podların yeniden hazır olmasına kadar",
@@ -353,7 +353,7 @@ crate::texts! {
         MeasureLost { tr: "kaybolan istekler", en: "requests lost" },
         MeasureDowntime {
             tr: "art arda kaybolan isteklerin kapladığı süre, beşinciden itibaren",
-            en: "how long one request after the other was lost, from the fifth in a row on",
+            en: "duration of consecutive request losses, counted from the fifth in a row",
         },
         MeasureActions {
             tr: "kurulumdan sonra insanların yazdığı komutlar",
@@ -379,7 +379,7 @@ crate::texts! {
         Why { tr: "Neden?", en: "Why?" },
         Because { tr: "çünkü", en: "because" },
         Beside { tr: "ayrıca", en: "besides" },
-        NoCause { tr: "bu nesneyle ilgili bir olay görülmedi", en: "nothing was seen about this object" },
+        NoCause { tr: "bu nesneyle ilgili bir olay görülmedi", en: "nothing was recorded about this object" },
         Others { tr: "aynı adla başlayan başkaları da var: {names}", en: "others begin with the same name: {names}" },
         Gone { tr: "bu anda artık yok (ya da henüz yok)", en: "does not exist (any more, or yet)" },
         Columns { tr: "özet", en: "summary" },

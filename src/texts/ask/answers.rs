@@ -28,7 +28,7 @@ crate::texts! {
         },
         OnTheWay {
             tr: "Bu sırada {count} iş yükü bir süre duruyor: {names}.",
-            en: "On the way, {count} workload(s) (is|are) down for a while: {names}.",
+            en: "Meanwhile, {count} workload(s) (is|are) down for a while: {names}.",
         },
         CanGo {
             tr: "{all} düğümden {count} tanesi birlikte çıkarılabilir: {names}.",
@@ -62,7 +62,7 @@ crate::texts! {
             tr: "Pod sayısı artıyor ({before} → {ready}) ve {time} sonra yetiyor. O zamana kadar pod başına yük en çok %{load} (hedef: %100).",
             en: "It grows from {before} to {ready} pods, and has enough after {time}. Until then the pods are at up to {load}% of their target.",
         },
-        OthersSuffer { tr: "Ancak başka iş yükleri yerinden oluyor.", en: "But other workloads lose their place." },
+        OthersSuffer { tr: "Ancak başka iş yükleri yerinden oluyor.", en: "But other workloads are displaced." },
         Placed { tr: "Bütün podlar yerleşiyor ve hazır oluyor.", en: "All pods are scheduled and start." },
         NoWorkloads {
             tr: "Nesneler kabul ediliyor; benzetilen hiçbir pod oluşturmuyorlar.",
@@ -269,7 +269,7 @@ crate::texts! {
         JobsHit { tr: "Yarıda kalan işler: {names}.", en: "Jobs that are interrupted: {names}." },
         MoreDoomed {
             tr: "Oynanmayan şu düğümler de bir iş yükünün bütün hazır podlarını taşıyor: {names}.",
-            en: "These nodes were not played, but also hold all ready pods of a workload: {names}.",
+            en: "These nodes were not simulated, but also hold all ready pods of a workload: {names}.",
         },
         NoNodeLeft {
             tr: "Böyle bütün işçi düğümler kapanır. Yalnızca eski havuz için --selector, geri gelen düğümler için --in-place ekleyin.",

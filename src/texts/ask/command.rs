@@ -5,7 +5,7 @@ crate::texts! {
     pub(crate) enum Command {
         About {
             tr: "kümenizin dökümüne hazır sorular sorar; yanıtı, nedenini ve çaresini söyler",
-            en: "Ask ready questions of a dump of your cluster: the answer, its cause and a fix",
+            en: "Ask predefined questions about a dump of your cluster: the answer, its cause and a fix",
         },
         Dump {
             tr: "küme dökümü: bir dosya, bir klasör ya da `-`; nasıl alınacağını --how gösterir",
@@ -46,7 +46,7 @@ crate::texts! {
         },
         Autoscale {
             tr: "bir küme ölçekleyicisi her bölgeye en çok bu kadar düğüm ekleyebilir",
-            en: "Let a cluster autoscaler add up to so many nodes to each zone",
+            en: "Let a cluster autoscaler add up to this many nodes to each zone",
         },
         Rate {
             tr: "güncelleme sırasında saniyedeki istek sayısı; varsayılan: 20",
@@ -56,10 +56,10 @@ crate::texts! {
             tr: "her podun şimdiki yükü, hedefinin yüzdesi olarak; varsayılan: dökümdeki ölçüm",
             en: "The present load of each pod, in percent of its target; default: as in the dump",
         },
-        Seeds { tr: "her sorunun kaç tohumla oynanacağı", en: "With how many seeds each question is played" },
+        Seeds { tr: "her sorunun kaç tohumla oynanacağı", en: "Number of random seeds for each question" },
         Classes {
             tr: "kaç düğüm sınıfının oynanacağı; varsayılan: 20",
-            en: "How many classes of nodes are played; default: 20",
+            en: "Number of node classes to simulate; default: 20",
         },
         Ignore {
             tr: "bu iş yükünü değerlendirmez: namespace/ad ya da namespace/*",
@@ -130,7 +130,7 @@ crate::texts! {
         NoCandidates { tr: "çıkarılmaya aday bir işçi düğüm yok", en: "no worker node is a candidate for removal" },
         NothingRemovable {
             tr: "hiçbir düğüm çıkarılamıyor: {node} boşaltılabiliyor, ama podlarından biri başka bir düğümde yer bulamıyor",
-            en: "no node can go: {node} can be drained, but one of its pods finds no place on another node",
+            en: "no node can go: {node} can be drained, but one of its pods cannot be scheduled on another node",
         },
         AlreadyDown {
             tr: "dökümde {object} için hiç hazır pod yok; önce bunu giderin, sonra dökümü yeniden alın",
@@ -164,7 +164,7 @@ crate::texts! {
         },
         Rollout {
             tr: "kayan güncelleme biter mi, bu sırada istek kaybolur mu?",
-            en: "Does a rolling update finish, and are requests lost on the way?",
+            en: "Does a rolling update finish, and are requests lost during it?",
         },
         Spike {
             tr: "yük birkaç katına çıkarsa ölçekleyiciler yetişir mi?",
@@ -218,7 +218,7 @@ crate::texts! {
         Cause { tr: "nedeni", en: "cause" },
         Change { tr: "çare", en: "what helps" },
         NotSimulated { tr: "benzetilmeyen", en: "not simulated" },
-        Chance { tr: "şans payı", en: "chance" },
+        Chance { tr: "şans payı", en: "seeds" },
         Note { tr: "not", en: "note" },
         Workload { tr: "iş yükü", en: "workload" },
         WhatHappens { tr: "ne olur", en: "what happens" },
@@ -265,14 +265,14 @@ crate::texts! {
             en: "The components have the default settings of Kubernetes {version}.",
         },
         Changed { tr: "Değiştirilenler: {names}.", en: "Changed: {names}." },
-        OneSeed { tr: "Tek bir tohum oynandı.", en: "One seed was played." },
+        OneSeed { tr: "Tek bir tohum oynandı.", en: "One seed was run." },
         Seeds {
             tr: "{count} tohum oynandı; en kötü sonuç gösteriliyor.",
-            en: "{count} seeds were played; the worst result is shown.",
+            en: "{count} seeds were run; the worst result is shown.",
         },
         SeedsUpTo {
             tr: "Her soru {least} ile {most} arasında tohumla oynandı; en kötü sonuç gösteriliyor.",
-            en: "Each question was played with {least} to {most} seeds; the worst result is shown.",
+            en: "Each question was run with {least} to {most} seeds; the worst result is shown.",
         },
         NodesStayAway {
             tr: "Kaybedilen düğümlerin elektriği kesilir; geri gelmezler ve Node nesnelerini kimse silmez.",
@@ -284,7 +284,7 @@ crate::texts! {
         },
         Classes {
             tr: "Bölgesi, boyutu ve podları benzeyen düğümler bir sınıftır. {all} sınıftan {played} tanesi, en risklisinden başlanarak oynandı.",
-            en: "Nodes of the same zone and size with like pods are one class. Of {all} class(|es), {played} (was|were) played, the riskiest first.",
+            en: "Nodes of the same zone and size with similar pods are one class. Of {all} class(|es), {played} (was|were) simulated, the riskiest first.",
         },
         OtherClasses {
             tr: "Adı geçmeyen düğümlerdeki her iş yükünün başka bir düğümde de hazır bir podu var.",

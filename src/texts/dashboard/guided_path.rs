@@ -82,7 +82,7 @@ crate::texts! {
         ResultTitle { tr: "Sonuç", en: "The result" },
         CompareYourself { tr: "Tahmininizi gördüğünüzle karşılaştırın.", en: "Compare your guess with what you see." },
         Watching { tr: "İzleyin", en: "Watch" },
-        Watched { tr: "Koşu burada duruyor; {key_play} ile sürdürebilirsiniz.", en: "The run stops here; {key_play} plays on." },
+        Watched { tr: "Koşu burada duruyor; {key_play} ile sürdürebilirsiniz.", en: "The run stops here; {key_play} resumes." },
 
         TryIt {
             tr: "Enter önerilen komutu çalıştırır; kendi komutlarınızı da yazabilirsiniz.",

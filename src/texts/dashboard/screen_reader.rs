@@ -7,11 +7,11 @@ crate::texts! {
         Local { tr: "{at}: {from}: {label}", en: "{at}: {from}: {label}" },
         Lost {
             tr: "{at}: {from} → {to}, {label}: yolda kayboldu",
-            en: "{at}: {from} → {to}, {label}: lost on the way",
+            en: "{at}: {from} → {to}, {label}: lost in transit",
         },
         Series {
             tr: "{name}: şimdi {last}, en az {least}, en çok {most} ({about})",
-            en: "{name}: now {last}, least {least}, most {most} ({about})",
+            en: "{name}: now {last}, min {least}, max {most} ({about})",
         },
         Fact { tr: "{at}: {text}", en: "{at}: {text}" },
         Because { tr: "nedeni, {at}: {text}", en: "because, {at}: {text}" },

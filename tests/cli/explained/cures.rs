@@ -119,7 +119,7 @@ fn a_full_etcd_is_told_as_long_as_its_alarm_is_raised() {
     let place = with("cures-full", "s.ron", &text);
     let story = said(&["run", "s.ron"], &place);
     assert_eq!(story.matches("etcd is full").count(), 1, "{story}");
-    assert!(story.find("etcd is full") < story.find("leads no more"), "{story}");
+    assert!(story.find("etcd is full") < story.find("lost the lead"), "{story}");
     let tells =
         |at| said(&["explain", "s.ron", "pod/web", "--at", at], &place).contains("etcd is full");
     assert_eq!(["20s", "495s", "510s"].map(tells), [false, true, false]);

@@ -136,5 +136,5 @@ fn an_exercise_lies_in_the_folder_of_its_own_name_whatever_its_id() {
     assert!(text.contains(r"\u202e"), "{text}");
     assert_harmless(&text, "the task");
     let verified = out(&ends(1, &format!("{learn} --verify --seeds 1"), &here));
-    assert!(verified.contains("not called like the id ../../outside"), "{verified}");
+    assert!(verified.contains("differs from the id ../../outside"), "{verified}");
 }

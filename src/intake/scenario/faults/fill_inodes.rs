@@ -37,7 +37,7 @@ impl Act for FillInodes {
         effect: FaultEffect::Harms,
         text: Pair {
             tr: "arıza: program sayısız küçük dosya bırakıyor: {target}",
-            en: "fault: a program leaves countless small files: {target}",
+            en: "fault: a program creates many small files: {target}",
         },
     }];
     const OF_OBJECTS: bool = true;

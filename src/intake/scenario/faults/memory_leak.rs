@@ -37,7 +37,7 @@ impl Act for MemoryLeak {
         effect: FaultEffect::Harms,
         text: Pair {
             tr: "arıza: program giderek daha çok bellek tutuyor: {target}",
-            en: "fault: a program holds ever more memory: {target}",
+            en: "fault: a program leaks memory: {target}",
         },
     }];
     const OF_OBJECTS: bool = true;

@@ -38,7 +38,7 @@ impl Act for ProcessLeak {
         effect: FaultEffect::Harms,
         text: Pair {
             tr: "arıza: program giderek daha çok süreç başlatıyor: {target}",
-            en: "fault: a program starts ever more processes: {target}",
+            en: "fault: a program leaks processes: {target}",
         },
     }];
     const OF_OBJECTS: bool = true;

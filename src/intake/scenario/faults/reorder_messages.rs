@@ -25,7 +25,7 @@ impl Disturbance for Reorder {
         effect: FaultEffect::Harms,
         text: Pair {
             tr: "arıza: Raft iletilerinin sırası bozuluyor: {target}",
-            en: "fault: Raft messages overtake each other: {target}",
+            en: "fault: Raft messages are reordered: {target}",
         },
     };
 

@@ -36,7 +36,7 @@ impl Act for StopMember {
         Telling {
             name: "member_stopped",
             effect: FaultEffect::Silences,
-            text: Pair { tr: "{target} düzgünce durdu", en: "{target} has stopped in order" },
+            text: Pair { tr: "{target} düzgünce durdu", en: "{target} stopped gracefully" },
         },
         Telling {
             name: "member_exited",
@@ -51,7 +51,7 @@ impl Act for StopMember {
             effect: FaultEffect::Silences,
             text: Pair {
                 tr: "etcd süreci Raft'ın kurallarının çiğnendiğini gördü ve sona erdi: {target}",
-                en: "an etcd process has found Raft's rules broken and has exited: {target}",
+                en: "an etcd process exited on a failed Raft assertion: {target}",
             },
         },
     ];

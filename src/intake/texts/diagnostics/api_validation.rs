@@ -120,7 +120,7 @@ super::codes! {
                container, or a gRPC health check. Times alone are no probe.";
     }
     PROBE_WITH_TWO_HANDLERS = "P0315" {
-        "`{path}` birden çok yoklama yolu içeriyor", "`{path}` has more than one way to probe";
+        "`{path}` birden çok yoklama yolu içeriyor", "`{path}` has more than one probe handler";
         page: "Bir yoklama yalnızca bir yolla sorar. İki şeyi denetlemek için ikisini de sınayan bir \
                komut (`exec`) ya da bir sağlık adresi (`httpGet`) yazın.",
               "A probe asks in one way only. To check two things write a command (`exec`) or a health \
@@ -288,7 +288,7 @@ super::codes! {
         "`privileged: true` ile `allowPrivilegeEscalation: false` birlikte yazılamaz",
         "`privileged: true` and `allowPrivilegeEscalation: false` exclude each other";
         page: "Ayrıcalıklı bir konteyner zaten bütün yetkilere sahiptir; yetki yükseltmesi yasaklanamaz.",
-              "A privileged container has every power already; it cannot be forbidden to gain more.";
+              "A privileged container has every privilege already; it cannot be forbidden to gain more.";
     }
     TOO_LARGE_TO_APPLY = "P0336" {
         "`{kind}` {name}, düz `kubectl apply` için çok büyük; `--server-side` ile uygulanmış sayılıyor",
@@ -302,8 +302,8 @@ super::codes! {
                `--server-side` writes no such annotation.";
     }
     REFUSED = "P0337" {
-        "API sunucusu `{path}` alanını böyle kabul etmez", "the API server does not take `{path}` like this";
-        help: "API sunucusunun sözleriyle: {reason}", "in its own words: {reason}";
+        "API sunucusu `{path}` alanını böyle kabul etmez", "the API server rejects `{path}`";
+        help: "API sunucusunun sözleriyle: {reason}", "its message: {reason}";
         page: "Yazılanın biçimi doğru, ama API sunucusunun kurallarından birine uymuyor. Prova'nın denetimi ile \
                benzetimdeki API sunucusu aynı kuralları kullanır; gerçek küme de nesneyi bu sözlerle geri çevirir.",
               "What is written has the right shape but breaks a rule of the API server. Prova checks manifests by the \

@@ -35,7 +35,7 @@ super::codes! {
     }
     NOT_A_DUMP = "P0604" {
         "`{file}` bir küme dökümü değil: içinde kayıtlı düğüm yok",
-        "`{file}` is no dump of a cluster: it holds no registered node";
+        "`{file}` is not a cluster dump: it holds no registered node";
         help: "`kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits -A -o yaml > kume.yaml`",
               "`kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits -A -o yaml > cluster.yaml`";
         page: "`cluster: (from: …)` bir kümenin `kubectl get … -o yaml` ile alınmış dökümünü ister. Makineler \

@@ -41,7 +41,7 @@ super::codes! {
     ROLES_ALONE = "P0454" {
         "`can` ve `who_can` yalnızca rollere bakar; bu kümede başkaları da karar veriyor: {mode}",
         "`can` and `who_can` look at roles alone; in this cluster others decide, too: {mode}";
-        help: "izni bir komutla deneyin ve sonucunu bekleyin", "try it with a command, and expect what comes of it";
+        help: "izni bir komutla deneyin ve sonucunu bekleyin", "try it with a command, and write an expectation about its result";
         page: "`authorization-mode` içinde Node ve RBAC dışında bir ad varsa (ABAC, Webhook, AlwaysAllow, \
                AlwaysDeny), bir iznin olup olmadığını yalnızca API sunucusu bilir.",
               "If `authorization-mode` names others than Node and RBAC (ABAC, Webhook, AlwaysAllow, \

@@ -2,7 +2,7 @@
 
 super::codes! {
     NO_HEAD = "P0801" {
-        "`{file}` bir ders başlığıyla açılmıyor", "`{file}` does not open with the head of a chapter";
+        "`{file}` bir ders başlığıyla açılmıyor", "`{file}` does not begin with a chapter header";
         help: "ilk satıra `<!-- ders` yazın, ardından ( id: …, title: …, minutes: … ) ve `-->`",
               "begin with `<!-- ders`, then ( id: …, title: …, minutes: … ) and `-->`";
         page: "Her bölüm, kimliğini, adını ve süresini söyleyen bir HTML yorumuyla açılır. Ders paneli \
@@ -19,7 +19,7 @@ super::codes! {
                bookmark stands in quotes.";
     }
     BAD_PROGRESS = "P0803" {
-        "`{file}` bir ilerleme dosyası değil", "`{file}` is no progress file";
+        "`{file}` bir ilerleme dosyası değil", "`{file}` is not a progress file";
         page: "İlerleme dosyası `.prova/ilerleme.ron`, Prova'nın yazdığı bir nesnedir; alanları elle de \
                değiştirilebilir. Okunamayan dosya silinmez, `.bozuk` adıyla kenara konur; `prova learn --onar` \
                okunabilen kayıtları geri yükler.",

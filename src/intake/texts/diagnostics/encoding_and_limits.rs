@@ -121,7 +121,7 @@ super::codes! {
                `kubectl` does not.";
     }
     RON_TOO_LONG = "P0166" {
-        "dosya çok uzun; en çok {most} sözcük ve işaret okunur", "the file is too large; at most {most} words and signs are read";
+        "dosya çok uzun; en çok {most} sözcük ve işaret okunur", "the file is too large; at most {most} tokens are read";
         help: "benzer nesneler için `many` kullanın", "use `many` for similar objects";
         page: "Sınır, yanlışlıkla verilen büyük bir dosyanın belleği doldurmasını önler. `inline` içindeki bir \
                bildirim, ne kadar uzun olursa olsun tek sözcük sayılır.",

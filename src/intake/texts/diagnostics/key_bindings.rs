@@ -59,7 +59,7 @@ super::codes! {
                have at least one. Control-C always leaves.";
     }
     TERMINAL_KEEPS_KEY = "P0907" {
-        "`{key}` bir komuta verilemez: onu terminal kullanır", "`{key}` cannot be given away: the terminal uses it";
+        "`{key}` bir komuta verilemez: onu terminal kullanır", "`{key}` cannot be rebound: the terminal uses it";
         help: "başka bir tuş seçin", "choose another key";
         page: "Ctrl-C her zaman çıkar, Ctrl-Z programı bekletir; Ctrl-I ile Ctrl-M ise terminalde Tab ve Enter \
                olarak görünür, onlardan ayırt edilemez.",
@@ -68,7 +68,7 @@ super::codes! {
     }
     KEYS_VERSION = "P0908" {
         "tuş dosyasının {found} sürümü bilinmiyor; bu program {known} sürümünü okur",
-        "version {found} of the file of keys is not known; this program reads {known}";
+        "version {found} of the key bindings file is not known; this program reads {known}";
         page: "`version`, tuş dosyasının yazılış biçiminin sürümüdür. Daha yeni bir sürüm için Prova'yı \
                güncelleyin; bu program için `version: 1` yazın.",
               "`version` is that of the form in which the file of keys is written. For a newer one update \

@@ -39,7 +39,7 @@ super::codes! {
               "leave out the registry, `library/` and the tag: `shop/web` for `quay.io/shop/web:1`";
         page: "Depo adı küçük harflerden, rakamlardan ve `._-/` işaretlerinden oluşur. `*` yalnızca başta ya da \
                sonda kullanılabilir.",
-              "A repository consists of small letters, digits and `._-/`. A `*` may stand at either end only.";
+              "A repository consists of lower-case letters, digits and `._-/`. A `*` may stand at either end only.";
     }
     BAD_VARIANT = "P0706" {
         "`{name}` için yazılan varyant bu girdiye uymuyor", "the variant for `{name}` does not fit this entry";

@@ -63,7 +63,7 @@ super::codes! {
                the line begin with `//`.";
     }
     RON_TRAILING = "P0158" {
-        "senaryo bittikten sonra fazladan metin var: `{found}`", "there is text behind the end of the scenario: `{found}`";
+        "senaryo bittikten sonra fazladan metin var: `{found}`", "there is text after the end of the scenario: `{found}`";
         help: "önceki satırlarda fazladan bir `)` olabilir", "there may be one `)` too many above";
         page: "Bir dosyada tek bir senaryo durur: `( … )`. Son ayraçtan sonra yalnızca yorum gelebilir.",
               "A file holds one scenario: `( … )`. Only comments may follow the last bracket.";
@@ -81,7 +81,7 @@ super::codes! {
         "`{key}` ikinci kez yazılmış", "`{key}` is written twice";
         page: "Bir ayraçta ya da eşlemede her ad bir kez bulunur; hangisinin geçerli olduğu başka türlü \
                bilinemezdi.",
-              "A name stands once in a bracket or map; otherwise nobody could know which one holds.";
+              "A name may appear only once in a struct or map; a duplicate would be ambiguous.";
     }
     RON_MISMATCH = "P0161" {
         "`{expected}` bekleniyor, `{found}` görüldü", "expected `{expected}`, found `{found}`";
@@ -100,12 +100,12 @@ super::codes! {
               "Prova reads at most 100 levels of brackets. A scenario needs far fewer.";
     }
     RON_SINGLE_QUOTES = "P0164" {
-        "metinler çift tırnakla yazılır: {found}", "texts stand in double quotes: {found}";
+        "metinler çift tırnakla yazılır: {found}", "strings need double quotes: {found}";
         page: "RON'da tek tırnak tek bir karakter içindir ('x'); metinler çift tırnak ister (\"x\").",
-              "In RON single quotes hold one letter ('x'); texts need double quotes (\"x\").";
+              "In RON single quotes hold one character ('x'); strings need double quotes (\"x\").";
     }
     RON_UNIT = "P0165" {
-        "birimli değerler tırnak içinde yazılır: `{found}`", "values with a unit stand in quotes: `{found}`";
+        "birimli değerler tırnak içinde yazılır: `{found}`", "values with a unit need quotes: `{found}`";
         help: "\"{found}\" yazın", "write \"{found}\"";
         page: "Süreler (\"50s\"), boyutlar (\"512Mi\") ve işlemci miktarları (\"250m\") metin olarak yazılır; \
                tırnaksız yalnızca birimsiz sayılar geçerlidir.",

@@ -34,7 +34,7 @@ super::codes! {
     MISSING_FIELD = "P0204" {
         "`{owner}` içinde zorunlu `{field}` alanı yok", "`{owner}` lacks the required field `{field}`";
         page: "Bu alanın öntanımlı bir değeri yoktur; onsuz nesnenin ne demek olduğu bilinemez.",
-              "This field has no default value; without it nobody can know what the object means.";
+              "This field has no default value, so it must be set.";
     }
     NOT_AN_OBJECT = "P0205" {
         "bir Kubernetes nesnesi bekleniyor, {found} yazılmış",
@@ -82,7 +82,7 @@ super::codes! {
     }
     ONLY_STORED = "P0219" {
         "şu nesneler yalnızca saklanıyor, provada onları işleyen yok: {kinds}",
-        "these objects are only stored, nothing in the rehearsal acts on them: {kinds}";
+        "these objects are only stored, nothing in the simulation acts on them: {kinds}";
         page: "Prova bu nesneleri denetler, saklar, listeler ve siler. Gerçek bir kümede onları bir denetleyici, bir \
                sürücü ya da bir operatör işler; provada bunun karşılığı yoktur. Bu not sonucu değiştirmez.",
               "Prova checks, stores, lists and deletes these objects. On a real cluster a controller, a driver or an \

@@ -83,7 +83,7 @@ super::codes! {
                waits until a majority has written to disk.";
     }
     NOT_A_MEMBER = "P0530" {
-        "{target} bir etcd üyesi değil", "{target} is no member of etcd";
+        "{target} bir etcd üyesi değil", "{target} is not a member of etcd";
         help: "`etcd(1)` ya da `leader(etcd)` yazın", "write `etcd(1)` or `leader(etcd)`";
         page: "`lose_disk` bir etcd üyesinin veri dizinini yok eder: bellekteki ve diskteki kopyası gider. Hedef \
                yazılmazsa bütün üyeler dizinlerini kaybeder.",
@@ -131,7 +131,7 @@ super::codes! {
                `prova serve` saves the writes of its clients in this form.";
     }
     ALREADY_BEGUN = "P0512" {
-        "`{what}` {whom} için zaten sürüyor", "`{what}` already lasts for {whom}";
+        "`{what}` {whom} için zaten sürüyor", "`{what}` is already in effect for {whom}";
         page: "Çökmüş bir makine yeniden çökemez, yerleşime kapalı bir düğüm yeniden kapatılamaz. İkinci adımın \
                etkisi olmaz; belki aradaki `recover` ya da `uncordon` unutulmuştur.",
               "A crashed machine cannot crash again, a cordoned node cannot be cordoned again. The second \
@@ -139,7 +139,7 @@ super::codes! {
     }
     NEVER_BEGUN = "P0513" {
         "`{what}` adımının bitireceği bir şey yok: {whom}", "`{what}` will find nothing to end: {whom}";
-        help: "bu andan önce sürmekte olan uygun bir adım yok", "no fitting step lasts at this moment";
+        help: "bu andan önce sürmekte olan uygun bir adım yok", "no matching step is in effect at this moment";
         page: "`recover` bir `crash` adımını, `resume` bir `pause` adımını, `heal` bir ağ arızasını, `uncordon` \
                bir `cordon` ya da `drain` adımını bitirir. Öncesinde böyle bir adım yoksa hiçbir şey olmaz.",
               "`recover` ends a `crash`, `resume` a `pause`, `heal` a network fault, `uncordon` a `cordon` or \
@@ -202,7 +202,7 @@ super::codes! {
                The limit keeps a slip from filling the memory.";
     }
     MANY_IN_MANY = "P0522" {
-        "`many` içinde `many` yazılamaz", "`many` cannot stand inside `many`";
+        "`many` içinde `many` yazılamaz", "`many` cannot be nested in `many`";
         help: "sayıları tek bir `many` içinde birleştirin", "write all numbers in one `many`";
         page: "Bir `many`, birden çok sayı alabilir ve hepsinin birleşimlerini yaratır; iç içe yazmaya gerek \
                yoktur.",
@@ -220,7 +220,7 @@ super::codes! {
                seeds is a matter of chance.";
     }
     NO_KUBERNETES = "P0524" {
-        "bu makinelerde Kubernetes yok; bunu isteyecek kimse de yok", "there is no Kubernetes on these machines, and nobody to ask for this";
+        "bu makinelerde Kubernetes yok; bunu isteyecek kimse de yok", "there is no Kubernetes on these machines to handle this";
         help: "bu satırı silin ya da `before_kubernetes` bölümünü kaldırın", "remove this, or take `before_kubernetes` away";
         page: "`before_kubernetes` yazan bir senaryoda konteynerleri bir insan elle başlatır. Bildirim \
                uygulanamaz, `kubectl` komutu verilemez. Makinelere ve ağa çarpan arızalar kullanılabilir. Aynı \

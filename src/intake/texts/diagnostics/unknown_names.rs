@@ -109,7 +109,7 @@ super::codes! {
                the first container is meant.";
     }
     WRONG_KIND = "P0410" {
-        "{name} burada kullanılamaz; beklenen türler: {kinds}", "{name} cannot stand here; expected kinds: {kinds}";
+        "{name} burada kullanılamaz; beklenen türler: {kinds}", "{name} is not allowed here; expected kinds: {kinds}";
         page: "Her adım belirli türlerde nesneler ister: yalnızca Deployment ve ReplicaSet ölçeklenir, \
                yalnızca Deployment geri alınır, konteynerler yalnızca podlarda çalışır.",
               "Every step needs objects of certain kinds: only a Deployment or ReplicaSet is scaled, only a \
@@ -139,7 +139,7 @@ super::codes! {
                and is not written here.";
     }
     CLIENT_PLACE = "P0414" {
-        "istemciler {target} üzerinde duramaz", "clients cannot stand at {target}";
+        "istemciler {target} üzerinde duramaz", "clients cannot be located at {target}";
         help: "`outside` ya da `node(\"n1\")` yazın; bir servis ötekini çağırıyorsa ilkini `service` alanına, sonrakileri `through` listesine yazın",
               "write `outside` or `node(\"n1\")`; for one Service that calls another, name the first in `service` and the next in `through`";
         page: "İstemciler ya kümenin dışındadır ya da bir işçi düğümün üzerinde; istekleri o düğümün \
@@ -148,7 +148,7 @@ super::codes! {
                rules of that node.";
     }
     BAD_URL = "P0427" {
-        "`{found}` bir web adresi değil", "`{found}` is no web address";
+        "`{found}` bir web adresi değil", "`{found}` is not a URL";
         help: "sunucunun adını ve yolu yazın: `http://magaza.example/sepet`",
               "write the host and the path: `http://shop.example/cart`";
         page: "Bir Ingress isteği, adresteki sunucu adına ve yola göre bir servise yollar. Kapı numarası, \
@@ -196,7 +196,7 @@ super::codes! {
     UNKNOWN_PATH = "P0419" {
         "`{kind}` nesnelerinde `{path}` diye bir alan olamaz", "a `{kind}` can have no field `{path}`";
         help: "noktalı bir anahtar köşeli ayraçla yazılır: `metadata.annotations['deployment.kubernetes.io/revision']`",
-              "a key with a dot stands in a bracket: `metadata.annotations['deployment.kubernetes.io/revision']`";
+              "a key with a dot goes in brackets: `metadata.annotations['deployment.kubernetes.io/revision']`";
         page: "`field` bir nesnenin Kubernetes'teki JSON biçimine bakar: `status.readyReplicas`, \
                `spec.template.spec.containers[0].image`. Alan adları büyük küçük harfe duyarlıdır; listelerin \
                öğeleri 0'dan başlayarak numaralanır.",

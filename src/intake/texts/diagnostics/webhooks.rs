@@ -3,7 +3,7 @@
 super::codes! {
     WEBHOOK_BELIEVED = "P0471" {
         "ne yanıtladığı söylenmemiş, her isteği geçirdiği varsayılıyor: {names}",
-        "nobody says what it answers; it is believed to let every request pass: {names}";
+        "no webhook response is configured; every request is assumed to be allowed: {names}";
         help: "yanıtını senaryoda `cluster.webhooks` altına yazın",
               "write its answer below `cluster.webhooks` in a scenario";
         page: "Webhook, API sunucusunun bir isteği kabul etmeden önce sorduğu programdır. Prova bu programı \
@@ -29,7 +29,7 @@ super::codes! {
                `oldObject` and `request`, and is true or false: `object.spec.replicas > 5`.";
     }
     WEBHOOK_PATCH = "P0474" {
-        "bu bir JSON yaması değil: {why}", "this is no JSON patch: {why}";
+        "bu bir JSON yaması değil: {why}", "this is not a JSON patch: {why}";
         page: "Webhook'lar değişikliklerini JSON yaması (RFC 6902) olarak yanıtlar: her biri `op`, `path` ve \
                çoğu kez `value` taşıyan işlemlerden oluşan bir liste.",
               "Webhooks answer their changes as a JSON patch (RFC 6902): a list of operations, each with `op`, \

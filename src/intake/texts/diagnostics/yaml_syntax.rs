@@ -29,7 +29,7 @@ super::codes! {
                in. One space too many or too few puts a key on another level.";
     }
     YAML_VALUE_HERE = "P0104" {
-        "burada `anahtar: değer` yazılamaz", "`key: value` cannot stand here";
+        "burada `anahtar: değer` yazılamaz", "`key: value` is not allowed here";
         help: "değerin içinde `: ` varsa değeri tırnak içine alın; yoksa girintiye bakın",
               "quote the value if it contains `: `; otherwise check the indentation";
         page: "Bir satırda ikinci bir `: ` görüldü ya da anahtar, bitmemiş bir değerin altına \

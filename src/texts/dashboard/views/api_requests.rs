@@ -42,7 +42,7 @@ crate::texts! {
         Arrived { tr: "geldi", en: "arrived" },
         Answered { tr: "yanıtlandı", en: "answered" },
         Version { tr: "yeni resourceVersion", en: "new resourceVersion" },
-        Said { tr: "sunucunun yanıtı", en: "the server said" },
+        Said { tr: "sunucunun yanıtı", en: "server response" },
         Log { tr: "sunucunun kaydı", en: "the server's log" },
         Asked { tr: "sorulan yetkilendiriciler", en: "authorizers asked" },
         Searched { tr: "bakılan kurallar", en: "rules searched" },

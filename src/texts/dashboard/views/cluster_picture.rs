@@ -59,7 +59,7 @@ crate::texts! {
         NoControllers { tr: "denetleyici yok", en: "no controllers" },
         Scaler { tr: "ölçekleyici  {name}: {pods} pod", en: "autoscaler  {name}: {pods} pod(s)" },
         ScalerWants { tr: "ölçekleyici  {name}: {pods} → {wanted} pod", en: "autoscaler  {name}: {pods} → {wanted} pod(s)" },
-        ScalerNext { tr: "{secs} s sonra bakacak", en: "looks in {secs} s" },
+        ScalerNext { tr: "{secs} s sonra bakacak", en: "syncs in {secs} s" },
         GivenUp { tr: "{count} ?", en: "{count} ?" },
         Minutes { tr: "{count} dk", en: "{count} min" },
         MorePods { tr: "+{count}", en: "+{count}" },
@@ -198,13 +198,13 @@ crate::texts! {
             en: "Kubernetes knows of {known} of them.",
         },
         ManyUnheard { tr: "Kubernetes henüz hiçbirini bilmiyor.", en: "Kubernetes knows of none of them yet." },
-        MachineFrozen { tr: "{node} dondu: yaşam sinyali de yanıt da gelmiyor.", en: "{node} is frozen: no news from it, no answers." },
+        MachineFrozen { tr: "{node} dondu: yaşam sinyali de yanıt da gelmiyor.", en: "{node} is frozen: no heartbeats, no answers." },
         ZoneCut { tr: "{zone} bölgesi {secs} saniyedir sessiz.", en: "Zone {zone} has been silent for {secs} second(s)." },
         NodeCut { tr: "{node} düğümü {secs} saniyedir sessiz.", en: "{node} has been silent for {secs} second(s)." },
         ManyCut { tr: "{count} düğüm sessiz: {names}.", en: "{count} nodes are silent: {names}." },
         CutMore {
             tr: "Makineler çalışıyor; kopan yalnızca Kubernetes'e giden yol.",
-            en: "The machines are running; only the way to Kubernetes is cut.",
+            en: "The machines are running; they cannot reach Kubernetes.",
         },
         CutKnown {
             tr: "Kubernetes {count} düğümden umudunu kesti; podlar orada çalışmayı sürdürüyor.",
@@ -214,7 +214,7 @@ crate::texts! {
         KubeletDead { tr: "{node} düğümünün kubelet'i çöktü.", en: "The kubelet of {node} has crashed." },
         KubeletMore {
             tr: "Podlar çalışıyor, ama Kubernetes'e haber gitmiyor.",
-            en: "The pods are running, but Kubernetes gets no news.",
+            en: "The pods run, but Kubernetes gets no updates.",
         },
         NodeDeleted { tr: "Düğüm silindi, makinesi çalışıyor: {names}.", en: "The Node is deleted, and its machine keeps running: {names}." },
         NodeDeletedMore {
@@ -227,7 +227,7 @@ crate::texts! {
         },
         KubeletLacks {
             tr: "Orada bir pod çalışmıyor; kubelet onaramıyor, Kubernetes de görmüyor.",
-            en: "A pod there is not running: the kubelet cannot mend it, and Kubernetes does not see it.",
+            en: "A pod there is not running: the kubelet cannot fix it, and Kubernetes does not see it.",
         },
         KubeletKnown {
             tr: "Kubernetes düğümden umudunu kesti; podlar orada çalışmayı sürdürüyor.",
@@ -268,7 +268,7 @@ crate::texts! {
         },
         MembersDown {
             tr: "etcd'nin {count} üyesi çalışmıyor; çoğunluk ayakta.",
-            en: "Members of etcd are down ({count}); a majority stands.",
+            en: "Members of etcd are down ({count}); a majority is up.",
         },
         MembersDownMore {
             tr: "Yazmalar sürüyor; {count} üye daha durursa hiçbir şey yazılamaz.",
@@ -281,7 +281,7 @@ crate::texts! {
         },
         NoMajority {
             tr: "etcd çoğunluğunu kaybetti; ayakta kalan üye: {alive}/{all}.",
-            en: "etcd has lost its majority: {alive} of {all} member(s) (stands|stand).",
+            en: "etcd has lost its majority: {alive} of {all} member(s) (is|are) up.",
         },
         NoMember { tr: "etcd'nin hiçbir üyesi çalışmıyor.", en: "No member of etcd is running." },
         NoMajorityMore { tr: "Hiçbir şey yazılamaz. Çalışan podlar çalışmayı sürdürür.", en: "Nothing can be written. Running pods run on." },
@@ -310,7 +310,7 @@ crate::texts! {
         Placing { tr: "{count} pod düğüm bekliyor.", en: "Pods waiting for a node: {count}." },
         Overload { tr: "{name} podları yüke yetişemiyor.", en: "The {name} pods cannot keep up." },
         OverloadMore { tr: "İstekler sırada bekliyor; uzun bekleyen kayboluyor.", en: "Requests queue up; those that wait too long are lost." },
-        OverloadScaler { tr: "Ölçekleyici {secs} saniye sonra yeniden bakacak.", en: "The autoscaler looks again in {secs} second(s)." },
+        OverloadScaler { tr: "Ölçekleyici {secs} saniye sonra yeniden bakacak.", en: "The autoscaler syncs again in {secs} second(s)." },
         Losing { tr: "İstekler kayboluyor: son üç saniyede {lost} kayıp.", en: "Requests are being lost: {lost} in the last three seconds." },
         LosingMore {
             tr: "Aynı sürede yanıtlanan: {served}.",
@@ -377,7 +377,7 @@ crate::texts! {
         NodeNotReady { tr: "{name} hazır değil", en: "{name} is not ready" },
         GivenUp { tr: "Kubernetes, {name} düğümünden umudunu kesti", en: "Kubernetes gave {name} up" },
         AllReady { tr: "{name} hazır: {count} / {count}", en: "{name} ready: {count} / {count}" },
-        NoPlace { tr: "{name} podu için yer bulunamadı", en: "no place was found for a {name} pod" },
+        NoPlace { tr: "{name} podu için yer bulunamadı", en: "no node was found for a {name} pod" },
         Evicted { tr: "{name} podu, sesi gelmeyen düğümünden tahliye ediliyor", en: "the {name} pod is evicted from its silent node" },
     }
 }

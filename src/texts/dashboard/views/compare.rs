@@ -86,7 +86,7 @@ crate::texts! {
         StaysShort { tr: "eksik kaldı", en: "stays short" },
         LostRequests { tr: "kaybolan istek", en: "lost requests" },
         NoPods { tr: "yok", en: "none" },
-        SoFar { tr: "{at} anına kadar oynandı.", en: "Played up to {at}." },
+        SoFar { tr: "{at} anına kadar oynandı.", en: "Run up to {at}." },
         Missing { tr: "{side}: {name} {from} – {until} arasında eksik ({works}/{wanted}), {span}", en: "{side}: {name} short from {from} to {until} ({works}/{wanted}), {span}" },
         MissingOn { tr: "{side}: {name} {from} anından sona dek eksik ({works}/{wanted})", en: "{side}: {name} short from {from} to the end ({works}/{wanted})" },
         Whole { tr: "{side}: {name} hiç eksilmedi", en: "{side}: {name} was never short" },

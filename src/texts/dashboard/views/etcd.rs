@@ -25,7 +25,7 @@ crate::texts! {
         Nothing { tr: "Burada anahtar yok.", en: "There are no keys here." },
         Many {
             tr: "Bu kadar çok anahtar varken süzgeç alt klasörlerin içine bakmaz; aramak için bir klasör açın.",
-            en: "Among so many keys the filter does not look into folders; open one to search it.",
+            en: "With this many keys the filter does not search folders; open one to search it.",
         },
         Created { tr: "oluşturulduğu revizyon", en: "created at revision" },
         Changed { tr: "son değiştiği revizyon", en: "last changed at revision" },

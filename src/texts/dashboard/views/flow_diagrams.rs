@@ -64,7 +64,7 @@ crate::texts! {
     /// A client's request from the name to the answer.
     pub enum Path {
         Client { tr: "istemci", en: "client" },
-        Via { tr: "ara pod", en: "on the way" },
+        Via { tr: "ara pod", en: "in flight" },
         Router { tr: "yönlendirici", en: "router" },
         Container { tr: "konteyner", en: "container" },
         NotCome { tr: "gelmedi", en: "none" },
@@ -145,12 +145,12 @@ crate::texts! {
         },
         WhyLast {
             tr: "En son şuna baktı: {key} ({span} önce).",
-            en: "It last looked at {key} ({span} ago).",
+            en: "It last synced {key} ({span} ago).",
         },
         WhyStory { tr: "O nesnenin son değişimi ve nedenleri:", en: "The last change of that object, and its causes:" },
         WhyNever {
             tr: "Henüz bitirdiği bir iş yok: denetleyici yalnızca kuyruğuna giren adlara bakar.",
-            en: "It has finished no work yet: a controller looks only at names that come into its queue.",
+            en: "It has finished no work yet: a controller syncs only the keys that enter its queue.",
         },
     }
 }

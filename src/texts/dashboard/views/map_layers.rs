@@ -80,7 +80,7 @@ crate::texts! {
         Unlinked { tr: "bağlı değil", en: "not connected" },
         Closed { tr: "bağlantı işlemiyor", en: "nothing passes" },
         Done { tr: "tamam", en: "done" },
-        UnderWay { tr: "sürüyor", en: "under way" },
+        UnderWay { tr: "sürüyor", en: "in flight" },
         Stuck { tr: "takıldı", en: "stuck" },
     }
 }

@@ -10,7 +10,7 @@ crate::texts! {
     pub enum WhyWords {
         Nothing {
             tr: "Bununla ilgili bir olay görülmedi. Bir pod, düğüm ya da olay satırı seçip yeniden sorun.",
-            en: "Nothing was seen about this. Choose a pod, a node or a line of the log and ask again.",
+            en: "Nothing is recorded for it. Choose a pod, a node or a line of the log and ask again.",
         },
         Recent { tr: "Kümedeki son Event kayıtları", en: "Latest Events" },
         Chosen { tr: "Seçili satırın içi", en: "Selected" },
