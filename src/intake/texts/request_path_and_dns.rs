@@ -13,7 +13,7 @@ crate::texts! {
         },
         Clients { tr: "İstemciler: {names}", en: "Clients: {names}" },
         Name { tr: "ad", en: "name" },
-        Door { tr: "kapı", en: "entry" },
+        Door { tr: "kapı", en: "edge" },
         Rule { tr: "kural", en: "rule" },
         Pod { tr: "pod", en: "pod" },
         Policy { tr: "politika", en: "policy" },
