@@ -1,4 +1,5 @@
-# Builds the archive and the wheel for each system, and checks that they install. It publishes nothing.
+# Builds the archive and the wheel for each system, and checks that they install. For a tag, it attaches
+# them to the GitHub release, with the site and the checksums.
 name: release
 
 on:
@@ -26,6 +27,8 @@ jobs:
     runs-on: ${{ matrix.os }}
     steps:
       - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
       - uses: actions/setup-python@v6
         with:
           python-version: "3.12"
@@ -49,5 +52,54 @@ jobs:
         with:
           # Cargo cannot fetch from a shallow clone.
           fetch-depth: 0
+          persist-credentials: false
       - run: rustup update --no-self-update stable && rustup default stable
       - run: .ci/install-check packages git
+
+  # The released program builds the site from its embedded book and engine.
+  site:
+    needs: dist
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/download-artifact@v5
+        with:
+          name: prova-${{ runner.os }}-${{ runner.arch }}
+      - name: Build the site
+        run: |
+          tar -xzf prova-*.tar.gz --strip-components 1
+          version=$(./prova --version | awk 'NR == 1 { print $2 }')
+          if [ "$GITHUB_REF_TYPE" = tag ] && [ "$GITHUB_REF_NAME" != "v$version" ]; then
+            echo "::error::the tag is $GITHUB_REF_NAME, but the program's version is $version"
+            exit 1
+          fi
+          ./prova book build --out "prova-$version-site" --lang en
+          zip -qr "prova-$version-site.zip" "prova-$version-site"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: prova-site
+          path: prova-*-site.zip
+          if-no-files-found: error
+
+  # Only this job can publish, and it runs no code of the repository.
+  publish:
+    if: github.ref_type == 'tag'
+    needs: [dist, site, cargo-install]
+    runs-on: ubuntu-latest
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v5
+        with:
+          pattern: prova-*
+          merge-multiple: true
+      - run: sha256sum prova-* > SHA256SUMS
+      - name: Attach the files to the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          if gh release view "$GITHUB_REF_NAME" > /dev/null 2>&1; then
+            gh release upload "$GITHUB_REF_NAME" prova-* SHA256SUMS --clobber
+          else
+            gh release create "$GITHUB_REF_NAME" prova-* SHA256SUMS --verify-tag --generate-notes
+          fi
