@@ -20,9 +20,9 @@ super::codes! {
         page: "Kubernetes adları DNS adlarında geçer, bu yüzden DNS'in kurallarına uyar (RFC 1123): \
                yalnızca küçük harf, rakam ve tire. Türkçe harfler, büyük harfler, alt çizgi ve boşluk \
                kullanılamaz. Çoğu türün adında nokta da bulunabilir; Service ve Namespace adlarında bulunamaz.",
-              "Kubernetes names become part of DNS names and follow DNS's rules (RFC 1123): only \
-               lower-case letters, digits and hyphens. Most kinds also allow points in their names; \
-               Service and Namespace do not.";
+              "Kubernetes names become part of DNS names and follow DNS's rules (RFC 1123): only lower-case \
+               letters, digits and hyphens. Most kinds also allow dots in their names; Service and Namespace \
+               do not.";
     }
     BAD_LABEL_KEY = "P0303" {
         "`{path}` içinde geçersiz bir anahtar: `{found}`", "`{path}` has an invalid key: `{found}`";
@@ -50,7 +50,7 @@ super::codes! {
         page: "Konteyner portlarının adları IANA servis adı kurallarına uyar (RFC 6335): en çok 15 \
                karakter, en az bir harf, art arda iki tire olmadan.",
               "Names of container ports follow IANA's rules for service names (RFC 6335): at most 15 \
-               letters, at least one letter, no two hyphens in a row.";
+               characters, at least one letter, no two hyphens in a row.";
     }
     SELECTOR_MISMATCH = "P0306" {
         "seçici `{label}` istiyor, şablonun etiketlerinde bu yok",
@@ -74,8 +74,8 @@ super::codes! {
         "`{path}` ({request}) sınırından büyük ({limit})", "`{path}` ({request}) exceeds its limit ({limit})";
         page: "Kaynak talebi (`requests`), zamanlayıcının konteyner için ayırdığı paydır; kaynak sınırı \
                (`limits`) kullanabileceği en çok miktardır. Pay, en çoktan büyük olamaz.",
-              "A request is what the scheduler sets aside for a container; a limit is the most it may use. \
-               The share cannot exceed the most.";
+              "A request is what the scheduler sets aside for a container; a limit is the most it may use. The \
+               request cannot exceed the limit.";
     }
     DUPLICATE_OBJECT = "P0309" {
         "`{kind}` türünden {name} adlı nesne ikinci kez yazılmış", "`{kind}` {name} is written twice";
@@ -116,15 +116,15 @@ super::codes! {
               "write one of `httpGet`, `tcpSocket`, `exec` and `grpc`";
         page: "Bir yoklama dört yoldan biriyle sorar: HTTP isteği, TCP bağlantısı, konteyner içinde bir \
                komut ya da gRPC sağlık denetimi. Süreler tek başına bir yoklama değildir.",
-              "A probe asks in one of four ways: an HTTP request, a TCP connection, a command in the \
-               container, or a gRPC health check. Times alone are no probe.";
+              "A probe has one of four handlers: an HTTP request, a TCP connection, a command in the \
+               container, or a gRPC health check. Timing fields alone do not define a probe.";
     }
     PROBE_WITH_TWO_HANDLERS = "P0315" {
         "`{path}` birden çok yoklama yolu içeriyor", "`{path}` has more than one probe handler";
         page: "Bir yoklama yalnızca bir yolla sorar. İki şeyi denetlemek için ikisini de sınayan bir \
                komut (`exec`) ya da bir sağlık adresi (`httpGet`) yazın.",
-              "A probe asks in one way only. To check two things write a command (`exec`) or a health \
-               address (`httpGet`) that tests both.";
+              "A probe has exactly one handler. To check two things write a command (`exec`) or a health \
+               endpoint (`httpGet`) that tests both.";
     }
     RESTART_POLICY = "P0316" {
         "`{kind}` podları `restartPolicy: {found}` ile çalışamaz",
@@ -133,8 +133,8 @@ super::codes! {
               "write `Always` or drop the line; use a Job for work that ends";
         page: "Deployment, ReplicaSet, StatefulSet ve DaemonSet sürekli çalışan podlar içindir; bu \
                yüzden yalnızca `Always` kabul ederler.",
-              "Deployment, ReplicaSet, StatefulSet and DaemonSet are for pods that run on and on; they \
-               take only `Always`.";
+              "Deployment, ReplicaSet, StatefulSet and DaemonSet are for long-running pods; they take only \
+               `Always`.";
     }
     JOB_RESTART_POLICY = "P0328" {
         "bir Job'un podları `restartPolicy: OnFailure` ya da `Never` ister",
@@ -152,7 +152,7 @@ super::codes! {
         "`maxSurge` and `maxUnavailable` cannot both be 0";
         page: "Kademeli güncelleme ya fazladan pod açarak ya da eskilerden kapatarak ilerler. İkisi de \
                yasaklanırsa ilk adımı bile atamaz.",
-              "A rolling update moves by opening extra pods or by closing old ones. With both forbidden \
+              "A rolling update proceeds by creating extra pods or by deleting old ones. With both forbidden \
                it cannot take its first step.";
     }
     MIN_OVER_MAX = "P0318" {
@@ -222,7 +222,7 @@ super::codes! {
               "write plain text under `stringData`; the API server converts it";
         page: "Secret içindeki `data` değerleri base64 ile yazılır; bu bir şifreleme değil, ikili \
                verileri metin olarak taşıma yoludur. `stringData` düz metin alır.",
-              "Values under `data` of a Secret are written in base64, which is no encryption but a way to \
+              "Values under `data` of a Secret are written in base64, which is not encryption but a way to \
                carry binary data as text. `stringData` takes plain text.";
     }
     NAMESPACE_MISSING = "P0327" {
@@ -317,7 +317,6 @@ super::codes! {
                yaramaz. Kubelet böyle bir dosyayı atlar; neden atladığını yalnızca makinedeki günlüğüne yazar.",
               "A static pod must be able to start without the API server. So it cannot ask for Secrets, ConfigMaps, \
                service accounts or persistent volumes, which only the API server knows. Objects other than pods do \
-               nothing in the folder either. The kubelet passes over such a file and says why only in its log on \
-               the machine.";
+               nothing in the folder either. The kubelet skips such a file and logs the reason only on the machine.";
     }
 }

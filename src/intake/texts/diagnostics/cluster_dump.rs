@@ -8,11 +8,11 @@ super::codes! {
                değerleri, Secret'ların içeriğini ve `kubectl apply` komutunun nesnelere iliştirdiği kopyaları \
                daha okurken atar. Hiçbir çıktıda, kayıtta ya da ekranda görünmezler. Değişkenlerin adları kalır. Konteynerlerin \
                `command` ve `args` alanları ile ConfigMap içerikleri de kalır: orada parola varsa kaydı paylaşmayın.",
-              "A dump of a cluster carries the `env` list of each container, and passwords often stand there. \
+              "A dump of a cluster carries the `env` list of each container, and these often contain passwords. \
                Prova drops these values while reading, and with them the contents of Secrets and the copies \
                that `kubectl apply` attaches to objects. No output, recording or screen shows them. The names \
-               of the variables stay. So do `command` and `args` of containers and the data of ConfigMaps: \
-               if a password stands there, do not share the recording.";
+               of the variables stay. So do `command` and `args` of containers and the data of ConfigMaps: if \
+               they contain a password, do not share the recording.";
     }
     ASSUMED_THERE = "P0602" {
         "dökümde olmayan {count} nesne kümede var sayıldı: {names}",
@@ -22,8 +22,9 @@ super::codes! {
                anahtarlarla, ama boş değerlerle var sayar. Dökümdeki bir pod bir nesneyi boş yere \
                bekliyorsa Prova o nesneyi eksik sayar.",
               "Objects of a dump may refer to others that it leaves out: Secrets, ConfigMaps, ServiceAccounts. \
-               In the real cluster they are there, or the pods would not run. Prova takes them as there, with \
-               the keys that are asked for and empty values. What a pod waits for in vain counts as missing.";
+               In the real cluster they are there, or the pods would not run. Prova assumes that they exist, \
+               with the keys that are asked for and empty values. An object that a pod is still waiting for \
+               counts as missing.";
     }
     OBJECT_LEFT_OUT = "P0603" {
         "dökümdeki {kind} {name} okunamadı, atlandı: {detail}",
@@ -31,7 +32,7 @@ super::codes! {
         page: "Nesne, Kubernetes'in bu tür için beklediği biçimde değil. Kümenin geri kalanı okunur; ama bu \
                nesneye bağlı bir yanıt güvenilir değildir.",
               "The object does not have the form that Kubernetes has for its kind. The rest of the cluster is \
-               read, but an answer that hangs on this object is not to be trusted.";
+               read, but an answer that depends on this object is unreliable.";
     }
     NOT_A_DUMP = "P0604" {
         "`{file}` bir küme dökümü değil: içinde kayıtlı düğüm yok",

@@ -27,8 +27,8 @@ super::codes! {
         page: "Her büyüklüğün anlamlı bir en küçük değeri vardır. Nanosaniyede bir yapılan bir iş, kümeye başka iş \
                yapacak zaman bırakmaz ve belleği doldurur. Kapatılabilen bir iş `0s` ile kapanır: \
                `etcd-compaction-interval` gibi.",
-              "Every quantity has a least value that makes sense. Work that is done every nanosecond leaves a cluster \
-               no time for anything else, and fills the memory. What can be switched off is off at `0s`, such as \
+              "Every numeric setting has a minimum. Work that is done every nanosecond leaves a cluster no time \
+               for anything else, and fills the memory. What can be switched off is off at `0s`, such as \
                `etcd-compaction-interval`.";
     }
     AMBIGUOUS_SETTING = "P0453" {
@@ -53,7 +53,7 @@ super::codes! {
         help: "`cluster.settings` içinde `audit-policy-file` ile bir politika verin", "give a policy with `audit-policy-file` in `cluster.settings`";
         page: "API sunucusu kimin ne yaptığını ancak bir denetim politikası (`audit.k8s.io/v1`, `Policy`) varsa \
                yazar. Politika, `audit-policy-file` ayarına YAML olarak yazılır.",
-              "The API server writes down who did what only if it has an audit policy (`audit.k8s.io/v1`, \
+              "The API server records who did what only if it has an audit policy (`audit.k8s.io/v1`, \
                `Policy`). The setting `audit-policy-file` takes it as YAML.";
     }
     NOT_SIMULATED = "P0457" {

@@ -7,8 +7,8 @@ super::codes! {
               "begin with `<!-- ders`, then ( id: …, title: …, minutes: … ) and `-->`";
         page: "Her bölüm, kimliğini, adını ve süresini söyleyen bir HTML yorumuyla açılır. Ders paneli \
                ve kitap bölümü bu başlıktan tanır.",
-              "Every chapter opens with an HTML comment that says its id, title and length. The lesson \
-               panel and the book know the chapter by this head.";
+              "Every chapter opens with an HTML comment that says its id, title and length. The lesson panel \
+               and the book identify the chapter by this header.";
     }
     BAD_MOMENT = "P0802" {
         "`{found}` bir an göstermiyor", "`{found}` points to no moment";

@@ -126,7 +126,7 @@ super::codes! {
         page: "Sınır, yanlışlıkla verilen büyük bir dosyanın belleği doldurmasını önler. `inline` içindeki bir \
                bildirim, ne kadar uzun olursa olsun tek sözcük sayılır.",
               "The limit keeps a large file that was named by mistake from filling the memory. A manifest in \
-               `inline` counts as one word, however long it is.";
+               `inline` counts as one token, however long it is.";
     }
     RATE_TOO_HIGH = "P0540" {
         "istek hızı çok yüksek; saniyede en çok {most} istek yazılabilir", "the rate is too high; at most {most} requests per second";

@@ -9,7 +9,7 @@ super::codes! {
                büyük-küçük harf fark etmez. Yanlış bir ad sessizce atlansaydı tuşun neden çalışmadığı \
                anlaşılmazdı.",
               "The names in `keys` are the commands of the dashboard, in Turkish or English; case does not \
-               matter. Were a wrong name passed over in silence, nobody would know why the key does nothing.";
+               matter. Unknown names are rejected, so that a typo does not silently disable a key.";
     }
     NO_SUCH_KEY = "P0902" {
         "`{name}` diye bir tuş yok", "there is no key `{name}`";
@@ -38,8 +38,8 @@ super::codes! {
         "views keep their digits: `{key}` opens the view `{view}`";
         page: "1 ile 9 arasındaki rakamlar görünümleri açar ve sekmelerde yazılıdır; fareyle basılan sekme de \
                aynı rakamdır. Bu yüzden başka bir komuta verilmezler ve görünümlerin başka tuşu olmaz.",
-              "The digits 1 to 9 open the views and stand on the tabs, which the mouse presses, too. So no \
-               command gets one of them, and no view gets another key.";
+              "The digits 1 to 9 open the views and are shown on the tabs. So no command gets one of them, and \
+               no view gets another key.";
     }
     KEY_STAYS = "P0905" {
         "`{key}` tuşu `{command}` komutunda kalmalı", "`{key}` must stay with `{command}`";
@@ -55,23 +55,23 @@ super::codes! {
         help: "en az bir tuş yazın", "write at least one key";
         page: "Komut paleti, tuşu olmayan her komuta götürür; çıkmak için de bir tuş gerekir. Bu ikisinin en az \
                bir tuşu olmalıdır. Ctrl-C her zaman çıkar.",
-              "The palette leads to every command that has no key, and leaving wants a key, too. These two must \
-               have at least one. Control-C always leaves.";
+              "The palette leads to every command that has no key, and quitting needs a key, too. These two \
+               must have at least one. Control-C always quits.";
     }
     TERMINAL_KEEPS_KEY = "P0907" {
         "`{key}` bir komuta verilemez: onu terminal kullanır", "`{key}` cannot be rebound: the terminal uses it";
         help: "başka bir tuş seçin", "choose another key";
         page: "Ctrl-C her zaman çıkar, Ctrl-Z programı bekletir; Ctrl-I ile Ctrl-M ise terminalde Tab ve Enter \
                olarak görünür, onlardan ayırt edilemez.",
-              "Control-C always leaves and Control-Z suspends; Control-I and Control-M arrive as Tab and Enter \
-               and cannot be told from them.";
+              "Control-C always quits and Control-Z suspends; Control-I and Control-M arrive as Tab and Enter \
+               and cannot be distinguished from them.";
     }
     KEYS_VERSION = "P0908" {
         "tuş dosyasının {found} sürümü bilinmiyor; bu program {known} sürümünü okur",
         "version {found} of the key bindings file is not known; this program reads {known}";
         page: "`version`, tuş dosyasının yazılış biçiminin sürümüdür. Daha yeni bir sürüm için Prova'yı \
                güncelleyin; bu program için `version: 1` yazın.",
-              "`version` is that of the form in which the file of keys is written. For a newer one update \
-               Prova; for this program write `version: 1`.";
+              "`version` is the format version of the key bindings file. For a newer one update Prova; for \
+               this program write `version: 1`.";
     }
 }

@@ -12,15 +12,15 @@ super::codes! {
         "bu ayraç kapanmamış; `{expected}` eksik", "this bracket is never closed; `{expected}` is missing";
         page: "Her açılan `(`, `[` ve `{` kapanmalıdır. Gösterilen yer, kapanmayan ayracın açıldığı yerdir; \
                eksik olan çoğu zaman birkaç satır aşağıdadır.",
-              "Every `(`, `[` and `{` must be closed. The place shown is where the bracket opens; what is \
-               missing is mostly a few lines below.";
+              "Every `(`, `[` and `{` must be closed. The position shown is where the bracket opens; what is \
+               missing is usually a few lines below.";
     }
     RON_COMMA = "P0152" {
         "burada virgül eksik", "a comma is missing here";
         page: "Alanlar ve liste öğeleri virgülle ayrılır. Sondaki virgül de yazılabilir; her satırı \
                virgülle bitirmek, sonradan satır eklerken bu hatayı önler.",
-              "Fields and items are separated by commas. A comma after the last one is welcome too; ending \
-               every line with one avoids this slip when lines are added.";
+              "Fields and items are separated by commas. A comma after the last one is allowed too; ending \
+               every line with one avoids this mistake when lines are added.";
     }
     RON_STRING = "P0153" {
         "tırnak kapanmamış", "a quote is not closed";
@@ -36,8 +36,8 @@ super::codes! {
         help: "ters bölü çizgisinin kendisi için `\\\\` yazın", "write `\\\\` for a backslash itself";
         page: "Metin içinde `\\n` satır sonu, `\\t` sekme, `\\\"` tırnak, `\\\\` ters bölü, `\\u{11f}` bir \
                Unicode karakteridir. Ham metinlerde (r#\"…\"#) kaçış dizisi yoktur.",
-              "Inside text `\\n` is a line break, `\\t` a tab, `\\\"` a quote, `\\\\` a backslash, `\\u{11f}` a \
-               Unicode letter. Raw texts (r#\"…\"#) have no escapes.";
+              "Inside text `\\n` is a line break, `\\t` a tab, `\\\"` a quote, `\\\\` a backslash, `\\u{11f}` \
+               a Unicode character. Raw texts (r#\"…\"#) have no escapes.";
     }
     RON_NUMBER = "P0155" {
         "`{found}` bir sayı değil", "`{found}` is not a number";
@@ -74,8 +74,8 @@ super::codes! {
               "values without names come first: `eventually(ready(\"pod/web\"), within: \"60s\")`";
         page: "Bir kelimenin ayracında önce sırayla değerler, sonra adlarıyla alanlar durur: \
                `crash(node(\"n1\"), for: \"30s\")`. Hepsine ad vermek de olur: `crash(target: node(\"n1\"), for: \"30s\")`.",
-              "In the bracket of a word, values in order come first, then fields by name: \
-               `crash(node(\"n1\"), for: \"30s\")`. All of them may have names, too: `crash(target: node(\"n1\"), for: \"30s\")`.";
+              "Positional arguments come first, then named ones: `crash(node(\"n1\"), for: \"30s\")`. All of them may have names, \
+               too: `crash(target: node(\"n1\"), for: \"30s\")`.";
     }
     RON_DUPLICATE = "P0160" {
         "`{key}` ikinci kez yazılmış", "`{key}` is written twice";
@@ -120,10 +120,10 @@ super::codes! {
                (dakika) ve `h` (saat); büyükten küçüğe art arda gelebilirler: \"1h30m\". Birimsiz \
                sayı kabul edilmez, çünkü saniye mi milisaniye mi olduğu anlaşılmaz. Süre eksi olamaz; \
                saati geri almak için `clock_jump` adımına `back: true` yazılır.",
-              "Durations stand in quotes, number and unit. The units are `ns`, `us`, `ms`, `s`, `m` \
-               (minutes) and `h`; they may follow each other: \"1h30m\". A number without a unit is \
-               refused because nobody can tell seconds from milliseconds. A duration is never negative; \
-               `clock_jump` takes `back: true` to set a clock back.";
+              "Durations are a number and a unit, in quotes. The units are `ns`, `us`, `ms`, `s`, `m` \
+               (minutes) and `h`; they may follow each other: \"1h30m\". A number without a unit is refused \
+               because it is ambiguous. A duration is never negative; `clock_jump` takes `back: true` to set a \
+               clock back.";
     }
     BAD_SIZE = "P0171" {
         "`{path}` bir boyut değil: `{found}`", "`{path}` is not a size: `{found}`";
@@ -156,7 +156,7 @@ super::codes! {
         page: "İstek hızı saniyedeki istek sayısıdır ve eksi olamaz. İstekler rastgele aralıklarla gelir \
                (`even: true` ile eşit aralıklarla), ortalaması bu hızdır.",
               "A rate is the number of requests per second and cannot be negative. Requests come at random \
-               distances (even ones with `even: true`) that average to this rate.";
+               intervals (even ones with `even: true`) that average to this rate.";
     }
     BAD_OBJECT_REF = "P0174" {
         "`{path}` bir nesne adı değil: `{found}`", "`{path}` does not name an object: `{found}`";

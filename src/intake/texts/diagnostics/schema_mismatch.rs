@@ -7,10 +7,9 @@ super::codes! {
                `spec` altında vardır, `metadata` altında yoktur. Kubernetes API sunucusu bilinmeyen \
                bir alanı katı denetimde geri çevirir; eskiden sessizce atardı ve yazım hataları \
                aylarca fark edilmezdi.",
-              "Field names are case sensitive and belong to their place: `replicas` exists under \
-               `spec`, not under `metadata`. Under strict validation the Kubernetes API server \
-               refuses unknown fields; it used to drop them silently, and typing errors went \
-               unnoticed for months.";
+              "Field names are case sensitive and valid only at their level: `replicas` exists under `spec`, \
+               not under `metadata`. Under strict validation the Kubernetes API server refuses unknown fields; \
+               it used to drop them silently, and typing errors went unnoticed for months.";
     }
     WRONG_TYPE = "P0202" {
         "`{path}` için {expected} bekleniyor, {found} yazılmış",
@@ -66,9 +65,8 @@ super::codes! {
         page: "Kubernetes bu alanları bilir ve Prova onları kabul eder, ama benzetimin gidişini \
                değiştirmezler (servis hesapları, güvenlik bağlamı, birimler gibi). Her yol, dosya \
                başına bir kez sayılır.",
-              "Kubernetes knows these fields and Prova accepts them, but they do not change the \
-               course of the rehearsal (service accounts, security context, volumes and the like). \
-               Each path is listed once per file.";
+              "Kubernetes knows these fields and Prova accepts them, but they do not affect the simulation \
+               (service accounts, security context, volumes and the like). Each path is listed once per file.";
     }
     CUSTOM_KIND = "P0216" {
         "`{version}` içindeki `{kind}` özel bir tür; tanımı (CustomResourceDefinition) verilen dosyalarda yok",
@@ -85,8 +83,8 @@ super::codes! {
         "these objects are only stored, nothing in the simulation acts on them: {kinds}";
         page: "Prova bu nesneleri denetler, saklar, listeler ve siler. Gerçek bir kümede onları bir denetleyici, bir \
                sürücü ya da bir operatör işler; provada bunun karşılığı yoktur. Bu not sonucu değiştirmez.",
-              "Prova checks, stores, lists and deletes these objects. On a real cluster a controller, a driver or an \
-               operator acts on them; the rehearsal has none. This note does not change the verdict.";
+              "Prova checks, stores, lists and deletes these objects. On a real cluster a controller, a driver \
+               or an operator acts on them; the simulation has none. This note does not change the verdict.";
     }
     KUSTOMIZATION = "P0217" {
         "bu bir kustomize dosyası; Kubernetes nesnesi değil", "this is a file of kustomize, not an object of Kubernetes";
@@ -117,8 +115,7 @@ super::codes! {
         help: "seçenekler: {choices}", "choices: {choices}";
         page: "Bu yerde yalnızca belirli sözcükler yazılabilir. Büyük-küçük harf önemlidir: \
                `Always` geçerlidir, `always` değildir.",
-              "Only certain words can stand here. Case matters: `Always` is one of them, `always` \
-               is not.";
+              "Only certain values are allowed here. Case matters: `Always` is one of them, `always` is not.";
     }
     WRONG_COUNT = "P0213" {
         "`{path}` {expected} değer bekliyor, {found} yazılmış",
@@ -132,8 +129,8 @@ super::codes! {
         "`{path}` okunamadı: {detail}", "`{path}` could not be read: {detail}";
         page: "Değer doğru türde, ama Kubernetes'in bu alan için beklediği biçimde değil; ayraç \
                içinde okuyucunun kendi açıklaması durur.",
-              "The value has the right type but not the form Kubernetes expects here; the reader's \
-               own words are given.";
+              "The value has the right type but not the form Kubernetes expects here; the parser's message is \
+               shown.";
     }
     BAD_TIME = "P0215" {
         "`{path}` bir zaman değil: `{found}`", "`{path}` is not a time: `{found}`";

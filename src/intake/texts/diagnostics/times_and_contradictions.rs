@@ -71,8 +71,7 @@ super::codes! {
         "{target} çökemez ve duraklatılamaz", "{target} can neither crash nor be paused";
         page: "Yalnızca makineler ve programlar çöker ya da duraklar. Dış dünyayla bağlantıyı kesmek için \
                `partition` kullanın.",
-              "Only machines and programs crash or pause. To cut the way to the world outside use \
-               `partition`.";
+              "Only machines and programs crash or pause. To cut external connectivity, use `partition`.";
     }
     NO_DISK = "P0511" {
         "{target} için yavaşlatılacak bir disk yok", "{target} has no disk to slow down";
@@ -98,10 +97,9 @@ super::codes! {
                kendisindeki gibidir: get, put, del, txn, watch, lease, compact, defrag, alarm list, alarm disarm, endpoint status, \
                member list, add, promote, remove, move-leader. Üyelerin adı etcd-1, etcd-2, … olur; `--endpoints` onları seçer, `--cluster` hepsini seçer. \
                Yedek için `snapshot_save` ve `snapshot_restore` adımları vardır.",
-              "The step `etcdctl(\"…\")` asks etcd past the API server. The words are etcdctl's own: get, put, \
-               del, txn, watch, lease, compact, defrag, alarm list, alarm disarm, endpoint status, member list, add, promote, remove, move-leader. Members are called \
-               etcd-1, etcd-2, …; `--endpoints` chooses them, `--cluster` chooses all. For backups there are the steps \
-               `snapshot_save` and `snapshot_restore`.";
+              "The step `etcdctl(\"…\")` calls etcd directly, bypassing the API server. The commands are etcdctl's own: get, put, del, txn, watch, lease, compact, \
+               defrag, alarm list, alarm disarm, endpoint status, member list, add, promote, remove, move-leader. Members are called etcd-1, etcd-2, …; `--endpoints` \
+               chooses them, `--cluster` chooses all. For backups there are the steps `snapshot_save` and `snapshot_restore`.";
     }
     BAD_KUBECTL = "P0560" {
         "kubectl bu komutu kabul etmiyor: {why}", "kubectl does not accept this command: {why}";
@@ -166,14 +164,14 @@ super::codes! {
         page: "Zamanlayıcı bir podu, kaynak talebi düğümün boş payına sığarsa yerleştirir. Toplam talep toplam \
                kapasiteyi aşıyorsa bazı podlar yer bulamaz. Sistemin kendi payı bu hesaba katılmamıştır.",
               "The scheduler places a pod where its requests fit. If all requests exceed all capacity, some \
-               pods find no place. What the system itself needs is not counted here.";
+               pods cannot be scheduled. What the system itself needs is not counted here.";
     }
     TOO_MANY_NODES = "P0517" {
         "{count} düğüm çok fazla; en çok {most} yazılabilir", "{count} nodes are too many; at most {most}";
         page: "Kubernetes'in yayımlanmış sınırı 5.000 düğümdür. Prova bunun dört katına kadar dener, fazlasını \
                yazım hatası sayar.",
-              "Kubernetes' published limit is 5,000 nodes. Prova tries up to four times that and takes more \
-               for a slip.";
+              "Kubernetes' published limit is 5,000 nodes. Prova tries up to four times that and treats more \
+               as a typo.";
     }
     MANY_NODES = "P0518" {
         "{count} düğüm Kubernetes'in yayımlanmış sınırını (5000) aşıyor", "{count} nodes exceed Kubernetes' published limit (5000)";
@@ -198,8 +196,8 @@ super::codes! {
         "`many` en çok {most} kopya yapabilir", "`many` makes at most {most} copies";
         page: "`many`, sayıların her birleşimi için bir kopya yapar: `{\"ns\": 50, \"app\": 30}` 1500 kopya \
                demektir. Sınır, yazım hatalarının belleği doldurmasını önler.",
-              "`many` makes a copy for every combination of its numbers: `{\"ns\": 50, \"app\": 30}` means 1500. \
-               The limit keeps a slip from filling the memory.";
+              "`many` makes a copy for every combination of its numbers: `{\"ns\": 50, \"app\": 30}` means \
+               1500. The limit keeps a typo from filling the memory.";
     }
     MANY_IN_MANY = "P0522" {
         "`many` içinde `many` yazılamaz", "`many` cannot be nested in `many`";
@@ -216,8 +214,8 @@ super::codes! {
                Daha erken yazılan bir `kubectl` komutu gerçek kümede de \"not found\" yanıtını alır; hangi \
                tohumda alacağı rastlantıdır.",
               "Nodes register with the API server in the first seconds, and the scenario's manifests are applied \
-               at 5 s. A `kubectl` command before that is answered \"not found\", as in a real cluster; on which \
-               seeds is a matter of chance.";
+               at 5 s. A `kubectl` command before that is answered \"not found\", as in a real cluster; whether \
+               that happens depends on the random seed.";
     }
     NO_KUBERNETES = "P0524" {
         "bu makinelerde Kubernetes yok; bunu isteyecek kimse de yok", "there is no Kubernetes on these machines to handle this";
@@ -236,8 +234,8 @@ super::codes! {
         page: "`before_kubernetes` yazan bir senaryoda kubelet, etcd, API sunucusu gibi parçalar yoktur; bir insan \
                ve Docker vardır. Arızalar yalnızca makinelere (`node`), bölgelere (`zone`) ve dış dünyaya giden \
                yola (`outside`) çarpabilir.",
-              "In a scenario with `before_kubernetes` there is no kubelet, no etcd and no API server, only a person \
-               and Docker. Faults can strike machines (`node`), zones (`zone`) and the way to the world outside \
+              "In a scenario with `before_kubernetes` there is no kubelet, no etcd and no API server, only a \
+               person and Docker. Faults can target machines (`node`), zones (`zone`) and external connectivity \
                (`outside`).";
     }
     HAND_COUNT = "P0525" {

@@ -92,7 +92,7 @@ super::codes! {
         page: "`encryption_config`, etcd'ye şifreli yazılacak kaynakları Kubernetes'in EncryptionConfiguration \
                dosyasındaki gibi sayar: küçük harfli çoğul ad, çekirdek grubun dışındakilerde nokta ve grup.",
               "`encryption_config` lists what is stored encrypted as Kubernetes' EncryptionConfiguration does: \
-               the plural in small letters, with a dot and the group outside the core group.";
+               the plural in lower case, with a dot and the group outside the core group.";
     }
     DUPLICATE_NAME = "P0408" {
         "`{list}` içinde {name} adı ikinci kez kullanılmış", "the name {name} is used twice in `{list}`";
@@ -144,8 +144,8 @@ super::codes! {
               "write `outside` or `node(\"n1\")`; for one Service that calls another, name the first in `service` and the next in `through`";
         page: "İstemciler ya kümenin dışındadır ya da bir işçi düğümün üzerinde; istekleri o düğümün \
                kube-proxy kurallarıyla yönlendirilir.",
-              "Clients stand outside the cluster or on a worker node; their requests follow the kube-proxy \
-               rules of that node.";
+              "Clients run outside the cluster or on a worker node; their requests follow the kube-proxy rules \
+               of that node.";
     }
     BAD_URL = "P0427" {
         "`{found}` bir web adresi değil", "`{found}` is not a URL";
@@ -171,9 +171,9 @@ super::codes! {
                değerlerinin geçerli olduğunu senaryodaki `cluster: (kubernetes: \"1.33\")` alanı söyler; \
                yazılmazsa bilinen en yeni sürüm geçerlidir. Tek tek değerler `settings` ile değiştirilir.",
               "Defaults change between versions: `node-monitor-grace-period` went from 40 to 50 seconds in \
-               1.32, and `maxUnavailable` of a StatefulSet counts since 1.37. Whose defaults hold is said in \
-               the scenario, `cluster: (kubernetes: \"1.33\")`; when nothing is written, those of the newest \
-               known version. Single values are changed with `settings`.";
+               1.32, and `maxUnavailable` of a StatefulSet counts since 1.37. The scenario selects the \
+               version, `cluster: (kubernetes: \"1.33\")`; the default is the newest known version. Single \
+               values are changed with `settings`.";
     }
     ETCD_MEMBERS = "P0417" {
         "etcd üyelerinin sayısı 1 ile 7 arasında olmalı; {found} yazılmış",
@@ -220,8 +220,8 @@ super::codes! {
               "the timeout must be at least five heartbeat intervals";
         page: "Zaman aşımı çok kısaysa geciken tek bir yaşam sinyali bile seçim başlatır; etcd böyle bir ayarı \
                açılırken reddeder. Prova ise ne olacağını görebilesiniz diye senaryoyu yine de oynatır.",
-              "With too short a timeout a single late heartbeat begins an election, so etcd refuses such a setting \
-               when it starts. Prova plays the scenario all the same, to show what would happen.";
+              "With too short a timeout a single late heartbeat begins an election, so etcd refuses such a \
+               setting when it starts. Prova runs the scenario anyway, to show what would happen.";
     }
     GROUP_SIZES = "P0475" {
         "en az {min}, en çok {max} düğümlük bir grup {count} düğümle başlayamaz",

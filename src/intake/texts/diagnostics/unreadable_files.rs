@@ -41,8 +41,8 @@ super::codes! {
         page: "Prova bir dosyayı uzantısından tanır: `.ron` senaryodur; `.yaml`, `.yml` ve `.json` \
                Kubernetes bildirimidir. Başka bir adla verilen dosya, içinde `apiVersion` anahtarı varsa \
                bildirim olarak okunur.",
-              "Prova knows a file by its ending: `.ron` is a scenario; `.yaml`, `.yml` and `.json` \
-               are Kubernetes manifests. A file of any other name is read as a manifest if it has the key \
+              "Prova recognizes a file by its extension: `.ron` is a scenario; `.yaml`, `.yml` and `.json` are \
+               Kubernetes manifests. A file of any other name is read as a manifest if it has the key \
                `apiVersion`.";
     }
     SEVERAL_SCENARIOS = "P0006" {

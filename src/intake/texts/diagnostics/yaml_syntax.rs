@@ -6,9 +6,9 @@ super::codes! {
         page: "Metin YAML kurallarına uymuyor; okuyucunun İngilizce açıklaması ayraç içindedir. \
                Sık nedenler: eksik `:` ya da tırnak, kaymış girinti, `:` sonrasında unutulmuş \
                boşluk. Sorun çoğu zaman gösterilen satırda ya da bir öncekindedir.",
-              "The text breaks the rules of YAML; the reader's own words stand in brackets. Usual \
-               causes: a missing `:` or quote, shifted indentation, no space after `:`. The slip is \
-               mostly on the line shown or on the one before.";
+              "The text breaks the rules of YAML; the parser's message is in brackets. Usual causes: a missing \
+               `:` or quote, shifted indentation, no space after `:`. The mistake is usually on the line shown \
+               or on the one before.";
     }
     YAML_TAB = "P0102" {
         "girinti sekme (tab) karakteriyle yapılmış", "indentation is made with a tab";
@@ -134,7 +134,8 @@ super::codes! {
         help: "dosyanın her yerinde yerine sıradan bir boşluk yazın", "write an ordinary space in its place, throughout the file";
         page: "Web sayfalarından ve yazı işlemcilerden kopyalanan metinlerde bölünmez boşluk (U+00A0) bulunabilir. \
                Ekranda boşluk gibi görünür, ama YAML onu bir harf sayar: `ad:` ile değer birbirine yapışır.",
-              "Texts copied from web pages and word processors may hold no-break spaces (U+00A0). They look like \
-               spaces on the screen, but to YAML they are letters: the key sticks to its value.";
+              "Texts copied from web pages and word processors may hold no-break spaces (U+00A0). They look \
+               like spaces on the screen, but to YAML they are ordinary characters, so the key is not \
+               separated from its value.";
     }
 }
