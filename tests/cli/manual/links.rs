@@ -44,12 +44,34 @@ fn every_relative_link_resolves() {
 }
 
 #[test]
-fn the_readmes_and_the_index_link_every_page() {
-    let readmes = READMES.into_iter().map(|name| (name, "book/manual/"));
-    for (index, folder) in readmes.chain([("book/manual/README.md", "")]) {
-        let targets = targets(&read(index));
-        for page in manual_pages().iter().filter(|page| *page != "README.md") {
-            assert!(targets.contains(&format!("{folder}{page}")), "{index} does not link {page}");
+fn the_index_links_every_page() {
+    let targets = targets(&read("book/manual/README.md"));
+    for page in manual_pages().iter().filter(|page| *page != "README.md") {
+        assert!(targets.contains(page), "the index does not link {page}");
+    }
+}
+
+#[test]
+fn the_readmes_link_every_section_of_the_index() {
+    let sections = &anchors(&read("book/manual/README.md"))[1..];
+    assert_eq!(sections, ["start", "guides", "reference", "internals"]);
+    for readme in READMES {
+        let targets = targets(&read(readme));
+        for section in sections {
+            let link = format!("book/manual/README.md#{section}");
+            assert!(targets.contains(&link), "{readme} does not link {link}");
         }
+    }
+}
+
+#[test]
+fn the_ci_readme_links_every_script() {
+    let targets = targets(&read(".ci/README.md"));
+    for entry in std::fs::read_dir(root().join(".ci")).unwrap() {
+        let name = entry.unwrap().file_name().to_string_lossy().into_owned();
+        assert!(name == "README.md" || targets.contains(&name), ".ci/README.md lacks {name}");
+    }
+    for target in targets {
+        assert!(resolves(".ci/README.md", &target), "broken link: {target}");
     }
 }

@@ -10,6 +10,7 @@ use crate::{code, err, out, prova, with};
 mod links;
 mod reference;
 mod samples;
+mod tutorial;
 
 const READMES: [&str; 2] = ["README.md", "README.tr.md"];
 const README_BYTES_MAX: usize = 8_000;
