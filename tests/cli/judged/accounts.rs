@@ -1,6 +1,7 @@
 //! Controllers and programs in pods do what the roles of their own accounts allow, and no more.
 
-use super::{DOWN, UP, judged, pod};
+use super::Expected::{Failed, Passed};
+use super::{judged, pod};
 
 const SET: &str = "{apiVersion: apps/v1, kind: ReplicaSet, metadata: {name: a}, spec: {replicas: 2, selector: \
     {matchLabels: {app: p}}, template: {metadata: {labels: {app: p}}, spec: {containers: [{name: c, image: nginx}]}}}}\n";
@@ -8,8 +9,8 @@ const SERVICE: &str = "---\n{apiVersion: v1, kind: Service, metadata: {name: a},
     spec: {selector: {app: p}, ports: [{port: 80}]}}\n";
 
 /// Plays a scenario twice: it holds as it is, and breaks when `binding` is deleted at second 20.
-fn needs(binding: &str, manifests: &str, (steps, rest): (&str, &str)) {
-    for (expected, lost) in [(UP, "system:monitoring"), (DOWN, binding)] {
+fn needs(binding: &str, manifests: &str, (steps, rest): (&str, &str), cause: &'static str) {
+    for (expected, lost) in [(Passed, "system:monitoring"), (Failed(cause), binding)] {
         let text = format!(
             r##"(title: "t", apply: [inline(r#"{manifests}"#)],
             steps: [(at: "20s", do: delete("clusterrolebinding/{lost}")), {steps}], {rest})"##
@@ -28,16 +29,24 @@ fn pods_at_last(count: u32) -> String {
 #[test]
 fn a_controller_neither_makes_nor_deletes_without_its_role() {
     let own = "system:controller:replicaset-controller";
-    for wanted in [3, 1] {
+    for (wanted, cause) in [
+        (3, "replicaset-controller…--verb=create --resource=pods"),
+        (1, "replicaset-controller…--verb=delete --resource=pods"),
+    ] {
         let step = format!(r#"(at: "25s", do: scale("replicaset/a", {wanted}))"#);
-        needs(own, SET, (&step, &pods_at_last(wanted)));
+        needs(own, SET, (&step, &pods_at_last(wanted)), cause);
     }
 }
 
 #[test]
 fn pods_outlive_their_set_when_the_garbage_collector_has_no_role() {
     let step = r#"(at: "25s", do: delete("replicaset/a"))"#;
-    needs("system:controller:generic-garbage-collector", SET, (step, &pods_at_last(0)));
+    needs(
+        "system:controller:generic-garbage-collector",
+        SET,
+        (step, &pods_at_last(0)),
+        "generic-garbage-collector…--resource=pods",
+    );
 }
 
 /// A client of the Service `a` that loses nothing in the half minute from `start` on.
@@ -52,14 +61,22 @@ fn is_served(start: u32, client: &str) -> String {
 #[test]
 fn new_pods_of_dns_are_not_ready_without_its_role() {
     let step = r#"(at: "25s", do: delete("pod/kube-system/coredns-*"))"#;
-    needs("system:coredns", &format!("{SET}{SERVICE}"), (step, &is_served(80, "")));
+    needs(
+        "system:coredns",
+        &format!("{SET}{SERVICE}"),
+        (step, &is_served(80, "")),
+        "pod/kube-system/coredns…ContainersNotReady",
+    );
 }
 
 #[test]
 fn watches_outlast_a_role_and_what_comes_after_them_is_not_seen() {
     let late = format!(r##"(at: "11m", do: apply(inline(r#"{SERVICE}"#)))"##);
-    for binding in ["system:coredns", "kubeadm:node-proxier"] {
-        needs(binding, SET, (&late, &is_served(690, "")));
+    for (binding, cause) in [
+        ("system:coredns", "service a…NXDOMAIN"),
+        ("kubeadm:node-proxier", "requests to service a…lost"),
+    ] {
+        needs(binding, SET, (&late, &is_served(690, "")), cause);
     }
 }
 
@@ -88,12 +105,16 @@ fn an_ingress_controller_leads_nowhere_without_what_it_must_read() {
     let all =
         "pods, services, secrets, configmaps, ingresses, ingressclasses, endpoints, endpointslices";
     let rows = [
-        (UP, nginx, "nothing"),
-        (DOWN, nginx, "pods, "),
-        (DOWN, nginx, "ingresses, "),
-        (UP, traefik("traefik:v3.5"), "pods, "),
-        (DOWN, traefik("traefik:v3.5"), ", endpointslices"),
-        (UP, traefik("traefik:v3.0"), ", endpointslices"),
+        (Passed, nginx, "nothing"),
+        (Failed("--verb=get --resource=pods"), nginx, "pods, "),
+        (Failed("--verb=list --resource=ingresses"), nginx, "ingresses, "),
+        (Passed, traefik("traefik:v3.5"), "pods, "),
+        (
+            Failed("--verb=list --resource=endpointslices"),
+            traefik("traefik:v3.5"),
+            ", endpointslices",
+        ),
+        (Passed, traefik("traefik:v3.0"), ", endpointslices"),
     ];
     for (expected, (image, controller), lacks) in rows {
         let manifests = door(image, controller, &all.replace(lacks, ""));
@@ -120,11 +141,14 @@ fn an_ingress_controller_needs_its_token_a_way_to_the_api_server_and_the_namespa
         )
     };
     let rows = [
-        (DOWN, whole.replacen("spec: {", "spec: {automountServiceAccountToken: false, ", 1)),
-        (DOWN, policy("")),
-        (UP, policy("{ports: [{port: 6443}]}")),
-        (UP, watches("default")),
-        (DOWN, watches("kube-public")),
+        (
+            Failed("pod/i…CrashLoopBackOff…(Error, 255)"),
+            whole.replacen("spec: {", "spec: {automountServiceAccountToken: false, ", 1),
+        ),
+        (Failed("pod/i…CrashLoopBackOff…(Error, 255)"), policy("")),
+        (Passed, policy("{ports: [{port: 6443}]}")),
+        (Passed, watches("default")),
+        (Failed("service i…(404"), watches("kube-public")),
     ];
     for (expected, manifests) in rows {
         let rest = is_served(40, "from: outside");
@@ -142,21 +166,31 @@ fn a_pod_gets_what_its_runtime_class_says() {
     };
     let zone = "scheduling: {nodeSelector: {kubernetes.io/hostname: n2}}";
     let rows = [
-        (UP, class(zone), "", r#"field(of: "pod/p", path: "spec.nodeName", is: "n2")"#),
+        (Passed, class(zone), "", r#"field(of: "pod/p", path: "spec.nodeName", is: "n2")"#),
         (
-            UP,
+            Passed,
             class("overhead: {podFixed: {cpu: 250m}}"),
             "",
             r#"field(of: "pod/p", path: "spec.overhead.cpu", is: "250m")"#,
         ),
-        (DOWN, class("overhead: {podFixed: {cpu: 99}}"), "", r#"ready(of: "pod/p")"#),
         (
-            DOWN,
+            Failed("Insufficient cpu"),
+            class("overhead: {podFixed: {cpu: 99}}"),
+            "",
+            r#"ready(of: "pod/p")"#,
+        ),
+        (
+            Failed("conflict: runtimeClass.scheduling.nodeSelector"),
             class(zone),
             "nodeSelector: {kubernetes.io/hostname: n1},",
             r#"exists(of: "pod/p")"#,
         ),
-        (DOWN, class(""), "overhead: {cpu: 1m},", r#"exists(of: "pod/p")"#),
+        (
+            Failed("Overhead set without corresponding RuntimeClass"),
+            class(""),
+            "overhead: {cpu: 1m},",
+            r#"exists(of: "pod/p")"#,
+        ),
     ];
     for (expected, class, fields, that) in rows {
         let own = pod(&format!("runtimeClassName: r, {fields}"), "");
@@ -175,10 +209,13 @@ fn priorities_are_not_stated_twice() {
         )
     };
     let rows = [
-        (UP, class("a") + &pod("priorityClassName: a, priority: 7,", "")),
-        (DOWN, class("a") + &pod("priority: 0,", "")),
-        (UP, pod("priority: 0,", "")),
-        (DOWN, class("a") + &pod("", "") + "---\n" + &class("b")),
+        (Passed, class("a") + &pod("priorityClassName: a, priority: 7,", "")),
+        (Failed("priority (0) must not be provided"), class("a") + &pod("priority: 0,", "")),
+        (Passed, pod("priority: 0,", "")),
+        (
+            Failed("a is already marked as default"),
+            class("a") + &pod("", "") + "---\n" + &class("b"),
+        ),
     ];
     super::all("judged-priority", &rows);
 }

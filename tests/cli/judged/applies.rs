@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use super::Expected::Inconclusive;
 use crate::{code, err, out, prova, with};
 
 const DEFINITION: &str = r#"
@@ -70,11 +71,14 @@ fn arguments_are_applied_one_after_the_other() {
     let (found, text) = run(&["."], &place);
     assert_eq!(found, 1, "{text}");
     assert!(text.contains("no matches for kind \"Shop\"") && text.contains("prova run . --seed"));
-    let (found, _) = run(&["shop.yaml", "crd.yaml"], &place);
-    assert_eq!(found, 1);
+    let assert_unknown_kind = |files: &[&str]| {
+        let (exit, text) = run(files, &place);
+        assert!(exit == 1 && text.contains("no matches for kind \"Shop\""), "{exit}: {text}");
+    };
+    assert_unknown_kind(&["shop.yaml", "crd.yaml"]);
     // So a shell names the folder.
     std::fs::write(place.join("z.yaml"), "# nothing\n").unwrap();
-    assert_eq!(run(&["crd.yaml", "shop.yaml", "z.yaml"], &place).0, 1);
+    assert_unknown_kind(&["crd.yaml", "shop.yaml", "z.yaml"]);
 }
 
 #[test]
@@ -85,6 +89,7 @@ fn what_comes_later_waits_for_webhooks() {
     assert!(!text.contains("failed calling webhook"), "{text}");
     // What the webhook answers nobody knows.
     assert_eq!(found, 7, "{text}");
+    assert!(text.contains("? Shop/default/a: ValidatingWebhookConfiguration/shops"), "{text}");
 }
 
 #[test]
@@ -125,5 +130,5 @@ spec: {containers: [{name: operator, image: "example/operator"}]}
 "#)])"##;
     let place = with("brings", "a.ron", text);
     let output = prova(&["run", "a.ron", "--lang", "en"], &place);
-    assert_eq!(code(&output), 7, "{}", out(&output));
+    assert_eq!(Inconclusive("Service/default/shop: spec.selector").mismatch(&output), None);
 }

@@ -1,6 +1,7 @@
 //! Scenarios that hold here only because something is not simulated.
 
-use super::{UNTOLD, UP, judged, pod};
+use super::Expected::{self, Inconclusive, Passed};
+use super::{judged, pod};
 
 fn service(name: &str, fields: &str, port: &str) -> String {
     format!(
@@ -15,20 +16,30 @@ fn what_would_stop_requests_elsewhere_leaves_the_answer_open() {
     let through = r#"through: ["b"]"#;
     let balancer = "type: LoadBalancer, loadBalancerSourceRanges: [10.9.0.0/24],";
     let rows = [
-        (UP, pod("", "") + &two, through, ""),
-        (UP, pod("dnsPolicy: Default,", "") + &two, "", ""),
-        (UNTOLD, pod("dnsPolicy: Default,", "") + &two, through, ""),
-        (UNTOLD, pod("hostNetwork: true,", "") + &two, through, ""),
-        (UNTOLD, pod("", "") + &service("a", "", "protocol: UDP"), "", ""),
-        (UNTOLD, pod("", "") + &service("a", balancer, ""), "", ""),
+        (Passed, pod("", "") + &two, through, ""),
+        (Passed, pod("dnsPolicy: Default,", "") + &two, "", ""),
+        (Inconclusive("spec.dnsPolicy"), pod("dnsPolicy: Default,", "") + &two, through, ""),
+        (Inconclusive("spec.dnsPolicy"), pod("hostNetwork: true,", "") + &two, through, ""),
         (
-            UNTOLD,
+            Inconclusive("spec.ports[].protocol"),
+            pod("", "") + &service("a", "", "protocol: UDP"),
+            "",
+            "",
+        ),
+        (
+            Inconclusive("spec.loadBalancerSourceRanges"),
+            pod("", "") + &service("a", balancer, ""),
+            "",
+            "",
+        ),
+        (
+            Inconclusive("ServiceAccount/coredns"),
             pod("", "") + &two,
             "",
             r#"(at: "20s", do: delete("serviceaccount/kube-system/coredns"))"#,
         ),
     ];
-    let play = |(expected, manifests, client, steps): &(i32, String, &str, &str)| {
+    let play = |(expected, manifests, client, steps): &(Expected, String, &str, &str)| {
         let text = format!(
             r##"(title: "t", until: "40s", apply: [inline(r#"{manifests}"#)], steps: [{steps}],
             traffic: [(name: "c", service: "a", rate: constant(2), start: "30s", {client})],
@@ -49,7 +60,9 @@ fn an_ingress_that_lets_in_only_some_leaves_the_answer_open() {
                 {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: i}, roleRef: \
                 {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-admin}, \
                 subjects: [{kind: ServiceAccount, name: default, namespace: default}]}\n---\n";
-    for (expected, key) in [(UP, "ssl-redirect"), (UNTOLD, "denylist-source-range")] {
+    for (expected, key) in
+        [(Passed, "ssl-redirect"), (Inconclusive("denylist-source-range"), "denylist-source-range")]
+    {
         let ingress = format!(
             "---\n{{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {{name: a, annotations: \
              {{nginx.ingress.kubernetes.io/{key}: x}}}}, spec: {{ingressClassName: nginx, defaultBackend: \

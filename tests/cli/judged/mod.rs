@@ -1,10 +1,12 @@
 //! What the end of a run says where nobody wrote expectations: small manifests and scenarios, and the
 //! exit code that a real cluster would deserve.
 
-use super::{code, folder, out, prova, with};
+use super::{code, out, prova, with};
+use expected::Expected::{self, Failed, Inconclusive, Passed};
 
 mod accounts;
 mod applies;
+mod expected;
 mod hindered;
 mod operators;
 mod outages;
@@ -33,16 +35,15 @@ fn mounts(source: &str) -> String {
     pod(&format!("volumes: [{{name: v, {source}}}],"), "volumeMounts: [{name: v, mountPath: /v}]")
 }
 
-fn judged(name: &str, file: &str, text: &str, expected: i32) -> Option<String> {
+fn judged(name: &str, file: &str, text: &str, expected: Expected) -> Option<String> {
     let place = with(name, file, text);
-    let output = prova(&["run", file, "--nodes", "2", "--lang", "en", "--plain"], &place);
-    (code(&output) != expected).then(|| {
-        format!("expected {expected}, got {} for\n{text}\n{}", code(&output), out(&output))
-    })
+    let mut args = vec!["run", file, "--nodes", "2", "--lang", "en", "--plain"];
+    args.extend(matches!(expected, Expected::FailedProbe(_)).then_some("-v"));
+    expected.mismatch(&prova(&args, &place)).map(|mismatch| format!("{text}\n{mismatch}"))
 }
 
 /// Plays every manifest and says which ends otherwise.
-fn all(name: &str, rows: &[(i32, String)]) {
+fn all(name: &str, rows: &[(Expected, String)]) {
     let wrong: Vec<String> = rows
         .iter()
         .filter_map(|(expected, text)| judged(name, "m.yaml", text, *expected))
@@ -53,24 +54,36 @@ fn all(name: &str, rows: &[(i32, String)]) {
 #[test]
 fn what_the_machine_lacks_keeps_a_pod_down() {
     let rows = [
-        (UP, pod("", "")),
-        (DOWN, pod("os: {name: windows},", "")),
-        (DOWN, pod("securityContext: {sysctls: [{name: kernel.msgmax, value: \"1\"}]},", "")),
+        (Passed, pod("", "")),
+        (Failed("PodOSNotSupported"), pod("os: {name: windows},", "")),
         (
-            UP,
+            Failed("forbidden sysctl: \"kernel.msgmax\""),
+            pod("securityContext: {sysctls: [{name: kernel.msgmax, value: \"1\"}]},", ""),
+        ),
+        (
+            Passed,
             pod("securityContext: {sysctls: [{name: net.ipv4.tcp_syncookies, value: \"1\"}]},", ""),
         ),
-        (DOWN, pod("readinessGates: [{conditionType: example.com/gate}],", "")),
-        (DOWN, pod("runtimeClassName: gvisor,", "")),
-        (DOWN, pod("resourceClaims: [{name: gpu, resourceClaimName: none}],", "")),
-        (DOWN, pod("nodeName: n1,", "resources: {requests: {cpu: \"100\"}}")),
-        (DOWN, mounts("csi: {driver: example.com}")),
-        (DOWN, mounts("gitRepo: {repository: \"https://example.com/r\"}")),
-        (DOWN, mounts("flexVolume: {driver: k8s/nfs}")),
-        (UNTOLD, mounts("nfs: {server: 10.0.0.9, path: /}")),
-        (UNTOLD, mounts("hostPath: {path: /data, type: Directory}")),
-        (UP, mounts("hostPath: {path: /var/log, type: Directory}")),
-        (UP, mounts("hostPath: {path: /data, type: DirectoryOrCreate}")),
+        (
+            Failed("ReadinessGatesNotReady"),
+            pod("readinessGates: [{conditionType: example.com/gate}],", ""),
+        ),
+        (Failed("RuntimeClass \"gvisor\" not found"), pod("runtimeClassName: gvisor,", "")),
+        (
+            Failed("resourceclaim…\"none\" not found"),
+            pod("resourceClaims: [{name: gpu, resourceClaimName: none}],", ""),
+        ),
+        (Failed("OutOfcpu"), pod("nodeName: n1,", "resources: {requests: {cpu: \"100\"}}")),
+        (Failed("driver name example.com not found"), mounts("csi: {driver: example.com}")),
+        (
+            Failed("git-repo volume plugin has been disabled"),
+            mounts("gitRepo: {repository: \"https://example.com/r\"}"),
+        ),
+        (Failed("no volume plugin matched"), mounts("flexVolume: {driver: k8s/nfs}")),
+        (Inconclusive("spec.volumes[v].nfs"), mounts("nfs: {server: 10.0.0.9, path: /}")),
+        (Inconclusive("hostPath.type"), mounts("hostPath: {path: /data, type: Directory}")),
+        (Passed, mounts("hostPath: {path: /var/log, type: Directory}")),
+        (Passed, mounts("hostPath: {path: /data, type: DirectoryOrCreate}")),
     ];
     all("judged-machine", &rows);
 }
@@ -84,9 +97,12 @@ fn a_zone_is_a_label_only_where_one_is_written() {
             "(title: \"t\", until: \"1m\", cluster: (nodes: [(name: \"n\"{zone})]), apply: [inline(r#\"{chosen}\"#)])"
         )
     };
-    all("judged-zone", &[(DOWN, chosen.clone())]);
+    all("judged-zone", &[(Failed("didn't match Pod's node affinity/selector"), chosen.clone())]);
     let name = "judged-zone-scenario";
-    for (text, expected) in [(scenario(", zone: \"a\""), UP), (scenario(""), DOWN)] {
+    for (text, expected) in [
+        (scenario(", zone: \"a\""), Passed),
+        (scenario(""), Failed("didn't match Pod's node affinity/selector")),
+    ] {
         assert_eq!(judged(name, "s.ron", &text, expected), None);
     }
 }
@@ -104,11 +120,17 @@ fn a_volume_belongs_to_one_claim() {
     let user = |claim: &str| mounts(&format!("persistentVolumeClaim: {{claimName: {claim}}}"));
     let of = |source: &str| volume.replace("hostPath: {path: /d}", source);
     let rows = [
-        (UP, [volume, &claim("a"), &user("a")].join("\n---\n")),
-        (DOWN, [volume, &claim("a"), &claim("b"), &user("b")].join("\n---\n")),
-        (DOWN, [of("glusterfs: {endpoints: e, path: p}"), claim("a"), user("a")].join("\n---\n")),
+        (Passed, [volume, &claim("a"), &user("a")].join("\n---\n")),
         (
-            UNTOLD,
+            Failed("persistentvolumeclaim/b: ProvisioningFailed"),
+            [volume, &claim("a"), &claim("b"), &user("b")].join("\n---\n"),
+        ),
+        (
+            Failed("no volume plugin matched"),
+            [of("glusterfs: {endpoints: e, path: p}"), claim("a"), user("a")].join("\n---\n"),
+        ),
+        (
+            Inconclusive("spec.awsElasticBlockStore"),
             [of("awsElasticBlockStore: {volumeID: v}"), claim("a"), user("a")].join("\n---\n"),
         ),
     ];
@@ -131,10 +153,16 @@ fn jobs_are_judged_by_what_became_of_them() {
         )
     };
     let rows = [
-        (UP, alone(job("ttlSecondsAfterFinished: 5,", "date"))),
-        (DOWN, alone(job("ttlSecondsAfterFinished: 5, backoffLimit: 0,", "\"false\""))),
-        (UP, each_minute(job("", "date"))),
-        (DOWN, each_minute(job("backoffLimit: 0,", "\"false\""))),
+        (Passed, alone(job("ttlSecondsAfterFinished: 5,", "date"))),
+        (
+            Failed("job/j…BackoffLimitExceeded"),
+            alone(job("ttlSecondsAfterFinished: 5, backoffLimit: 0,", "\"false\"")),
+        ),
+        (Passed, each_minute(job("", "date"))),
+        (
+            Failed("cronjob/j…BackoffLimitExceeded"),
+            each_minute(job("backoffLimit: 0,", "\"false\"")),
+        ),
     ];
     all("judged-jobs", &rows);
 }
@@ -148,7 +176,10 @@ fn a_service_needs_a_port_that_its_pods_have() {
             pod("", "ports: [{name: http, containerPort: 80}]")
         )
     };
-    all("judged-ports", &[(UP, service("http")), (DOWN, service("web"))]);
+    all(
+        "judged-target-ports",
+        &[(Passed, service("http")), (Failed(": 0 ready endpoints"), service("web"))],
+    );
 }
 
 #[test]
@@ -159,7 +190,13 @@ fn a_namespace_can_demand_more_of_its_pods() {
             "{{apiVersion: v1, kind: Namespace, metadata: {{name: shop, labels: {{pod-security.kubernetes.io/enforce: {level}}}}}}}\n---\n{pod}"
         )
     };
-    all("judged-security", &[(UP, inside("baseline")), (DOWN, inside("restricted"))]);
+    all(
+        "judged-security",
+        &[
+            (Passed, inside("baseline")),
+            (Failed("violates PodSecurity \"restricted"), inside("restricted")),
+        ],
+    );
 }
 
 #[test]
@@ -167,7 +204,10 @@ fn a_namespace_that_its_file_makes_too_late_is_a_refusal() {
     let map = "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: late}}";
     let space = "{apiVersion: v1, kind: Namespace, metadata: {name: late}}";
     let (pod, of) = (pod("", ""), |one: &str, two: &str| format!("{one}\n---\n{two}\n---\n"));
-    let rows = [(UP, of(space, map) + &pod), (DOWN, of(map, space) + &pod)];
+    let rows = [
+        (Passed, of(space, map) + &pod),
+        (Failed("namespaces \"late\" not found"), of(map, space) + &pod),
+    ];
     all("judged-late-namespace", &rows);
 }
 
@@ -175,9 +215,9 @@ fn a_namespace_that_its_file_makes_too_late_is_a_refusal() {
 fn what_a_manifest_foretells_is_waited_for() {
     let probe = "readinessProbe: {initialDelaySeconds: 720, httpGet: {path: /, port: 80}}";
     let rows = [
-        (UP, pod("", probe)),
-        (DOWN, pod("", "command: [sh, -c, \"sleep 900; exit 1\"]")),
-        (UP, pod("", "command: [sh, -c, \"sleep 900000; exit 1\"]")),
+        (Passed, pod("", probe)),
+        (Failed("pod/p…(1 time)…(Error, 1)"), pod("", "command: [sh, -c, \"sleep 900; exit 1\"]")),
+        (Passed, pod("", "command: [sh, -c, \"sleep 900000; exit 1\"]")),
     ];
     all("judged-late", &rows);
 }
@@ -188,7 +228,10 @@ fn a_robot_gets_the_token_of_its_account() {
          {name: t, annotations: {kubernetes.io/service-account.name: robot}}}\n---\n";
     let account = "{apiVersion: v1, kind: ServiceAccount, metadata: {name: robot}}\n---\n";
     let needs = pod("", "env: [{name: T, valueFrom: {secretKeyRef: {name: t, key: token}}}]");
-    let rows = [(UP, format!("{account}{secret}{needs}")), (DOWN, format!("{secret}{needs}"))];
+    let rows = [
+        (Passed, format!("{account}{secret}{needs}")),
+        (Failed("CreateContainerConfigError: secret \"t\" not found"), format!("{secret}{needs}")),
+    ];
     all("judged-token", &rows);
 }
 
@@ -205,21 +248,28 @@ fn a_scenario_without_expectations_is_judged_by_its_end() {
         "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, finalizers: [example.com/x]}}";
     let lost = "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: nowhere}}";
     let rows = [
-        (UP, scenario("2m", &pod("", ""), "")),
-        (UP, scenario("2m", &pod("", ""), crash)),
-        (DOWN, scenario("5m", &pod("", "command: [\"false\"]"), "")),
-        (DOWN, scenario("65s", &pod("", "command: [sh, -c, \"sleep 40; exit 1\"]"), "")),
-        (DOWN, scenario("2m", held, "(at: \"30s\", do: delete(\"configmap/c\"))")),
+        (Passed, scenario("2m", &pod("", ""), "")),
+        (Passed, scenario("2m", &pod("", ""), crash)),
+        (
+            Failed("CrashLoopBackOff…(Error, 1)"),
+            scenario("5m", &pod("", "command: [\"false\"]"), ""),
+        ),
+        (
+            Failed("pod/p…(1 time)…(Error, 1)"),
+            scenario("65s", &pod("", "command: [sh, -c, \"sleep 40; exit 1\"]"), ""),
+        ),
+        (
+            Failed("configmap/c…finalizers: example.com/x"),
+            scenario("2m", held, "(at: \"30s\", do: delete(\"configmap/c\"))"),
+        ),
         // The rest of an apply comes; a warning has spoken of the missing namespace before.
-        (UP, scenario("1m", &format!("{}---\n{lost}", pod("", "")), "")),
+        (Passed, scenario("1m", &format!("{}---\n{lost}", pod("", "")), "")),
     ];
     let wrong: Vec<String> = rows
         .iter()
         .filter_map(|(expected, text)| judged("judged-scenario", "s.ron", text, *expected))
         .collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
-    // A folder per test: they run side by side.
-    assert!(folder("judged-scenario").exists());
 }
 
 #[test]
@@ -229,9 +279,13 @@ fn many_seeds_are_no_greener_than_one() {
         pod("", "")
     );
     let profile = "securityContext: {seccompProfile: {type: Localhost, localhostProfile: a.json}},";
-    for (expected, text) in [(UP, pod("", "")), (DOWN, refused), (UNTOLD, pod(profile, ""))] {
+    for (expected, text) in [
+        (Passed, pod("", "")),
+        (Failed("2 seeds…applied"), refused),
+        (Inconclusive("localhostProfile"), pod(profile, "")),
+    ] {
         let place = with("judged-sweep", "m.yaml", &text);
         let output = prova(&["sweep", "m.yaml", "--seeds", "1..2", "--lang", "en"], &place);
-        assert_eq!(code(&output), expected, "{text}\n{}", out(&output));
+        assert_eq!(expected.mismatch(&output), None, "{text}");
     }
 }

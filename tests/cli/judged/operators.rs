@@ -1,6 +1,7 @@
 //! Pods that no manifest shows: a program of the manifests makes them, or labels them.
 
-use super::{DOWN, UNTOLD, UP, all};
+use super::Expected::{self, Failed, Inconclusive, Passed};
+use super::all;
 
 const DEFINITION: &str = include_str!("../../../scenarios/manifests/prometheus-definition.yaml");
 const OPERATOR: &str = include_str!("../../../scenarios/manifests/prometheus-operator.yaml");
@@ -12,14 +13,15 @@ fn service(selector: &str, port: &str) -> String {
     )
 }
 
-/// The exit code of the definition and the operator, and after them a Prometheus with these fields.
-fn prometheus(operator: &str, fields: &str, more: &str) -> i32 {
+/// Applies the CRD, the operator and then a Prometheus with these fields, and checks the result.
+fn prometheus(operator: &str, fields: &str, more: &str, expected: Expected) {
     let place = super::with("judged-operator", "a.yaml", &format!("{DEFINITION}---\n{operator}"));
     let own = format!(
         "{{apiVersion: monitoring.coreos.com/v1, kind: Prometheus, metadata: {{name: p}}, spec: {{{fields}}}}}\n---\n{more}"
     );
     std::fs::write(place.join("b.yaml"), own).expect("a file in the test's folder");
-    super::code(&super::prova(&["run", "a.yaml", "b.yaml", "--nodes", "2", "--plain"], &place))
+    let args = ["run", "a.yaml", "b.yaml", "--nodes", "2", "--lang", "en", "--plain"];
+    assert_eq!(expected.mismatch(&super::prova(&args, &place)), None, "{fields}");
 }
 
 #[test]
@@ -30,20 +32,37 @@ fn a_prometheus_stands_as_its_pods_do() {
         )
     };
     let rows = [
-        (UP, "replicas: 2, ruleSelector: {}".to_owned(), service("prometheus: p", "web")),
-        (UP, claim(""), String::new()),
-        (DOWN, claim("storageClassName: none,"), String::new()),
-        (DOWN, "resources: {requests: {memory: 1Ti}}".to_owned(), String::new()),
-        (DOWN, "secrets: [none]".to_owned(), String::new()),
-        (DOWN, "serviceAccountName: none".to_owned(), String::new()),
-        (DOWN, "resources: {requests: {cpu: 2}, limits: {cpu: 1}}".to_owned(), String::new()),
-        (UNTOLD, "version: v1.8.0".to_owned(), String::new()),
-        (UNTOLD, "scrapeTimeout: 1m".to_owned(), String::new()),
-        (UNTOLD, "thanos: {version: v0.39.0}".to_owned(), String::new()),
-        (UNTOLD, "resources: much".to_owned(), String::new()),
+        (Passed, "replicas: 2, ruleSelector: {}".to_owned(), service("prometheus: p", "web")),
+        (Passed, claim(""), String::new()),
+        (
+            Failed("storageclass…\"none\" not found"),
+            claim("storageClassName: none,"),
+            String::new(),
+        ),
+        (
+            Failed("Insufficient memory"),
+            "resources: {requests: {memory: 1Ti}}".to_owned(),
+            String::new(),
+        ),
+        (Failed("secret \"none\" not found"), "secrets: [none]".to_owned(), String::new()),
+        (
+            Failed("serviceaccount \"none\" not found"),
+            "serviceAccountName: none".to_owned(),
+            String::new(),
+        ),
+        (
+            Failed("prometheus/p: 0 ready of 1"),
+            "resources: {requests: {cpu: 2}, limits: {cpu: 1}}".to_owned(),
+            String::new(),
+        ),
+        (Passed, "resources: {requests: {cpu: 2}, limits: {cpu: 2}}".to_owned(), String::new()),
+        (Inconclusive("spec.version"), "version: v1.8.0".to_owned(), String::new()),
+        (Inconclusive("spec.scrapeTimeout"), "scrapeTimeout: 1m".to_owned(), String::new()),
+        (Inconclusive("spec.thanos"), "thanos: {version: v0.39.0}".to_owned(), String::new()),
+        (Inconclusive("Prometheus/default/p: spec "), "resources: much".to_owned(), String::new()),
     ];
     for (expected, fields, more) in rows {
-        assert_eq!(prometheus(OPERATOR, &fields, &more), expected, "{fields}");
+        prometheus(OPERATOR, &fields, &more, expected);
     }
     let without_rights = OPERATOR.replace("[statefulsets]", "[deployments]");
     let for_others =
@@ -51,11 +70,10 @@ fn a_prometheus_stands_as_its_pods_do() {
     let without_secrets = OPERATOR.replace("secrets, ", "");
     let by_name =
         OPERATOR.replace(r#"resources: ["*"]"#, "resources: [prometheuses, prometheuses/status]");
-    assert_eq!(prometheus(&by_name, "", ""), UP, "the role names the kind as its definition does");
-    assert_eq!(prometheus(&without_rights, "", ""), DOWN, "its StatefulSet is refused");
-    for operator in [without_secrets, for_others] {
-        assert_eq!(prometheus(&operator, "", ""), UNTOLD, "{operator}");
-    }
+    prometheus(&by_name, "", "", Passed);
+    prometheus(&without_rights, "", "", Failed("prometheus-operator…create statefulsets"));
+    prometheus(&without_secrets, "", "", Inconclusive("create secrets"));
+    prometheus(&for_others, "", "", Inconclusive("--namespaces"));
 }
 
 #[test]
@@ -73,7 +91,13 @@ fn the_managers_of_longhorn_label_themselves() {
             service("longhorn.io/admission-webhook: longhorn-admission-webhook", "9502")
         )
     };
-    all("judged-longhorn", &[(UP, managers("update")), (DOWN, managers("get"))]);
+    all(
+        "judged-longhorn",
+        &[
+            (Passed, managers("update")),
+            (Failed("DaemonSet/default/m…update pods"), managers("get")),
+        ],
+    );
 }
 
 #[test]
@@ -86,7 +110,7 @@ fn a_replica_that_a_stopped_operator_owes_is_missing_at_the_end() {
             &format!("inline(r#\"{DEFINITION}\"#)"),
         )
         .replace(r#""manifests/prometheus-operator.yaml""#, &format!("inline(r#\"{OPERATOR}\"#)"));
-    for (expected, replicas) in [(UP, 1), (DOWN, 0)] {
+    for (expected, replicas) in [(Passed, 1), (Failed("prometheus/ana: 2 ready of 3"), 0)] {
         let text = steps.replace(r#"operator", 1)"#, &format!(r#"operator", {replicas})"#)) + ")";
         assert_eq!(super::judged("judged-owed", "s.ron", &text, expected), None);
     }

@@ -1,9 +1,10 @@
 //! The end is judged by what is true, also where the cluster cannot tell it.
 
-use super::{DOWN, UP, judged, pod};
+use super::Expected::{self, Failed, Passed, Refused};
+use super::{judged, pod};
 
 /// Plays a pod on `n1` for three minutes with these steps, each as second and action.
-fn ends(folder: &str, planes: u32, rows: &[(i32, &[(u32, &str)])]) {
+fn ends(folder: &str, planes: u32, rows: &[(Expected, &[(u32, &str)])]) {
     for (expected, steps) in rows {
         let steps = steps.iter().map(|(at, action)| format!(r#"(at: "{at}s", do: {action}),"#));
         let text = format!(
@@ -19,12 +20,13 @@ fn ends(folder: &str, planes: u32, rows: &[(i32, &[(u32, &str)])]) {
 #[test]
 fn a_pod_that_is_only_believed_to_be_ready_is_down() {
     let (plane, node) = ((60, "crash(control_plane(1))"), r#"crash(node("n1"))"#);
-    let rows: [(i32, &[_]); 5] = [
-        (UP, &[plane]),
-        (DOWN, &[plane, (70, node)]),
-        (DOWN, &[plane, (70, r#"hang(of: "pod/p")"#)]),
-        (DOWN, &[(170, node)]),
-        (DOWN, &[(150, r#"pause(kubelet("n1"))"#), (151, r#"hang(of: "pod/p")"#)]),
+    let unnoticed = Failed("failed: pod/p…on n1; Kubernetes still");
+    let rows: [(Expected, &[_]); 5] = [
+        (Passed, &[plane]),
+        (unnoticed, &[plane, (70, node)]),
+        (unnoticed, &[plane, (70, r#"hang(of: "pod/p")"#)]),
+        (unnoticed, &[(170, node)]),
+        (unnoticed, &[(150, r#"pause(kubelet("n1"))"#), (151, r#"hang(of: "pod/p")"#)]),
     ];
     ends("judged-unnoticed", 1, &rows);
 }
@@ -37,11 +39,11 @@ fn a_restore_counts_when_a_majority_starts_from_it() {
     );
     let off = [(90, "crash(control_plane(1))"), (90, "crash(control_plane(2))")];
     let leads = (150, r#"etcdctl("put a b")"#);
-    let rows: [(i32, &[_]); 3] = [
-        (UP, &[save, (40, "crash(etcd(1))"), (40, "crash(etcd(2))"), restore, leads]),
-        (DOWN, &[save, off[0], off[1], restore]),
+    let rows: [(Expected, &[_]); 3] = [
+        (Passed, &[save, (40, "crash(etcd(1))"), (40, "crash(etcd(2))"), restore, leads]),
+        (Failed("majority…1/3"), &[save, off[0], off[1], restore]),
         (
-            UP,
+            Passed,
             &[
                 save,
                 off[0],
@@ -54,7 +56,7 @@ fn a_restore_counts_when_a_majority_starts_from_it() {
     ];
     ends("judged-restore", 3, &rows);
     let unsaved = [(20, "crash(etcd(1))"), save, (35, "recover(etcd(1))")];
-    ends("judged-restore", 1, &[(DOWN, &unsaved)]);
+    ends("judged-restore", 1, &[(Failed("etcdctl snapshot save: no snapshot"), &unsaved)]);
 }
 
 #[test]
@@ -62,9 +64,9 @@ fn without_controllers_the_pods_of_a_workload_are_counted() {
     let set = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: a}, spec: {replicas: 2, selector: \
         {matchLabels: {app: p}}, template: {metadata: {labels: {app: p}}, spec: {containers: [{name: c, image: nginx}]}}}}";
     let rows = [
-        (UP, r#"cordon("n1")"#),
-        (DOWN, r#"delete("pod/a-*")"#),
-        (DOWN, r#"restart("deployment/a")"#),
+        (Passed, r#"cordon("n1")"#),
+        (Failed("deployment/a: 0 ready of 2"), r#"delete("pod/a-*")"#),
+        (Failed("deployment/a: no controller"), r#"restart("deployment/a")"#),
     ];
     for (expected, step) in rows {
         let text = format!(
@@ -77,9 +79,7 @@ fn without_controllers_the_pods_of_a_workload_are_counted() {
 
 #[test]
 fn programs_of_one_machine_cannot_be_parted() {
-    /// The scenario is refused.
-    const INVALID: i32 = 3;
-    for (expected, external) in [(INVALID, false), (UP, true)] {
+    for (expected, external) in [(Refused("P0508…control_plane(1)"), false), (Passed, true)] {
         let text = format!(
             r#"(title: "t", until: "1m", cluster: (external_etcd: {external}),
             steps: [(at: "30s", do: partition(a: [etcd(1)], b: [apiserver(1)], for: "1s"))])"#

@@ -1,7 +1,8 @@
 //! Programs, images and configuration that a real cluster would not get to work, or of which nobody can
 //! tell.
 
-use super::{DOWN, UNTOLD, UP, all, pod};
+use super::Expected::{Failed, FailedProbe, Inconclusive, Passed};
+use super::{all, pod};
 
 fn job(command: &str) -> String {
     format!(
@@ -20,19 +21,30 @@ fn map(key: &str, text: &str) -> String {
 #[test]
 fn a_job_whose_end_nobody_can_tell_is_not_called_good() {
     let rows = [
-        (UNTOLD, job(r#"[sh, -c, "[ $(date +%u) = 7 ] || exit 1"]"#)),
         (
-            UNTOLD,
+            Inconclusive("command ($(date +%u))"),
+            job(r#"[sh, -c, "[ $(date +%u) = 7 ] || exit 1"]"#),
+        ),
+        (
+            Inconclusive("command (python3)"),
             job(r#"[python3, -c, "import x\nif x.y(): exit(1)"]"#)
                 .replace("busybox:1.36", "shop/tool"),
         ),
         (
-            DOWN,
+            Failed("job/j…BackoffLimitExceeded"),
             job(r#"[python3, -c, "import sys; sys.exit(3)"]"#).replace("busybox:1.36", "shop/tool"),
         ),
-        (DOWN, job(r#"[sh, -c, "[ -n \"$MODE\" ] || exit 1"]"#)),
-        (UP, job(r#"[sh, -c, "date; sleep 5"]"#)),
-        (UNTOLD, job("[kubectl, get, pods]").replace("busybox:1.36", "bitnami/kubectl")),
+        (Failed("job/j…BackoffLimitExceeded"), job(r#"[sh, -c, "[ -n \"$MODE\" ] || exit 1"]"#)),
+        (Passed, job(r#"[sh, -c, "date; sleep 5"]"#)),
+        (Passed, job(r#"[sh, -c, "[ -n \"$MODE\" ] || exit 1"], env: [{name: MODE, value: a}]"#)),
+        (
+            Passed,
+            job(r#"[python3, -c, "import sys; sys.exit(0)"]"#).replace("busybox:1.36", "shop/tool"),
+        ),
+        (
+            Inconclusive("serviceAccountName (default: pods)"),
+            job("[kubectl, get, pods]").replace("busybox:1.36", "bitnami/kubectl"),
+        ),
     ];
     all("judged-ends", &rows);
 }
@@ -42,20 +54,33 @@ fn images_must_be_there_and_be_told_enough() {
     let image = |image: &str| pod("", "").replace("image: nginx", &format!("image: \"{image}\""));
     let hello = "{apiVersion: v1, kind: Service, metadata: {name: hello}, \
                  spec: {selector: {app: p}, ports: [{port: 80}]}}";
+    let mongo = "{apiVersion: v1, kind: Service, metadata: {name: mongo}, \
+                 spec: {selector: {app: db}, ports: [{port: 27017}]}}\n---\n\
+                 {apiVersion: v1, kind: Pod, metadata: {name: db, labels: {app: db}}, \
+                 spec: {containers: [{name: c, image: mongo}]}}";
     let rows = [
-        (DOWN, image("registry.example.com/team/app:1")),
-        (DOWN, image("mcr.microsoft.com/windows/nanoserver:ltsc2022")),
-        (DOWN, image("mcr.microsoft.com/mssql/server")),
-        (DOWN, image("bitnami/redis:7.2")),
-        (DOWN, image("mongo-express")),
-        (DOWN, image("ngnix")),
-        (DOWN, image("nginx:1.7.9")),
-        (DOWN, image("registry.k8s.io/redis:e2e")),
+        (Failed("ImagePullBackOff…no such host"), image("registry.example.com/team/app:1")),
+        (
+            Failed("ImagePullBackOff…not found"),
+            image("mcr.microsoft.com/windows/nanoserver:ltsc2022"),
+        ),
+        (Failed("CrashLoopBackOff…(Error, 1)"), image("mcr.microsoft.com/mssql/server")),
+        (
+            Passed,
+            pod("", "env: [{name: ACCEPT_EULA, value: 'Y'}]")
+                .replace("nginx", "mcr.microsoft.com/mssql/server"),
+        ),
+        (Failed("ImagePullBackOff…not found"), image("bitnami/redis:7.2")),
+        (Failed("CrashLoopBackOff…(Error, 1)"), image("mongo-express")),
+        (Passed, format!("{mongo}\n---\n{}", image("mongo-express"))),
+        (Failed("ImagePullBackOff…authorization failed"), image("ngnix")),
+        (Failed("ImagePullBackOff…manifest.v1+prettyjws"), image("nginx:1.7.9")),
+        (Failed("ImagePullBackOff…manifest.v1+prettyjws"), image("registry.k8s.io/redis:e2e")),
         // Its nginx looks for `hello` when it starts.
-        (DOWN, image("gcr.io/google-samples/hello-frontend:1.0")),
-        (UP, format!("{hello}\n---\n{}", image("gcr.io/google-samples/hello-frontend:1.0"))),
-        (UNTOLD, image("harbor.local/web")),
-        (UP, image("shop/web:1")),
+        (Failed("CrashLoopBackOff…(Error, 1)"), image("gcr.io/google-samples/hello-frontend:1.0")),
+        (Passed, format!("{hello}\n---\n{}", image("gcr.io/google-samples/hello-frontend:1.0"))),
+        (Inconclusive("image (harbor.local/web)"), image("harbor.local/web")),
+        (Passed, image("shop/web:1")),
     ];
     all("judged-images", &rows);
 }
@@ -68,14 +93,20 @@ fn a_probe_asks_where_the_program_listens() {
     };
     let rows = [
         // The list of ports is no promise.
-        (UNTOLD, asks("shop/web", "ports: [{containerPort: 8080}]")),
-        (UNTOLD, asks("shop/web", "env: [{name: PORT, value: \"3000\"}]")),
+        (Inconclusive("readinessProbe (8081)"), asks("shop/web", "ports: [{containerPort: 8080}]")),
+        (
+            Inconclusive("readinessProbe (8081)"),
+            asks("shop/web", "env: [{name: PORT, value: \"3000\"}]"),
+        ),
         // Where it tells its health is known, and not what else it opens.
-        (UNTOLD, asks("haproxytech/kubernetes-ingress:3.1", "ports: [{containerPort: 8080}]")),
-        (UP, asks("ghcr.io/kedacore/keda:2.17.0", "ports: [{containerPort: 8080}]")),
-        (UP, asks("shop/web", "ports: [{containerPort: 8081}]")),
-        (UP, asks("shop/web", "ports: [{containerPort: 8080}], args: [\"--health=:8081\"]")),
-        (UP, asks("shop/web", "")),
+        (
+            Inconclusive("readinessProbe (8081)"),
+            asks("haproxytech/kubernetes-ingress:3.1", "ports: [{containerPort: 8080}]"),
+        ),
+        (Passed, asks("ghcr.io/kedacore/keda:2.17.0", "ports: [{containerPort: 8080}]")),
+        (Passed, asks("shop/web", "ports: [{containerPort: 8081}]")),
+        (Passed, asks("shop/web", "ports: [{containerPort: 8080}], args: [\"--health=:8081\"]")),
+        (Passed, asks("shop/web", "")),
     ];
     all("judged-ports", &rows);
 }
@@ -93,14 +124,18 @@ fn programs_are_told_what_they_take() {
     let exec =
         |program: &str| format!("readinessProbe: {{exec: {{command: [{program}, --version]}}}}");
     let rows = [
-        (DOWN, runs("mysql:8.0", &root)),
-        (DOWN, runs("mysql:8.4", &option)),
-        (UP, runs("mysql:8.0", &option)),
-        (DOWN, runs("mysql:8.0", &limit("128Mi"))),
-        (UP, runs("mysql:8.0", &limit("1Gi"))),
-        (DOWN, runs("mongo:7", &exec("mongo"))),
-        (UP, runs("mongo:7", &exec("mongosh"))),
-        (DOWN, runs("tomcat:10", "readinessProbe: {httpGet: {path: /, port: 8080}}")),
+        (Failed("CrashLoopBackOff…(Error, 1)"), runs("mysql:8.0", &root)),
+        (Passed, runs("mysql:8.0", &root.replace("value: root", "value: app"))),
+        (Failed("CrashLoopBackOff…(Error, 1)"), runs("mysql:8.4", &option)),
+        (Passed, runs("mysql:8.0", &option)),
+        (Failed("CrashLoopBackOff…OOMKilled"), runs("mysql:8.0", &limit("128Mi"))),
+        (Passed, runs("mysql:8.0", &limit("1Gi"))),
+        (FailedProbe("\"mongo\": executable file not found"), runs("mongo:7", &exec("mongo"))),
+        (Passed, runs("mongo:7", &exec("mongosh"))),
+        (
+            FailedProbe("statuscode: 404"),
+            runs("tomcat:10", "readinessProbe: {httpGet: {path: /, port: 8080}}"),
+        ),
     ];
     all("judged-told", &rows);
 }
@@ -115,11 +150,22 @@ fn programs_find_the_files_that_they_are_told_to_read() {
     let runs =
         |image: &str, more: &str| pod("", more).replace("image: nginx", &format!("image: {image}"));
     let rows = [
-        (UP, reads("config.yml")),
-        (UNTOLD, reads("config.yaml")),
-        (DOWN, runs("redis:7", "command: [redis-server, /etc/redis/redis.conf]")),
-        (DOWN, runs("prom/prometheus:v2.53.0", "args: [--web.enable-lifecycle]")),
-        (UP, runs("prom/prometheus:v2.53.0", "")),
+        (Passed, reads("config.yml")),
+        (Inconclusive("args (/etc/app/config.yml)"), reads("config.yaml")),
+        (
+            Failed("CrashLoopBackOff…(Error, 1)"),
+            runs("redis:7", "command: [redis-server, /etc/redis/redis.conf]"),
+        ),
+        (Passed, runs("redis:7", "command: [redis-server]")),
+        (
+            Failed("CrashLoopBackOff…(Error, 2)"),
+            runs("prom/prometheus:v2.53.0", "args: [--web.enable-lifecycle]"),
+        ),
+        (
+            Passed,
+            runs("prom/prometheus:v2.53.0", "args: [--config.file=/etc/prometheus/prometheus.yml]"),
+        ),
+        (Passed, runs("prom/prometheus:v2.53.0", "")),
     ];
     all("judged-files", &rows);
 }
@@ -138,13 +184,19 @@ fn a_path_that_is_given_first_is_a_program_or_a_file() {
     let files = "configMap: {name: m}";
     let renamed = "configMap: {name: m, items: [{key: a.conf, path: a.yml}]}";
     let rows = [
-        (UP, given("redis:7", "/given/a.conf", files)),
-        (DOWN, given("redis:7", "/given/b.conf", "emptyDir: {}")),
-        (UP, given("registry:2", "/given/a.yml", renamed)),
-        (UP, given("acme/server:1", "/given/a.conf", files)),
+        (Passed, given("redis:7", "/given/a.conf", files)),
+        (Failed("CrashLoopBackOff…(Error, 1)"), given("redis:7", "/given/b.conf", "emptyDir: {}")),
+        (Passed, given("registry:2", "/given/a.yml", renamed)),
+        (Passed, given("acme/server:1", "/given/a.conf", files)),
         // This image has no program of its own.
-        (DOWN, given("busybox", "/given/a.conf", files)),
-        (UNTOLD, given("acme/server:1", "/given/store", "emptyDir: {}")),
+        (
+            Failed("exec: \"/given/a.conf\": permission denied"),
+            given("busybox", "/given/a.conf", files),
+        ),
+        (
+            Inconclusive("containers[c].command"),
+            given("acme/server:1", "/given/store", "emptyDir: {}"),
+        ),
     ];
     all("judged-first-words", &rows);
 }
@@ -177,21 +229,27 @@ fn what_has_nothing_to_do_is_no_fault() {
         format!("{ingress}\n---\n{}\n---\n{}", deployment("web"), service("web"))
     };
     let rows = [
-        (UP, daemons("kubernetes.io/os: linux")),
+        (Passed, daemons("kubernetes.io/os: linux")),
         // That may be meant so: a word beside the answer says it.
-        (UP, daemons("kubernetes.io/os: windows")),
-        (UP, scaler.to_owned()),
+        (Passed, daemons("kubernetes.io/os: windows")),
+        (Passed, scaler.to_owned()),
         // Beside others of its kind the name is a wrong one.
-        (DOWN, format!("{scaler}\n---\n{}", deployment("webb"))),
-        (UP, format!("{scaler}\n---\n{}", deployment("web"))),
+        (
+            Failed("failed: horizontalpodautoscaler/h…deployment/web"),
+            format!("{scaler}\n---\n{}", deployment("webb")),
+        ),
+        (Passed, format!("{scaler}\n---\n{}", deployment("web"))),
         // Beside an application, a door that leads nowhere is as down as a Service without pods.
-        (UP, ingress.to_owned()),
-        (DOWN, format!("{ingress}\n---\n{}", deployment("web"))),
-        (DOWN, format!("{ingress}\n---\n{}\n---\n{}", deployment("webb"), service("webb"))),
-        (DOWN, leads_to("number: 81")),
-        (DOWN, leads_to("name: http")),
-        (UP, ingress.replace("number: 80", "name: use-annotation")),
-        (UP, format!("{ingress}\n---\n{}\n---\n{}", deployment("web"), service("web"))),
+        (Passed, ingress.to_owned()),
+        (Failed("failed: ingress/i…service/web"), format!("{ingress}\n---\n{}", deployment("web"))),
+        (
+            Failed("failed: ingress/i…service/web"),
+            format!("{ingress}\n---\n{}\n---\n{}", deployment("webb"), service("webb")),
+        ),
+        (Failed("service/web, port 81"), leads_to("number: 81")),
+        (Failed("service/web, port http"), leads_to("name: http")),
+        (Passed, ingress.replace("number: 80", "name: use-annotation")),
+        (Passed, format!("{ingress}\n---\n{}\n---\n{}", deployment("web"), service("web"))),
     ];
     all("judged-nobody", &rows);
 }
@@ -213,20 +271,35 @@ fn an_autoscaler_that_can_never_scale_is_a_fault() {
     let (deployment, daemons) = (works("Deployment"), works("DaemonSet"));
     let first = scales("a", "apiVersion: apps/v1, kind: Deployment");
     let rows = [
-        (UP, format!("{deployment}{first}")),
+        (Passed, format!("{deployment}{first}")),
         // Only the group counts.
-        (UP, deployment.clone() + &scales("a", "apiVersion: apps/v1beta1, kind: Deployment")),
+        (Passed, deployment.clone() + &scales("a", "apiVersion: apps/v1beta1, kind: Deployment")),
         (
-            DOWN,
+            Failed("no matches for kind \"Deployment\" in group \"extensions\""),
             deployment.clone() + &scales("a", "apiVersion: extensions/v1beta1, kind: Deployment"),
         ),
-        (DOWN, daemons.clone() + &scales("a", "apiVersion: apps/v1, kind: DaemonSet")),
+        (
+            Failed("could not find the requested resource"),
+            daemons.clone() + &scales("a", "apiVersion: apps/v1, kind: DaemonSet"),
+        ),
         // There is no such Deployment, but something else of that name.
-        (DOWN, daemons + &scales("a", "apiVersion: apps/v1, kind: Deployment")),
-        (DOWN, deployment.clone() + &scales("a", "apiVersion: apps/v1, kind: StatefulSet")),
+        (
+            Failed("failed: horizontalpodautoscaler/a…deployment/web"),
+            daemons + &scales("a", "apiVersion: apps/v1, kind: Deployment"),
+        ),
+        (
+            Failed("failed: horizontalpodautoscaler/a…statefulset/web"),
+            deployment.clone() + &scales("a", "apiVersion: apps/v1, kind: StatefulSet"),
+        ),
         // What others define may come from elsewhere.
-        (UP, deployment.clone() + &scales("a", "apiVersion: argoproj.io/v1alpha1, kind: Rollout")),
-        (DOWN, deployment + &first + &scales("b", "apiVersion: apps/v1, kind: Deployment")),
+        (
+            Passed,
+            deployment.clone() + &scales("a", "apiVersion: argoproj.io/v1alpha1, kind: Rollout"),
+        ),
+        (
+            Failed("controlled by more than one HPA"),
+            deployment + &first + &scales("b", "apiVersion: apps/v1, kind: Deployment"),
+        ),
     ];
     all("judged-autoscalers", &rows);
 }
@@ -251,23 +324,23 @@ fn configuration_in_the_manifests_is_read() {
         pod("", &more)
     };
     let rows = [
-        (UP, web("server {\n  listen 8080;\n}", 8080)),
+        (Passed, web("server {\n  listen 8080;\n}", 8080)),
         // The list of ports is no promise.
         (
-            UP,
+            Passed,
             web("server {\n  listen 8080;\n}", 8080)
                 .replace("readinessProbe", "ports: [{containerPort: 80}], readinessProbe"),
         ),
-        (UNTOLD, web("server {\n  listen 8080;\n}", 80)),
-        (UNTOLD, web("server {\n  listen 80\n  root /x;\n}", 80)),
+        (Inconclusive("data[d.conf] (listen 8080…not 80)"), web("server {\n  listen 8080;\n}", 80)),
+        (Inconclusive("data[d.conf] (listen 80)"), web("server {\n  listen 80\n  root /x;\n}", 80)),
         (
-            UNTOLD,
+            Inconclusive("data[d.conf] (backend)"),
             web("server {\n  listen 80;\n  location / { proxy_pass http://backend:8080; }\n}", 80),
         ),
-        (UP, script("sleep 3600")),
-        (UNTOLD, script("echo a\nexit 1")),
-        (UP, writes(20)),
-        (UNTOLD, writes(200)),
+        (Passed, script("sleep 3600")),
+        (Inconclusive("command (/s/run.sh)"), script("echo a\nexit 1")),
+        (Passed, writes(20)),
+        (Inconclusive("limits.ephemeral-storage"), writes(200)),
     ];
     all("judged-configuration", &rows);
 }
@@ -282,10 +355,16 @@ fn what_cannot_be_mounted_is_not_called_good() {
     let (map, empty) = ("configMap: {name: m}", "emptyDir: {}");
     let profile = "annotations: {container.apparmor.security.beta.kubernetes.io/c: localhost/x}";
     let rows = [
-        (UP, mount(map, "/etc/nginx/conf.d/default.conf", "a.conf")),
-        (UNTOLD, mount(empty, "/etc/nginx/conf.d/default.conf", "a.conf")),
-        (UNTOLD, mount(map, "/etc/nginx/conf.d", "a.conf")),
-        (UNTOLD, pod("", "").replace("labels: {app: p}", profile)),
+        (Passed, mount(map, "/etc/nginx/conf.d/default.conf", "a.conf")),
+        (
+            Inconclusive("volumeMounts (/etc/nginx/conf.d/default.conf)"),
+            mount(empty, "/etc/nginx/conf.d/default.conf", "a.conf"),
+        ),
+        (
+            Inconclusive("volumeMounts (/etc/nginx/conf.d)"),
+            mount(map, "/etc/nginx/conf.d", "a.conf"),
+        ),
+        (Inconclusive("container.apparmor"), pod("", "").replace("labels: {app: p}", profile)),
     ];
     all("judged-mounts", &rows);
 }

@@ -1,6 +1,7 @@
 //! Claims: whether they get a volume, and what the end of a run says of those that no pod uses.
 
-use super::{DOWN, UNTOLD, UP, all, mounts, out, pod, prova, with};
+use super::Expected::{Failed, Inconclusive, Passed};
+use super::{all, mounts, out, pod, prova, with};
 
 /// A claim with these fields in its metadata and in its spec.
 fn claim(meta: &str, spec: &str) -> String {
@@ -35,11 +36,17 @@ fn the_old_annotation_of_a_class_counts_first() {
     };
     let user = mounts("persistentVolumeClaim: {claimName: c}");
     let rows = [
-        (DOWN, together(&[claim(&old("typo"), ""), user.clone()])),
-        (DOWN, together(&[claim(&old("typo"), "storageClassName: standard,"), user.clone()])),
-        (UP, together(&[claim(&old("standard"), ""), user.clone()])),
         (
-            UP,
+            Failed("storageclass…\"typo\" not found"),
+            together(&[claim(&old("typo"), ""), user.clone()]),
+        ),
+        (
+            Failed("storageclass…\"typo\" not found"),
+            together(&[claim(&old("typo"), "storageClassName: standard,"), user.clone()]),
+        ),
+        (Passed, together(&[claim(&old("standard"), ""), user.clone()])),
+        (
+            Passed,
             together(&[
                 volume(&old("manual"), "", "2Gi"),
                 claim("", "storageClassName: manual,"),
@@ -59,12 +66,15 @@ fn nobody_makes_what_the_driver_of_a_class_cannot() {
     );
     let selects = "selector: {matchLabels: {disk: ssd}},";
     let rows = [
-        (UP, together(&[claim("", ""), user.clone()])),
-        (DOWN, together(&[claim("", "volumeMode: Block,"), raw])),
-        (DOWN, together(&[claim("", selects), user.clone()])),
+        (Passed, together(&[claim("", ""), user.clone()])),
+        (
+            Failed("does not support block volume"),
+            together(&[claim("", "volumeMode: Block,"), raw]),
+        ),
+        (Failed("Selector is not supported"), together(&[claim("", selects), user.clone()])),
         // It makes folders where the first pod runs, and nobody waits for one.
         (
-            DOWN,
+            Failed("no node was specified"),
             together(&[
                 class("fast", "rancher.io/local-path"),
                 claim("", "storageClassName: fast,"),
@@ -81,18 +91,24 @@ fn a_claim_without_pods_that_gets_no_volume_is_told() {
     let manual = claim("", "storageClassName: manual,");
     let rows = [
         // It waits for its first pod.
-        (UP, claim("", "")),
+        (Passed, claim("", "")),
         // Beside others the name is a wrong one.
-        (DOWN, together(&[class("fast", "disk.example.com"), typo.clone()])),
+        (
+            Failed("failed: persistentvolumeclaim/c…\"typo\" not found"),
+            together(&[class("fast", "disk.example.com"), typo.clone()]),
+        ),
         // Whoever makes that class' volumes is not in the files.
         (
-            UNTOLD,
+            Inconclusive("StorageClass/fast: provisioner"),
             together(&[class("fast", "disk.example.com"), claim("", "storageClassName: fast,")]),
         ),
-        (DOWN, together(&[volume("", "storageClassName: manual,", "1Gi"), manual.clone()])),
-        (UP, together(&[volume("", "storageClassName: manual,", "2Gi"), manual])),
+        (
+            Failed("failed: persistentvolumeclaim/c…\"manual\" not found"),
+            together(&[volume("", "storageClassName: manual,", "1Gi"), manual.clone()]),
+        ),
+        (Passed, together(&[volume("", "storageClassName: manual,", "2Gi"), manual])),
         // The class may come from elsewhere: a word says that it is not here.
-        (UP, typo.clone()),
+        (Passed, typo.clone()),
     ];
     all("judged-lone-claims", &rows);
     let place = with("judged-lone-claim", "m.yaml", &typo);

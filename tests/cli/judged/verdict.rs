@@ -7,6 +7,7 @@ use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, load};
 use serde_json::Value;
 
+use super::Expected::{self, Failed, Passed, Refused};
 use super::{DOWN, UNTOLD, UP, code, mounts, out, pod, prova, with};
 
 /// A manifest for each status, with its exit code.
@@ -24,6 +25,12 @@ fn run(folder: &str, file: &str, text: &str, more: &[&str]) -> (i32, String) {
     let output = prova(&words, &with(folder, file, text));
     let all = format!("{} {}", out(&output), String::from_utf8_lossy(&output.stderr));
     (code(&output), all.split_whitespace().collect::<Vec<_>>().join(" "))
+}
+
+#[track_caller]
+fn assert_result(folder: &str, file: &str, text: &str, flags: &[&str], expected: Expected) {
+    let args = [&["run", file, "-q", "--plain", "--lang", "en"], flags].concat();
+    assert_eq!(expected.mismatch(&prova(&args, &with(folder, file, text))), None);
 }
 
 fn scenario(cluster: &str, expect: &str) -> String {
@@ -84,7 +91,10 @@ fn a_failure_outweighs_an_inconclusive_side_of_a_comparison() {
     let [_, (_, _, failing), (_, _, open)] = manifests();
     with("verdict-compare", "a.yaml", &open);
     let place = with("verdict-compare", "b.yaml", &failing);
-    assert_eq!(code(&prova(&["compare", "a.yaml", "b.yaml", "--until", "40s"], &place)), DOWN);
+    let output = prova(&["compare", "a.yaml", "b.yaml", "--until", "40s", "--lang", "en"], &place);
+    for cause in ["a.yaml: Pod/default/p: spec.volumes[v].nfs", "b.yaml: …pod/p ready"] {
+        assert_eq!(Failed(cause).mismatch(&output), None);
+    }
 }
 
 #[test]
@@ -100,7 +110,7 @@ fn a_window_without_any_event_is_judged() {
     let window = |word| {
         scenario("", &format!(r#"{word}(that: cordoned("n1"), from: "44001ms", until: "44002ms")"#))
     };
-    assert_eq!(run("verdict-quiet", "s.ron", &window("always"), &[]).0, DOWN);
+    assert_result("verdict-quiet", "s.ron", &window("always"), &[], Failed("unschedulable=false"));
     assert_eq!(run("verdict-quiet", "s.ron", &window("never"), &[]).0, UP);
 }
 
@@ -127,13 +137,16 @@ fn patterns_are_read_by_every_predicate() {
 #[test]
 fn a_predicate_that_can_never_hold_is_refused() {
     let predicates = [
-        r#"ready("serviceaccount/default")"#,
-        r#"pods(of: "configmap/kube-root-ca.crt")"#,
-        r#"condition(of: "configmap/kube-root-ca.crt", kind: "Ready", is: True)"#,
+        ("P0410…serviceaccount/default", r#"ready("serviceaccount/default")"#),
+        ("P0410…configmap/", r#"pods(of: "configmap/kube-root-ca.crt", at_least: 1)"#),
+        (
+            "P0419…status.conditions",
+            r#"condition(of: "configmap/kube-root-ca.crt", kind: "Ready", is: True)"#,
+        ),
     ];
-    for that in predicates {
+    for (cause, that) in predicates {
         let text = scenario("", &format!("never(that: {that})"));
-        assert_eq!(run("verdict-refused", "s.ron", &text, &[]).0, 3, "{that}");
+        assert_result("verdict-refused", "s.ron", &text, &[], Refused(cause));
     }
 }
 
@@ -141,7 +154,13 @@ fn a_predicate_that_can_never_hold_is_refused() {
 fn events_are_seen_in_a_large_cluster_too() {
     let cluster = r#"nodes: [(name: "n", count: 501)], settings: {"system-pods": "false"}"#;
     let text = scenario(cluster, r#"never(that: event(reason: "Scheduled"))"#);
-    assert_eq!(run("verdict-large", "s.ron", &text, &["--until", "15s"]).0, DOWN);
+    assert_result(
+        "verdict-large",
+        "s.ron",
+        &text,
+        &["--until", "15s"],
+        Failed("failed: …Scheduled"),
+    );
 }
 
 #[test]
@@ -177,15 +196,24 @@ fn objects_that_were_never_created_get_one_line_and_no_caveat() {
 #[test]
 fn a_pod_beyond_max_pods_stays_pending() {
     // The pods of kube-system take two places on each node.
-    let run =
-        |most| run("verdict-max-pods", "m.yaml", &pod("", ""), &["--until", "40s", "--set", most]);
-    assert_eq!((run("max-pods=2").0, run("max-pods=20").0), (DOWN, UP));
+    for (setting, expected) in
+        [("max-pods=2", Failed("pod/p…3 Too many pods")), ("max-pods=20", Passed)]
+    {
+        let flags = ["--until", "40s", "--set", setting];
+        assert_result("verdict-max-pods", "m.yaml", &pod("", ""), &flags, expected);
+    }
 }
 
 #[test]
 fn a_bound_on_availability_does_not_hold_without_a_request() {
     let text = scenario("", "requests(availability_at_least: 0.99)");
-    assert_eq!(run("verdict-no-requests", "s.ron", &text, &[]).0, DOWN);
+    assert_result(
+        "verdict-no-requests",
+        "s.ron",
+        &text,
+        &[],
+        Failed(": 0 requests served, 0 lost"),
+    );
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Workloads under load and under faults, and what `explain` tells of them.
 
-use super::{DOWN, UNTOLD, UP, all, judged, out, pod, prova, with};
+use super::Expected::{FailedProbe, Inconclusive, Passed};
+use super::{all, judged, out, pod, prova, with};
 
 /// A Deployment of one pod that asks for a tenth of a processor.
 const WEB: &str = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 1, selector: \
@@ -135,7 +136,7 @@ fn a_driver_that_has_published_no_room_has_none() {
     holds("no-room", &[&driver(false), class, claim, &user], runs);
     // A real driver would publish its room, and whether one is installed the manifests do not say.
     let alone = [&driver(true), class, claim, &user].join("\n---\n");
-    assert_eq!(judged("no-room", "m.yaml", &alone, UNTOLD), None);
+    assert_eq!(judged("no-room", "m.yaml", &alone, Inconclusive("CSIStorageCapacity")), None);
 }
 
 #[test]
@@ -147,12 +148,18 @@ fn an_image_of_another_registry_may_only_be_called_like_an_official_one() {
     };
     let strict = "securityContext: {runAsNonRoot: true, readOnlyRootFilesystem: true}";
     let rows = [
-        (DOWN, serves("nginx:1.27", 8080, "")),
-        (DOWN, serves("registry.shop.io/library/nginx:1.27", 8080, "")),
-        (DOWN, serves("registry.shop.io/nginx:1.27", 80, "")),
-        (UNTOLD, serves("registry.shop.io/nginx:1.27", 8080, "")),
-        (UNTOLD, serves("registry.shop.io/nginx:1.27", 8080, strict)),
-        (UP, serves("registry.shop.io/web/nginx:1.27", 8080, "")),
+        (FailedProbe("8080: connect: connection refused"), serves("nginx:1.27", 8080, "")),
+        (
+            FailedProbe("8080: connect: connection refused"),
+            serves("registry.shop.io/library/nginx:1.27", 8080, ""),
+        ),
+        (FailedProbe("statuscode: 404"), serves("registry.shop.io/nginx:1.27", 80, "")),
+        (
+            Inconclusive("image (registry.shop.io/nginx:1.27)"),
+            serves("registry.shop.io/nginx:1.27", 8080, ""),
+        ),
+        (Inconclusive("runAsNonRoot"), serves("registry.shop.io/nginx:1.27", 8080, strict)),
+        (Passed, serves("registry.shop.io/web/nginx:1.27", 8080, "")),
     ];
     all("judged-namesakes", &rows);
 }
@@ -175,7 +182,7 @@ fn a_script_that_looks_up_a_service_for_each_replica_needs_them_all() {
              containers: [{{name: c, image: \"shop/db:1\"}}]}}}}}}}}\n{services}"
         )
     };
-    all("judged-lookups", &[(UP, of(2)), (UNTOLD, of(1))]);
+    all("judged-lookups", &[(Passed, of(2)), (Inconclusive("command (/s/init.sh)"), of(1))]);
 }
 
 #[test]

@@ -1,0 +1,41 @@
+//! The expected result of a run: its exit code and, unless it passes, the cause that it reports.
+
+use std::process::Output;
+
+use super::{DOWN, UNTOLD, UP};
+use crate::{code, err, out};
+
+/// Each cause must match within one line of the output; `…` matches any text.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Expected {
+    Passed,
+    Failed(&'static str),
+    /// A probe fails repeatedly with this message, which only `-v` prints. A single failure is
+    /// normal while a container starts.
+    FailedProbe(&'static str),
+    /// The cause is a caveat of the verdict.
+    Inconclusive(&'static str),
+    /// The input is invalid, and the cause is a diagnostic.
+    Refused(&'static str),
+}
+
+impl Expected {
+    /// Describes how the output differs from this result, if it does.
+    pub(super) fn mismatch(self, output: &Output) -> Option<String> {
+        let (exit_code, marker, cause) = match self {
+            Expected::Passed => (UP, "", ""),
+            Expected::Failed(cause) => (DOWN, "", cause),
+            Expected::FailedProbe(cause) => (DOWN, "Unhealthy (4 times)", cause),
+            Expected::Inconclusive(cause) => (UNTOLD, "? ", cause),
+            Expected::Refused(cause) => (3, "error[", cause),
+        };
+        let (text, pattern) = (out(output) + &err(output), format!("{marker}…{cause}"));
+        let has_cause = text.lines().any(|line| matches_pattern(line, &pattern));
+        (code(output) != exit_code || !has_cause)
+            .then(|| format!("expected {self:?}, got exit code {}:\n{text}", code(output)))
+    }
+}
+
+fn matches_pattern(line: &str, pattern: &str) -> bool {
+    pattern.split('…').try_fold(line, |rest, part| Some(rest.split_once(part)?.1)).is_some()
+}
