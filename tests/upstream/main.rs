@@ -2,7 +2,7 @@
 //! that the simulated components themselves use, and prints a line per file.
 //!
 //! A kind of case that a runner does not know counts as failed, never as skipped. The run fails if
-//! a file that [`cases::COMPLETE`] promises has a failing case, or if a vector cannot be read.
+//! any case fails, or if a file has no runner or cannot be read.
 //!
 //! `cargo test --test upstream -- quantity` runs only the files whose name contains the word.
 
@@ -23,8 +23,8 @@ use cases::case::Case;
 struct Outcome {
     file: String,
     total: usize,
-    /// Failed cases: identity, kind, reason. `None`: no runner knows the file.
-    failed: Option<Vec<(String, String, String)>>,
+    /// The ID and the reason of each failed case. `None` if the file has no runner.
+    failed: Option<Vec<(String, String)>>,
 }
 
 fn main() -> ExitCode {
@@ -81,7 +81,7 @@ fn run_file(file: String, text: &str) -> Result<Outcome, String> {
                 let why = catch_unwind(AssertUnwindSafe(|| runner(case)))
                     .unwrap_or_else(|panic| Err(panic_text(panic.as_ref())))
                     .err()?;
-                Some((case.id().to_owned(), case.kind().to_owned(), why))
+                Some((case.id().to_owned(), why))
             })
             .collect()
     });
@@ -101,34 +101,23 @@ fn panic_text(panic: &(dyn std::any::Any + Send)) -> String {
 /// Prints the table, and judges.
 fn report(outcomes: &[Outcome]) -> ExitCode {
     let (mut passed_all, mut failed_all, mut not_run) = (0, 0, 0);
-    let mut broken = Vec::new();
     for outcome in outcomes {
         let Outcome { file, total, failed } = outcome;
         let Some(failed) = failed else {
-            println!("{file}: not yet run ({total} cases)");
+            println!("{file}: no runner ({total} cases)");
             not_run += total;
             continue;
         };
         let passed = total - failed.len();
         println!("{file}: {passed}/{total}");
-        for (id, _, why) in failed {
+        for (id, why) in failed {
             println!("    failed: {id}: {}", shorten(why));
         }
         passed_all += passed;
         failed_all += failed.len();
-        let counts = |kind: &str| !cases::NOT_YET.contains(&(file.as_str(), kind));
-        let breaks = |(id, kind, _): &(String, String, String)| {
-            counts(kind) && !cases::DISPUTED.contains(&id.as_str())
-        };
-        if cases::COMPLETE.contains(&file.as_str()) && failed.iter().any(breaks) {
-            broken.push(file.as_str());
-        }
-    }
-    if !broken.is_empty() {
-        println!("declared complete, but not: {}", broken.join(", "));
     }
     println!("{passed_all} passed, {failed_all} failed, {not_run} not yet run");
-    if broken.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    if failed_all + not_run == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
 /// One line, not endless.

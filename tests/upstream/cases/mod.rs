@@ -1,5 +1,4 @@
-//! The runners, one file per file of cases. A new one is a module, a line in [`RUNNERS`], and, once
-//! every case passes, a line in [`COMPLETE`].
+//! One runner for each file of cases. To add one, write a module and list it in [`RUNNERS`].
 
 pub(crate) mod case;
 mod cel;
@@ -75,53 +74,3 @@ pub(crate) const RUNNERS: &[(&str, Runner)] = &[
     ("k8s/statefulset", statefulset::run),
     ("k8s/strategic_patch", strategic_patch::run),
 ];
-
-/// Files of which every case must pass, apart from the kinds in [`NOT_YET`].
-pub(crate) const COMPLETE: &[&str] = &[
-    "etcd/semantics",
-    "k8s/cel",
-    "k8s/daemonset",
-    "k8s/disruption",
-    "k8s/endpoint_slice",
-    "k8s/eviction",
-    "k8s/hpa",
-    "k8s/interpod_affinity",
-    "k8s/job",
-    "k8s/labels",
-    "k8s/limit_range",
-    "k8s/node_affinity",
-    "k8s/node_lifecycle",
-    "k8s/pod_security",
-    "k8s/pod_gc",
-    "k8s/preemption",
-    "k8s/printers",
-    "k8s/probes_restart",
-    "k8s/quantity",
-    "k8s/quota",
-    "k8s/rbac",
-    "k8s/scheduler_fit",
-    "k8s/scheduler_score_resources",
-    "k8s/taints",
-    "k8s/topology_spread",
-    "k8s/validation",
-    "k8s/volume_binding",
-    "k8s/replicaset_ranking",
-    "k8s/rolling_update",
-    "k8s/statefulset",
-    "k8s/strategic_patch",
-];
-
-/// Kinds of cases whose subject does not exist yet: they count as failed, but do not fail the run.
-pub(crate) const NOT_YET: &[(&str, &str)] = &[];
-
-/// Cases that contradict what they were taken from: they count as failed, but do not fail the run.
-///
-/// `labels-088`, as other folders have it: upstream sorts what it reads by key, so that `x,y in (a)`
-/// gives (x, y). The row that the case was taken from lists (y, x) and is not compared at all; the
-/// case turned the two round and forbids the very answer.
-/// Source: kubernetes/apimachinery:pkg/labels/selector.go `Parse` (`sort.Sort(ByKey(items))`).
-///
-/// `labels-060`, as other folders have it: its input begins with `x in (abc,def)`, which belongs to the
-/// row before it, and expects a text without that requirement. Upstream prints every requirement.
-/// Source: kubernetes/apimachinery:pkg/labels/selector_test.go `TestToString`.
-pub(crate) const DISPUTED: &[&str] = &["labels-060", "labels-088"];
