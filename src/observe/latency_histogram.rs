@@ -2,7 +2,8 @@
 
 use crate::kernel::{OrderedMap, Span};
 
-/// Durations in buckets that grow by a quarter: from 100 µs to some minutes, error below 12 %.
+/// A histogram with four buckets for each doubling. From 4 µs up, a percentile is never too low and
+/// at most 25 % too high.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Latency {
     buckets: OrderedMap<u32, u64>,
@@ -74,8 +75,16 @@ mod tests {
         for percent in [50, 90, 99] {
             let got = latency.percentile(percent).map_or(0, Span::as_millis);
             let want = percent * 10;
-            assert!(got >= want && got * 100 <= want * 126, "p{percent}: {got} for {want}");
+            assert!(got >= want && got * 100 <= want * 125, "p{percent}: {got} for {want}");
         }
         assert_eq!(Latency::default().percentile(50), None);
+    }
+
+    #[test]
+    fn the_error_reaches_25_percent_at_a_power_of_two() {
+        let mut latency = Latency::default();
+        latency.add(Span::micros(1024));
+        latency.add(Span::secs(1));
+        assert_eq!(latency.percentile(50), Some(Span::micros(1280)));
     }
 }

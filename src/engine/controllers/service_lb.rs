@@ -197,8 +197,15 @@ mod tests {
         rig.change::<Service>(&key("a"), |own| {
             own.metadata.deletion_timestamp = Some(Time::default());
         });
-        rig.settle();
-        assert!(rig.get::<Service>(&key("a")).is_none());
+        assert!(address(&rig, "a").is_some(), "the finalizer keeps the Service");
+        let mut states = Vec::new();
+        rig.settle_with(&mut |rig| {
+            let balancer_exists =
+                !rig.told().iter().any(|event| event.starts_with("DeletedLoadBalancer"));
+            states.push((balancer_exists, rig.get::<Service>(&key("a")).is_some()));
+        });
+        assert!(!states.contains(&(true, false)), "the balancer outlived the Service: {states:?}");
+        assert_eq!(states.last(), Some(&(false, false)));
     }
 
     #[test]
