@@ -12,12 +12,12 @@ pub(crate) const PROGRESS: &str = ".prova/ilerleme.ron";
 pub(crate) const SESSION: &str = ".prova/oturum.ron";
 pub(crate) const KEYS: &str = ".prova/tuslar.ron";
 
-fn plan(folder: &Folder, name: &str) -> Plan {
+pub(crate) fn plan(folder: &Folder, name: &str) -> Plan {
     let loaded = load(&[name], &Overrides::default(), folder);
     loaded.value.unwrap_or_else(|| panic!("{name}: {:?}", loaded.diagnostics))
 }
 
-fn steps(plan: &Plan) -> Vec<(u64, &str)> {
+pub(crate) fn steps(plan: &Plan) -> Vec<(u64, &str)> {
     plan.steps.iter().map(|step| (step.at.as_nanos(), step.action.value.word())).collect()
 }
 
@@ -124,4 +124,20 @@ fn an_own_course_gives_its_scenario_lesson_quiz_and_exercise() {
         let output = folder.run(&format!("{line} --course course"));
         assert!(output.code == code && output.says(text), "{line}: {output:?}");
     }
+}
+
+/// Release 0.1.0 accepted `-w` as a key or a value.
+#[test]
+fn an_etcdctl_step_with_an_output_format_loads_with_a_warning_and_fails() {
+    let folder = Folder::empty("etcdctl-format");
+    let scenario = r#"(title: "t", until: "20s", steps: [(at: "10s", do: etcdctl("put a -w"))],
+        expect: [eventually(that: answer("etcdctl put", says: "--write-out", failed: true))])"#;
+    folder.write("format.ron", scenario);
+    let check = folder.run("check format.ron");
+    assert!(check.code == 0 && check.says("warning[P0531]"), "{check:?}");
+    let run = folder.run("run format.ron");
+    assert_eq!(run.code, 0, "{run:?}");
+
+    folder.replace("format.ron", "put a -w", "put a");
+    assert!(folder.run("check format.ron").says("error[P0531]"));
 }

@@ -17,7 +17,7 @@ use crate::wire::etcd::{
     CompareTarget, EtcdError, EtcdIn, EtcdReply, EtcdRequest, EtcdResponse, EtcdResult, LeaseId,
     RequestOp,
 };
-use crate::wire::etcdctl_commands::{EtcdctlRequest, LAST_LEASE};
+use crate::wire::etcdctl_commands::{self, EtcdctlRequest, LAST_LEASE};
 use crate::wire::kubectl_messages::{Command, KubectlIn};
 use crate::wire::{Cx, Note};
 
@@ -61,6 +61,11 @@ impl Etcdctl {
         } else {
             return;
         };
+        if endpoints.is_empty()
+            && let Err(error) = text.parse::<etcdctl_commands::Etcdctl>()
+        {
+            return print(cx, &text, Some(Err(arcstr::format!("Error: {}", error))));
+        }
         if self.name_leases(&mut request).is_none() {
             let error =
                 "Error: bad lease ID arg (no such lease was granted yet), expecting ID in Hex";

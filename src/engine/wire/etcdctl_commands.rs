@@ -17,6 +17,11 @@ use arguments::{Arguments, Error, lease_id};
 /// first one, is one less, and so on.
 pub(crate) const LAST_LEASE: LeaseId = -1;
 
+/// The parse error for `-w` and `--write-out`.
+#[doc(hidden)]
+pub const OUTPUT_FORMAT_ERROR: &str =
+    "there is one output format here: leave -w and --write-out out";
+
 /// A command line, read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Etcdctl {

@@ -2,7 +2,7 @@
 //!
 //! Source: etcd-io/etcd:etcdctl/ctlv3/command/{get,put,del,watch}_command.go.
 
-use super::LAST_LEASE;
+use super::{LAST_LEASE, OUTPUT_FORMAT_ERROR};
 use crate::kernel::Span;
 use crate::wire::etcd::{
     DeleteRangeRequest, KeyRange, LeaseId, NO_LEASE, PutRequest, RangeRequest, RequestOp,
@@ -31,7 +31,7 @@ impl Arguments {
         let mut words = words(line)?.into_iter();
         while let Some(word) = words.next() {
             if chooses_format(&word) {
-                return Err("there is one output format here: leave -w and --write-out out");
+                return Err(OUTPUT_FORMAT_ERROR);
             } else if WITH_VALUE.contains(&word.as_str()) {
                 let value = words.next().ok_or("a flag lacks its value")?;
                 arguments.flags.push(format!("{word}={value}"));

@@ -6,7 +6,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::{Election, Target};
 use crate::texts::diagnostics::{times_and_contradictions, unknown_names};
-use crate::wire::etcdctl_commands::{Endpoints, Etcdctl};
+use crate::wire::etcdctl_commands::{Endpoints, Etcdctl, OUTPUT_FORMAT_ERROR};
 
 impl Check<'_> {
     /// A snapshot that some step saves.
@@ -54,8 +54,10 @@ impl Check<'_> {
             }
             Ok(_) => return,
         };
-        let found =
-            Diagnostic::error(&times_and_contradictions::BAD_ETCDCTL, self.place(command.span));
+        // Release 0.1.0 accepted `-w` as a key or a value, and its scenarios must still load.
+        let diagnostic =
+            if why == OUTPUT_FORMAT_ERROR { Diagnostic::warning } else { Diagnostic::error };
+        let found = diagnostic(&times_and_contradictions::BAD_ETCDCTL, self.place(command.span));
         self.push(found.arg("command", command.value.as_str()).arg("why", why));
     }
 

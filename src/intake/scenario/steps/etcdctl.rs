@@ -63,7 +63,12 @@ impl Act for Etcdctl {
     fn carry_out(&self, hands: &mut StepContext<'_>) {
         let Ok(etcdctl_commands::Etcdctl { text, endpoints, request }) = self.command.value.parse()
         else {
-            return;
+            // Without endpoints no request is sent, and the command prints its parse error.
+            return hands.types(Command::EtcdctlAt {
+                text: self.command.value.trim().trim_start_matches("etcdctl ").into(),
+                endpoints: Vec::new(),
+                request: Box::new(EtcdctlRequest::Plain(EtcdRequest::Status)),
+            });
         };
         let all = hands.of_role(|role| matches!(role, Role::Etcd(_)));
         let asked = match endpoints {
