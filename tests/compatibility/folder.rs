@@ -53,6 +53,13 @@ impl Folder {
         folder
     }
 
+    /// A copy of the files that release 0.2.0 stored.
+    pub(crate) fn from_0_2_0(name: &str) -> Folder {
+        let folder = Folder::empty(&format!("0.2.0-{name}"));
+        copy(&release().with_file_name("0.2.0").join("stored"), &folder.0);
+        folder
+    }
+
     pub(crate) fn text(&self, name: &str) -> String {
         fs::read_to_string(self.0.join(name)).unwrap_or_else(|why| panic!("{name}: {why}"))
     }

@@ -17,3 +17,4 @@ mod recordings;
 #[path = "../side_by_side/mod.rs"]
 mod side_by_side;
 mod stored;
+mod stored_0_2_0;

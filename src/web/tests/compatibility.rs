@@ -1,0 +1,83 @@
+//! Links and browser storage written by release 0.2.0 open with their content intact.
+
+use prova::course::{State, learner_progress};
+use prova::dashboard::hosting::PROGRESS;
+use serde_json::json;
+
+use crate::page::{Files, Page, upload};
+
+const KEY_PREFIX: &str = "prova:file:";
+const SESSION: &str = ".prova/oturum.ron";
+
+fn repository_file(path: &str) -> String {
+    std::fs::read_to_string(format!("{}/../../{path}", env!("CARGO_MANIFEST_DIR"))).expect(path)
+}
+
+fn sample(name: &str) -> Files {
+    let text = repository_file(&format!("tests/compatibility/0.2.0/browser/{name}"));
+    serde_json::from_str(&text).expect("a JSON object of strings")
+}
+
+/// Opens a link as a reader does who confirms the notice about another version.
+fn open_link(name: &str) -> Page {
+    let mut page = Page::open(&sample("links.json")[name]);
+    if page.frame["run"].is_null() {
+        let fragment = page.output("message")["anyway"].clone();
+        page.send(json!({"link": {"fragment": fragment, "anyway": true}}));
+    }
+    page
+}
+
+fn stored_files() -> Files {
+    let entries = sample("local-storage.json").into_iter();
+    entries.map(|(key, text)| (key.replacen(KEY_PREFIX, "", 1), text)).collect()
+}
+
+#[track_caller]
+fn assert_prints(page: &mut Page, command: &str, expected: &str) {
+    page.enter(command);
+    assert!(page.screen().contains(expected), "{}", page.screen());
+}
+
+#[test]
+fn a_link_to_a_built_in_scenario_restores_its_seed_view_and_steps() {
+    let mut page = open_link("built-in");
+    let link = page.link();
+    // The exact time is not compared: it depends on how many steps the engine takes.
+    for part in ["&scenario=first-pod&", "&seed=7&", "&view=objects&"] {
+        assert!(link.contains(part), "{part}: {link}");
+    }
+    page.button("kubectl");
+    assert_prints(&mut page, "get node n1", "SchedulingDisabled");
+    assert_prints(&mut page, "get configmap note -o yaml", "color: blue");
+}
+
+#[test]
+fn a_link_with_a_manifest_restores_its_pod_and_the_label_set_on_it() {
+    assert_prints(&mut open_link("manifest"), ":kubectl get pods --show-labels", "color=blue");
+}
+
+#[test]
+fn browser_storage_restores_the_lesson_the_progress_and_the_edited_file() {
+    let script = repository_file("book/theme/dashboard-storage.js");
+    assert!(script.contains(&format!("{KEY_PREFIX:?}")), "the page reads keys with another prefix");
+    let lesson = Page::with(stored_files(), "");
+    let screen = lesson.screen();
+    assert!(screen.contains("Chapter 2 ") && screen.contains(" 2/"), "{screen}");
+    assert_eq!(lesson.files, stored_files());
+
+    let mut page = Page::with(stored_files(), "exercise=09-a");
+    page.button("edit");
+    assert!(page.output("edit")["files"].to_string().contains("app: my-guess"));
+    let progress = learner_progress::parse(PROGRESS, &page.files[PROGRESS]).value;
+    assert_eq!(progress.expect("valid progress").state("09-a-bos-rehber"), State::Tried);
+}
+
+#[test]
+fn a_session_in_browser_storage_replays_its_request() {
+    let mut page = Page::with(stored_files(), "home");
+    let session = upload(SESSION, &page.files[SESSION]);
+    page.send(json!({"add": {"files": [session], "purpose": "open"}}));
+    page.enter(":goto 25s");
+    assert_prints(&mut page, ":kubectl get pods --show-labels", "color=blue");
+}

@@ -1,0 +1,21 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  replicas: 2
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec:
+      containers: [{name: app, image: "nginx:1"}]
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: limited}
+spec:
+  replicas: 2
+  selector: {matchLabels: {app: limited}}
+  template:
+    metadata: {labels: {app: limited}}
+    spec:
+      containers: [{name: app, image: "nginx:1", resources: {limits: {cpu: 100m, memory: 64Mi}}}]

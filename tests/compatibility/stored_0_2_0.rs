@@ -1,0 +1,227 @@
+//! A sample of every format that 0.2.0 stored opens with its content intact.
+//!
+//! No test compares a stored digest, because digests change with the engine. Links and browser
+//! storage are tested in `src/web/tests/compatibility.rs`.
+
+use prova::course::lesson_progress::{LessonProgress, Outcome};
+use prova::course::{State, answer, progress};
+use prova::dashboard::bindings::Command;
+use prova::dashboard::keyfile;
+use prova::dashboard::keys::Press;
+use serde_json::{Value, json};
+
+use crate::folder::{Folder, Output};
+use crate::stored::{KEYS, PROGRESS, SESSION, plan, steps};
+
+/// Runs a command that must exit with 0.
+#[track_caller]
+fn run_ok(folder: &Folder, command: &str) -> Output {
+    let output = folder.run(command);
+    assert_eq!(output.code, 0, "{command}: {output:?}");
+    output
+}
+
+fn first_json_line(folder: &Folder, file: &str) -> Value {
+    folder.text(file).lines().next().unwrap().parse().unwrap()
+}
+
+#[test]
+fn a_scenario_loads_every_section_and_passes() {
+    let folder = Folder::from_0_2_0("scenario");
+    let plan = plan(&folder, "scenario.ron");
+    assert_eq!(plan.title, "What the scenario is called, in one line");
+    assert_eq!((plan.until.as_secs(), plan.cluster.nodes.len(), plan.objects.len()), (600, 3, 2));
+    assert_eq!(steps(&plan), [(60_000_000_000, "crash"), (180_000_000_000, "scale")]);
+    assert_eq!((plan.traffic.len(), plan.expect.len(), plan.bookmarks.len()), (1, 2, 1));
+    assert_eq!(plan.cluster.settings["kube-scheduler.kube-api-qps"], "50");
+    run_ok(&folder, "run scenario.ron --quiet");
+}
+
+#[test]
+fn dashboard_and_serve_sessions_replay_their_requests_and_steps() {
+    let folder = Folder::from_0_2_0("sessions");
+    run_ok(&folder, "new copy.ron --from-session");
+    for (file, node) in [(SESSION, "n1"), ("copy.ron", "n1"), (".prova/serve-1.ron", "n2")] {
+        let command = format!("kubectl {file} -- get configmap/note node/{node} -o json");
+        let list = run_ok(&folder, &command).json();
+        assert_eq!(list["items"][0]["data"]["color"], "blue", "{file}");
+        assert_eq!(list["items"][1]["spec"]["unschedulable"], true, "{file}");
+    }
+}
+
+/// At 30 s the session labels one pod of each Deployment and deletes the other. The templates of
+/// `limited` (from a manifest) and `created` (from a request) have limits but no requests, so a
+/// change in defaulting would change the hash in their pods' names.
+#[test]
+fn a_serve_session_still_labels_and_deletes_the_pods_that_it_names() {
+    let folder = Folder::from_0_2_0("serve");
+    let pods = |time: &str, selector: &str| -> Vec<String> {
+        let command =
+            format!("kubectl .prova/serve-1.ron --at {time} -- get pods -o name -l {selector}");
+        run_ok(&folder, &command).stdout.lines().map(str::to_owned).collect()
+    };
+    let (before, after) = (pods("29s", "app"), pods("40s", "app"));
+    let (survivors, deleted): (Vec<_>, Vec<_>) =
+        before.into_iter().partition(|pod| after.contains(pod));
+    for names in [&survivors, &deleted] {
+        let owners: Vec<_> = names.iter().filter_map(|pod| pod.split('-').next()).collect();
+        assert_eq!(owners, ["pod/created", "pod/limited", "pod/web"], "{after:?}");
+    }
+    assert_eq!(pods("40s", "inspected=true"), survivors);
+}
+
+/// The pod template of `21-x` has limits but no requests.
+#[test]
+fn an_incident_journal_still_labels_the_pod_that_it_names_and_passes() {
+    let folder = Folder::from_0_2_0("journals");
+    for (incident, label, prefix) in [
+        ("05-x", "inspected=true", "pod/vitrin-"),
+        ("21-x --course course", "quarantine=true", "pod/limited-"),
+    ] {
+        let pods =
+            run_ok(&folder, &format!("learn {incident} -- get pods -o name -l {label}")).stdout;
+        assert!(pods.starts_with(prefix) && pods.lines().count() == 1, "{incident}: {pods}");
+        let grade = run_ok(&folder, &format!("learn {incident} --once --json")).json();
+        assert_eq!(grade["exercises"][0]["result"], "passed", "{grade}");
+    }
+}
+
+#[test]
+fn exercise_progress_keeps_every_record_when_another_is_added() {
+    let folder = Folder::from_0_2_0("progress");
+    let read = || progress::parse(PROGRESS, &folder.text(PROGRESS)).value.unwrap();
+    let before = read();
+    assert_eq!(before.to_text(), folder.text(PROGRESS));
+    let states: Vec<State> = before.exercises.values().map(|record| record.state).collect();
+    assert_eq!(states, [State::Done, State::New, State::Skipped, State::Tried, State::Done]);
+    run_ok(&folder, "learn 12-a --hint");
+    let mut after = read();
+    assert_eq!(after.exercises.remove("12-a-kim-lider-olur").map(|record| record.hint), Some(1));
+    assert_eq!(after, before);
+}
+
+#[test]
+fn lesson_progress_keeps_its_quiz_results() {
+    let text = Folder::from_0_2_0("lessons").text(".prova/dersler.ron");
+    let lessons = LessonProgress::parse(&text).unwrap();
+    assert_eq!(lessons.chapters["21-kantin"].quiz["21-1"], Outcome::Right);
+    assert_eq!(lessons.to_text(), text);
+}
+
+#[test]
+fn key_bindings_name_every_command_in_either_language() {
+    let folder = Folder::from_0_2_0("keys");
+    for file in [KEYS, "keys.en.ron"] {
+        let loaded = keyfile::parse(file, &folder.text(file));
+        let keys = loaded.value.unwrap_or_else(|| panic!("{file}: {:?}", loaded.diagnostics));
+        let commands =
+            [Command::Play, Command::Kubectl, Command::Layer, Command::Serve, Command::StopServing];
+        for (key, command) in "pABCD".chars().zip(commands) {
+            assert_eq!(keys.command_of(Press::letter(key)), Some(command), "{file}");
+        }
+    }
+}
+
+#[test]
+fn answers_with_english_names_are_loaded_and_graded() {
+    let folder = Folder::from_0_2_0("answers");
+    let answers = answer::load("alistirmalar/14-a-dugum-zaman-cizgisi/answer.ron", &folder);
+    let answers = answers.value.unwrap();
+    let lines = answers.iter().map(|(name, answer)| format!("{name} {}", answer.shown()));
+    assert_eq!(lines.collect::<Vec<_>>(), ["eviction 348", "noticed 48", "ready 352"]);
+    // The correct times depend on the engine, so the answers need not pass.
+    let grade = folder.run("learn 14-a --once");
+    assert!(
+        ["48", "348", "352"].iter().all(|seconds| grade.says(&format!("prediction {seconds} s"))),
+        "{grade:?}"
+    );
+}
+
+#[test]
+fn a_recording_and_a_trace_replay_with_their_inputs_and_flags() {
+    let (samples, folder) = (Folder::from_0_2_0("recordings"), Folder::empty("0.2.0-replay"));
+    let header = first_json_line(&samples, "trace.jsonl");
+    samples.write("etcd.ron", header["texts"]["etcd.ron"].as_str().unwrap());
+    let record =
+        "shop.yaml --catalog catalog --nodes 1 --until 30s --set system-pods=false --record";
+    for (file, checkpoints, args) in
+        [("recording.jsonl", 3, record), ("trace.jsonl", 1, "etcd.ron --trace")]
+    {
+        folder.write(file, &samples.text(file));
+        let replay = folder.run(&format!("replay {file} --json")).json();
+        assert_eq!(replay["checkpoints"], checkpoints, "{file}");
+        assert_eq!(replay["recorded_by"]["version"], "0.2.0", "{file}");
+
+        // The stored header reproduces this engine's digests only if all its fields are applied.
+        samples.run(&format!("run {args} new-{file} --seed 7 --quiet"));
+        let current = samples.text(&format!("new-{file}"));
+        let events = current.split_once('\n').unwrap().1;
+        folder.write(file, &format!("{}\n{events}", first_json_line(&samples, file)));
+        assert_eq!(run_ok(&folder, &format!("replay {file} --json")).json()["same"], true);
+    }
+}
+
+#[test]
+fn a_custom_course_provides_its_lesson_quiz_and_exercises() {
+    let folder = Folder::from_0_2_0("course");
+    for (command, code, text) in [
+        ("frame kantin --lesson 21-kantin --form plain", 0, "Kantin"),
+        ("quiz 21", 1, "Çöken kasayı kim yeniden başlatır?"),
+        ("learn --list", 0, "Quarantine a pod"),
+        ("learn 21-b --hint", 0, "How many pods are there?"),
+        ("learn --verify --seeds 1", 0, "2 exercises"),
+    ] {
+        let output = folder.run(&format!("{command} --course course"));
+        assert!(output.code == code && output.says(text), "{command}: {output:?}");
+    }
+}
+
+#[test]
+fn a_learners_manifest_passes_and_its_exercise_counts_as_unchanged() {
+    let folder = Folder::from_0_2_0("manifest");
+    let grade = run_ok(&folder, "learn 21-b --once --json --course course").json();
+    assert_eq!(grade["exercises"][0]["result"], "passed", "{grade}");
+    assert_eq!(grade["exercises"][0]["changed"], false, "{grade}");
+}
+
+#[test]
+fn a_catalog_entry_still_determines_how_its_image_behaves() {
+    let folder = Folder::from_0_2_0("catalog");
+    let manifest = folder.text("shop.yaml");
+    let env = "env: [{name: DATABASE_URL, value: db}],";
+    for (fields, code, text) in [
+        (String::new(), 1, "Error, 1"),
+        (format!("{env} securityContext: {{runAsNonRoot: true}},"), 0, "pod/shop ready"),
+        (format!("{env} resources: {{limits: {{memory: 64Mi}}}},"), 1, "OOMKilled"),
+    ] {
+        folder.write("shop.yaml", &manifest.replace("name: app,", &format!("name: app, {fields}")));
+        let output = folder.run("run shop.yaml --catalog catalog --until 90s");
+        assert!(output.code == code && output.says(text), "{fields}: {output:?}");
+    }
+}
+
+/// A merge may rerun seeds, so it refuses the shards of another build. Replacing the build ID shows
+/// that nothing else keeps them from being read.
+#[test]
+fn shard_folders_are_readable_but_merged_only_by_the_build_that_wrote_them() {
+    let folder = Folder::from_0_2_0("shards");
+    run_ok(&folder, "sweep apps.ron --seeds 1..1 --shard 1/1 --out current");
+    let [stored, current] = ["sweep", "current"].map(|name| {
+        let job = first_json_line(&folder, &format!("{name}/prova-job.json"));
+        job["job"]["build"].as_str().unwrap().to_owned()
+    });
+    for (verb, shards, field, expected) in
+        [("sweep", 2, "samples", json!([4, 4, 4])), ("storm", 1, "faults", json!(14))]
+    {
+        let merge = format!("{verb} --merge {verb} --json");
+        if stored != current {
+            let output = folder.run(&merge);
+            assert!(output.code == 6 && output.says(&stored), "{output:?}");
+        }
+        folder.replace(&format!("{verb}/prova-job.json"), &stored, &current);
+        for index in 1..=shards {
+            folder.replace(&format!("{verb}/shard-{index}-of-{shards}.jsonl"), &stored, &current);
+        }
+        assert_eq!(run_ok(&folder, &merge).json()[field], expected);
+    }
+}
