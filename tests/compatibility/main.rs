@@ -1,10 +1,17 @@
-//! What was written for release 0.1.0 keeps working: programs, command lines and stored files.
+//! What was written for an earlier release keeps working: programs, command lines and stored files.
 //!
-//! The folder `0.1.0` holds what that release read, wrote and answered. It is never regenerated: a
-//! later release adds a folder of its own.
+//! The folders `0.1.0` and `0.2.0` hold each release's inputs and outputs. They are never regenerated.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+/// Imports the names of each module, in a scope of their own.
+macro_rules! paths {
+    ($($($module:ident)::+ { $($name:ident)+ })+) => {
+        $(const _: () = { use $($module::)+{$($name),+}; };)+
+    };
+}
+
+mod api;
 mod commands;
 mod exercises;
 mod folder;

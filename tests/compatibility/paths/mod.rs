@@ -5,13 +5,6 @@
 
 #![expect(unused_imports, reason = "the imports are the test")]
 
-/// Imports the names of each module, in a scope of their own.
-macro_rules! paths {
-    ($($($module:ident)::+ { $($name:ident)+ })+) => {
-        $(const _: () = { use $($module::)+{$($name),+}; };)+
-    };
-}
-
 mod above;
 mod engine;
 
