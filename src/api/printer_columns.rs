@@ -194,7 +194,12 @@ pub fn selector(selector: &LabelSelector) -> String {
 /// Source: kubernetes/apimachinery:pkg/util/duration/duration.go, `HumanDuration`.
 #[must_use]
 pub fn human(span: Span) -> String {
-    let seconds = span.as_secs();
+    human_seconds(span.as_secs())
+}
+
+/// [`human`] for ages that may be too long for a [`Span`].
+#[doc(hidden)]
+pub fn human_seconds(seconds: u64) -> String {
     let (minutes, hours) = (seconds / 60, seconds / 3600);
     let (days, years) = (hours / 24, hours / 24 / 365);
     let two = |large: u64, one: &str, small: u64, other: &str| {

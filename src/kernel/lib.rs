@@ -8,6 +8,7 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `time` | [`SimTime`] and [`Span`] in whole nanoseconds; parsing and formatting |
+//! | `go_duration` | the syntax of Go's durations |
 //! | `queue` | the pending events, a stable monotone priority queue |
 //! | `actor_ids_events_timers` | addresses, life numbers, events, timers |
 //! | `handler_context` | the context of a handler: now, send, after, chance, note |
@@ -41,6 +42,8 @@ mod distribution_tables;
 mod duration_distributions;
 #[doc(hidden)]
 pub mod fnv;
+#[doc(hidden)]
+pub mod go_duration;
 mod handler_context;
 mod livelock;
 mod network_links;

@@ -10,6 +10,8 @@ use std::num::NonZeroU64;
 use std::ops::{Add, AddAssign, Div, Mul, Sub};
 use std::str::FromStr;
 
+use super::go_duration::{self, Term};
+
 /// A point on the virtual clock, in nanoseconds since the start of the run.
 ///
 /// Range: 0 ..= about 584 years.
@@ -324,47 +326,16 @@ impl FromStr for Span {
         if text.is_empty() {
             return Err(ParseSpanError::Empty);
         }
-        if text == "0" {
-            return Ok(Span::ZERO);
-        }
-        let mut rest = text;
-        let mut total: u128 = 0;
-        while !rest.is_empty() {
-            let end = rest.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(rest.len());
-            let (number, tail) = rest.split_at(end);
-            let end = tail.find(|c: char| c.is_ascii_digit() || c == '.').unwrap_or(tail.len());
-            let (unit, tail) = tail.split_at(end);
-            total += parse_part(number, unit)?;
-            rest = tail;
-        }
+        let total = go_duration::terms(text).map(parse_part).sum::<Result<i128, _>>()?;
         u64::try_from(total).map(Span).map_err(|_| ParseSpanError::TooLong)
     }
 }
 
 /// One `number unit` pair in nanoseconds; digits finer than a nanosecond are cut.
-fn parse_part(number: &str, unit: &str) -> Result<u128, ParseSpanError> {
-    let size: u128 = match unit {
-        "ns" => 1,
-        "us" | "µs" => 1_000,
-        "ms" => 1_000_000,
-        "s" => 1_000_000_000,
-        "m" => 60_000_000_000,
-        "h" => 3_600_000_000_000,
-        _ => return Err(ParseSpanError::Unit),
-    };
-    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
-    if whole.is_empty() && fraction.is_empty() || whole.len() > 18 {
-        return Err(ParseSpanError::Number);
-    }
-    let digits = |text: &str| -> Result<u128, ParseSpanError> {
-        if text.is_empty() {
-            return Ok(0);
-        }
-        text.parse().map_err(|_| ParseSpanError::Number)
-    };
-    let kept = fraction.get(..fraction.len().min(9)).ok_or(ParseSpanError::Number)?;
-    let scale = 10u128.pow(u32::try_from(kept.len()).unwrap_or(0));
-    Ok(digits(whole)? * size + digits(kept)? * size / scale)
+fn parse_part(term: Term<'_>) -> Result<i128, ParseSpanError> {
+    let unit_nanos = term.unit_nanos().ok_or(ParseSpanError::Unit)?;
+    let term = Term { fraction: term.fraction.get(..9).unwrap_or(term.fraction), ..term };
+    term.scaled(unit_nanos).filter(|_| term.whole.len() <= 18).ok_or(ParseSpanError::Number)
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! Go's ways to write and read strings, durations and times.
 
+use prova_kernel::{Span, go_duration};
 use prova_protocol::time;
 
 pub(crate) const SECOND_NANOS: i64 = 1_000_000_000;
@@ -33,50 +34,28 @@ pub(crate) fn url_encode(text: &str) -> String {
 /// Parses a Go duration such as `1m30s` into nanoseconds.
 pub(crate) fn parse_duration(text: &str) -> Result<i64, String> {
     let invalid = || format!("time: invalid duration {}", quote(text));
-    let mut rest = text.strip_prefix(['-', '+']).unwrap_or(text);
-    if rest == "0" {
-        return Ok(0);
+    let unsigned = text.strip_prefix(['-', '+']).unwrap_or(text);
+    if unsigned.is_empty() {
+        return Err(invalid());
     }
-    let is_numeric = |c: char| c.is_ascii_digit() || c == '.';
     let mut total = 0_i128;
-    loop {
-        let (number, tail) = rest.split_at(rest.find(|c| !is_numeric(c)).unwrap_or(rest.len()));
-        let (unit, tail) = tail.split_at(tail.find(is_numeric).unwrap_or(tail.len()));
-        let billionths = crate::quantity::Quantity::parse(number).ok_or_else(invalid)?.nanos;
-        let unit_nanos = match unit {
-            "ns" => 1,
-            "us" | "µs" => 1_000,
-            "ms" => 1_000_000,
-            "s" => SECOND_NANOS,
-            "m" => 60 * SECOND_NANOS,
-            "h" => 3600 * SECOND_NANOS,
-            "" => return Err(format!("time: missing unit in duration {}", quote(text))),
-            _ => {
-                let (unit, text) = (quote(unit), quote(text));
-                return Err(format!("time: unknown unit {unit} in duration {text}"));
-            }
-        };
-        let part = billionths.saturating_mul(unit_nanos.into()) / i128::from(SECOND_NANOS);
-        total = total.saturating_add(part);
-        rest = tail;
-        if rest.is_empty() {
-            let total = i64::try_from(total).map_err(|_| invalid())?;
-            return Ok(if text.starts_with('-') { -total } else { total });
-        }
+    for term in go_duration::terms(unsigned) {
+        // Go reports a malformed number before a wrong unit.
+        term.scaled(1).ok_or_else(invalid)?;
+        let unit_nanos = term.unit_nanos().ok_or_else(|| match term.unit {
+            "" => format!("time: missing unit in duration {}", quote(text)),
+            unit => format!("time: unknown unit {} in duration {}", quote(unit), quote(text)),
+        })?;
+        total = total.saturating_add(term.scaled(unit_nanos).ok_or_else(invalid)?);
     }
+    let total = i64::try_from(total).map_err(|_| invalid())?;
+    Ok(if text.starts_with('-') { -total } else { total })
 }
 
 /// Writes a duration as Go does, to the millisecond.
 pub(crate) fn format_duration(nanos: i64) -> String {
-    let (seconds, millis) = (nanos / SECOND_NANOS, nanos / 1_000_000 % 1000);
-    let fraction = format!(".{millis:03}");
-    let last = format!("{}{}s", seconds % 60, fraction.trim_end_matches('0').trim_end_matches('.'));
-    match seconds {
-        0 if millis != 0 => format!("{millis}ms"),
-        ..60 => last,
-        60..3600 => format!("{}m{last}", seconds / 60),
-        _ => format!("{}h{}m{last}", seconds / 3600, seconds / 60 % 60),
-    }
+    let sign = if nanos <= -1_000_000 { "-" } else { "" };
+    format!("{sign}{}", Span::nanos(nanos.unsigned_abs()).to_go_string())
 }
 
 /// The time since an RFC 3339 timestamp, as in the column AGE.

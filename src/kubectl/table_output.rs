@@ -11,7 +11,7 @@ use crate::error::{Result, fail};
 use crate::go_formatting::{age, escape_terminal, join, quote};
 use crate::json_field_access::{Json, go_format};
 use crate::label_selector_text;
-use crate::quantity::Quantity;
+use crate::quantity::{Quantity, QuantityExt};
 use crate::suspend_and_resume::Context;
 
 /// Turns the server's tables into tab-separated lines.
@@ -181,5 +181,5 @@ pub(crate) fn sort_by(items: &mut [Value], object_path: &str, path: &str) -> Res
 }
 
 fn compare(a: &str, b: &str, are_quantities: bool) -> Ordering {
-    if are_quantities { Quantity::of(a).nanos.cmp(&Quantity::of(b).nanos) } else { a.cmp(b) }
+    if are_quantities { Quantity::of(a).cmp(&Quantity::of(b)) } else { a.cmp(b) }
 }

@@ -4,7 +4,7 @@ use prova_protocol::message::{Credential, Request, Response};
 use serde_json::{Value, json};
 
 use crate::argument_parser::Flag;
-use crate::quantity::Quantity;
+use crate::quantity::{Quantity, QuantityExt};
 use crate::verbs::VERBS;
 use crate::{Answer, Invocation, Need, complete, split};
 

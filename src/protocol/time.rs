@@ -1,5 +1,6 @@
 //! RFC 3339 timestamps, and ages as kubectl prints them.
 
+use prova_api::printer_columns::human_seconds;
 use prova_kernel::calendar;
 
 const DAY: i64 = 86_400;
@@ -44,23 +45,7 @@ pub fn parse(rfc3339: &str) -> Option<(i64, u32)> {
 /// Source: kubernetes/apimachinery:pkg/util/duration/duration.go `HumanDuration`.
 #[must_use]
 pub fn human_duration(seconds: i64) -> String {
-    let (minutes, hours, days) = (seconds / 60, seconds / 3600, seconds / DAY);
-    let two = |large: i64, unit: char, small: i64, small_unit: char| match small {
-        0 => format!("{large}{unit}"),
-        _ => format!("{large}{unit}{small}{small_unit}"),
-    };
-    match seconds {
-        ..-1 => "<invalid>".to_owned(),
-        -1..120 => format!("{}s", seconds.max(0)),
-        _ if minutes < 10 => two(minutes, 'm', seconds % 60, 's'),
-        _ if hours < 3 => format!("{minutes}m"),
-        _ if hours < 8 => two(hours, 'h', minutes % 60, 'm'),
-        _ if hours < 48 => format!("{hours}h"),
-        _ if days < 8 => two(days, 'd', hours % 24, 'h'),
-        _ if days < 2 * 365 => format!("{days}d"),
-        _ if days < 8 * 365 => two(days / 365, 'y', days % 365, 'd'),
-        _ => format!("{}y", days / 365),
-    }
+    if seconds < -1 { "<invalid>".to_owned() } else { human_seconds(seconds.max(0).unsigned_abs()) }
 }
 
 /// Whether a text is one or more decimal digits.

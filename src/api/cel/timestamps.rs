@@ -3,6 +3,7 @@
 //! Source: google/cel-spec:doc/langdef.md "Timestamps"; google/cel-go:common/types/{timestamp,duration}.go.
 
 use crate::api::time_zone::{Zone, date, days};
+use crate::kernel::go_duration;
 
 use super::evaluate::Outcome;
 use super::opaque_values::Special;
@@ -10,17 +11,6 @@ use super::value::Value;
 
 const SECOND: i128 = 1_000_000_000;
 const DAY_SECONDS: i64 = 86_400;
-/// Units of a duration, as Go reads them, longer names first \[ns\].
-const UNITS: [(&str, i128); 8] = [
-    ("ns", 1),
-    ("us", 1_000),
-    ("µs", 1_000),
-    ("μs", 1_000),
-    ("ms", 1_000_000),
-    ("s", SECOND),
-    ("m", 60 * SECOND),
-    ("h", 3_600 * SECOND),
-];
 
 /// The first and the last moment that there can be: the beginning of year 1 and the end of year 9999
 /// \[s since 1970\].
@@ -114,27 +104,15 @@ fn zone_offset(text: &str) -> Option<i64> {
 
 /// Reads `1h30m` as Go does.
 fn duration(text: &str) -> Option<i128> {
-    let (sign, mut rest) = match text.strip_prefix('-') {
+    let (sign, rest) = match text.strip_prefix('-') {
         Some(rest) => (-1, rest),
         None => (1, text.strip_prefix('+').unwrap_or(text)),
     };
-    if rest == "0" {
-        return Some(0);
-    }
     let mut sum = 0_i128;
-    while !rest.is_empty() {
-        let end = rest.find(|own: char| !own.is_ascii_digit() && own != '.')?;
-        let (whole, part) = rest[..end].split_once('.').unwrap_or((&rest[..end], ""));
-        let (unit, nanos) = UNITS.iter().find(|(unit, _)| rest[end..].starts_with(unit))?;
-        if whole.is_empty() && part.is_empty() || part.len() > 18 {
-            return None;
-        }
-        let number = |digits: &str| {
-            if digits.is_empty() { Some(0) } else { digits.parse::<i128>().ok() }
-        };
-        let parts = number(part)? * nanos / 10_i128.pow(u32::try_from(part.len()).ok()?);
-        sum = sum.checked_add(number(whole)?.checked_mul(*nanos)?)?.checked_add(parts)?;
-        rest = &rest[end + unit.len()..];
+    // Go accepts the Greek mu as well as the micro sign.
+    for term in go_duration::terms(&rest.replace('\u{3bc}', "µ")) {
+        let nanos = term.scaled(term.unit_nanos()?).filter(|_| term.fraction.len() <= 18)?;
+        sum = sum.checked_add(nanos)?;
     }
     (!text.is_empty() && sum <= i128::from(i64::MAX)).then_some(sign * sum)
 }

@@ -6,7 +6,7 @@ use crate::error::{Result, fail};
 use crate::json_field_access::Json;
 use crate::object_selection::Select;
 use crate::output_formats::{self, Printer};
-use crate::quantity::Quantity;
+use crate::quantity::{Quantity, QuantityExt};
 use crate::resource_discovery;
 use crate::suspend_and_resume::Context;
 use crate::verbs::mutation_helpers::with_saved_config;

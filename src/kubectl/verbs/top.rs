@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::error::{Result, fail};
 use crate::go_formatting::{SECOND_NANOS, format_duration};
 use crate::json_field_access::Json;
-use crate::quantity::Quantity;
+use crate::quantity::{Quantity, QuantityExt};
 use crate::resource_discovery;
 use crate::suspend_and_resume::Context;
 use crate::tab_writer;
@@ -100,7 +100,7 @@ fn cells(metrics: &[&Value]) -> [String; 2] {
     let sum = |resource| {
         metrics.iter().fold(Quantity::default(), |sum, entry| sum.plus(usage(entry, resource)))
     };
-    [format!("{}m\t", sum("cpu").millis()), format!("{}Mi\t", sum("memory").units() >> 20)]
+    [format!("{}m\t", sum("cpu").millis()), format!("{}Mi\t", sum("memory").value() >> 20)]
 }
 
 fn nodes(cx: &mut Context<'_>) -> Result {

@@ -2,6 +2,7 @@
 //!
 //! Simplified: of several errors the first by field name is reported, not the first in the text.
 
+use prova_api::quantity::{Parts, Quantity, QuantityError};
 use serde_json::Value;
 
 use super::builtin_type_table::Type;
@@ -94,20 +95,10 @@ fn go_type(shape: &Type) -> String {
 
 /// Source: kubernetes/apimachinery:pkg/api/resource/quantity.go `parseQuantityString`.
 fn check_quantity(text: &str) -> Result<(), String> {
-    fn unsigned(text: &str) -> &str {
-        text.strip_prefix(['+', '-']).unwrap_or(text)
-    }
-    fn after_digits(text: &str) -> &str {
-        text.trim_start_matches(|own: char| own.is_ascii_digit())
-    }
-    let rest = after_digits(unsigned(text.trim()));
-    let suffix = rest.strip_prefix('.').map_or(rest, after_digits);
-    let exponent = suffix.trim_start_matches(|own| "eEinumkKMGTP".contains(own));
-    if text.trim().is_empty() || !after_digits(unsigned(exponent)).is_empty() {
-        let pattern = "^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$";
-        return Err(format!("quantities must match the regular expression '{pattern}'"));
-    }
-    let is_known = " n u m k M G T P E Ki Mi Gi Ti Pi Ei".split(' ').any(|own| own == suffix)
+    let text = text.trim();
+    let parts = Parts::split(text).ok().filter(|_| !text.is_empty());
+    let suffix = parts.ok_or_else(|| QuantityError.to_string())?.suffix;
+    let is_known = text.parse::<Quantity>().is_ok()
         || suffix.strip_prefix(['e', 'E']).is_some_and(|own| own.parse::<i64>().is_ok());
     if is_known { Ok(()) } else { Err("unable to parse quantity's suffix".to_owned()) }
 }

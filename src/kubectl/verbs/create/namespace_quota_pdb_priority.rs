@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::error::{Result, fail};
 use crate::json_field_access::Json;
 use crate::label_selector_text;
-use crate::quantity::{self, Quantity};
+use crate::quantity::{Quantity, QuantityError, QuantityExt};
 use crate::suspend_and_resume::Context;
 use crate::verbs::Verb;
 use crate::verbs::create::{GENERATOR, finish, named};
@@ -62,7 +62,7 @@ pub(in crate::verbs) fn resource_list(text: &str) -> Result<Value> {
         list.insert(
             "",
             name,
-            Quantity::parse(amount).ok_or(quantity::SYNTAX.to_owned())?.to_string(),
+            Quantity::parse(amount).ok_or(QuantityError.to_string())?.to_string(),
         );
     }
     Ok(list)

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::go_formatting::{join, or};
 use crate::json_field_access::Json;
-use crate::quantity::Quantity;
+use crate::quantity::{Quantity, QuantityExt};
 use crate::verbs::describe::output_templates::{fill, map_section, section};
 
 /// One list of containers. `pod` is null in a template.

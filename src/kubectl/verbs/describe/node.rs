@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::error::{Catch, Result};
 use crate::go_formatting::{age, join, or};
 use crate::json_field_access::Json;
-use crate::quantity::Quantity;
+use crate::quantity::{Quantity, QuantityExt};
 use crate::resource_discovery;
 use crate::suspend_and_resume::Context;
 use crate::verbs::describe::output_templates::{
@@ -102,10 +102,10 @@ fn pod_amount(pod: &Value, list: &str, resource: &str) -> Quantity {
         if container["restartPolicy"] == "Always" {
             (running, sidecars) = (running.plus(amount(container)), with_sidecars);
         }
-        peak = std::cmp::max_by_key(with_sidecars, peak, |quantity| quantity.nanos);
+        peak = std::cmp::max_by_key(with_sidecars, peak, |quantity| quantity.nano);
     }
-    match std::cmp::max_by_key(peak, running, |quantity| quantity.nanos) {
-        total if list == "limits" && total.nanos == 0 => total,
+    match std::cmp::max_by_key(peak, running, |quantity| quantity.nano) {
+        total if list == "limits" && total.nano == 0 => total,
         total => total.plus(Quantity::of(pod.at("spec.overhead")[resource].text(""))),
     }
 }
