@@ -39,6 +39,21 @@ pub enum MemberEnding {
 }
 
 impl StepContext<'_> {
+    /// Turns a disk fault of a member on, and off again after `duration`.
+    pub(in crate::scenario) fn fail_member_disk(
+        &mut self,
+        description: &'static Telling,
+        target: &Target,
+        duration: Option<Duration>,
+        fault: fn(bool) -> MemberFault,
+    ) {
+        for slot in self.strike(description, target) {
+            self.strike_member(slot, fault(true));
+            let ending = MemberEnding::Disk(slot, fault(false));
+            self.ends(duration, &heal::OVER, Ending::Member(ending));
+        }
+    }
+
     fn member_number(&self, slot: Slot) -> Option<usize> {
         let Some(Role::Etcd(number)) = self.world().directory().role(slot) else { return None };
         usize::try_from(number).ok()

@@ -2,10 +2,10 @@
 
 use serde::Deserialize;
 
-use crate::kernel::{ActorState, EventId, Stream};
+use crate::kernel::{ActorState, EventId};
 use crate::scenario::check::Check;
 use crate::scenario::context::{Ending, StepContext};
-use crate::scenario::faults::{Fault, Targets, arg, call, heal, lasting, quoted, recover, shorter};
+use crate::scenario::faults::{heal, recover};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -85,24 +85,6 @@ impl Act for Crash {
             offers.push(Offer::new("düğümünün elektriğini kes", "power off its node", words));
         }
         offers
-    }
-}
-
-impl Fault for Crash {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        Some(Crash { target: on.program(chance)?, lasting: lasting(chance) })
-    }
-
-    fn simpler(&self) -> Vec<Self> {
-        let one = self.target.value.simpler().map(Spanned::bare);
-        let smaller = one.map(|target| Crash { target, ..self.clone() });
-        let shorter = shorter(self.lasting);
-        let shorter = shorter.map(|lasting| Crash { lasting: Some(lasting), ..self.clone() });
-        smaller.into_iter().chain(shorter).collect()
-    }
-
-    fn written(&self) -> String {
-        call("crash", [arg("target", &self.target), quoted("for", self.lasting)])
     }
 }
 

@@ -2,10 +2,9 @@
 
 use serde::Deserialize;
 
-use crate::kernel::{Span, Stream};
+use crate::kernel::Span;
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
-use crate::scenario::faults::{Fault, Targets, arg, call, half, lasting, quoted};
 use crate::scenario::scalar_types::{Duration, ObjectRef, Size};
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -67,28 +66,5 @@ impl Act for FillDisk {
         };
         let words = format!("fill_disk(of: \"{object}\", by: \"90Gi\", over: \"2m\")");
         vec![Offer::open("diski doldur …", "fill the disk …", words)]
-    }
-}
-
-impl Fault for FillDisk {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        let pods = chance.happens(500_000).then_some(1);
-        let by = Size(chance.between(1, 100) << 30);
-        Some(FillDisk { of: on.workload(chance)?, by, volume: None, over: lasting(chance), pods })
-    }
-
-    fn simpler(&self) -> Vec<Self> {
-        let fewer = self.pods.is_none().then(|| FillDisk { pods: Some(1), ..self.clone() });
-        let less = half(self.by.0, 1 << 20).map(|by| FillDisk { by: Size(by), ..self.clone() });
-        fewer.into_iter().chain(less).collect()
-    }
-
-    fn written(&self) -> String {
-        let (of, by) = (quoted("of", Some(&self.of)), quoted("by", Some(self.by)));
-        let pods = self.pods.and_then(|pods| arg("pods", pods));
-        call(
-            "fill_disk",
-            [of, by, quoted("volume", self.volume.as_ref()), quoted("over", self.over), pods],
-        )
     }
 }

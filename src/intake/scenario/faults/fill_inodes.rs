@@ -2,10 +2,9 @@
 
 use serde::Deserialize;
 
-use crate::kernel::{Span, Stream};
+use crate::kernel::Span;
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
-use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -60,25 +59,5 @@ impl Act for FillInodes {
         let Chosen::Pod { object, .. } = on else { return Vec::new() };
         let words = format!("fill_inodes(of: \"{object}\", by: 6500000, over: \"2m\")");
         vec![Offer::open("inode'ları tüket …", "use up the inodes …", words)]
-    }
-}
-
-impl Fault for FillInodes {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        let pods = chance.happens(500_000).then_some(1);
-        let by = u32::try_from(chance.between(1, 100) * 100_000).ok()?;
-        Some(FillInodes { of: on.workload(chance)?, by, over: lasting(chance), pods })
-    }
-
-    fn simpler(&self) -> Vec<Self> {
-        let fewer = self.pods.is_none().then(|| FillInodes { pods: Some(1), ..self.clone() });
-        let less = (self.by > 1).then(|| FillInodes { by: self.by / 2, ..self.clone() });
-        fewer.into_iter().chain(less).collect()
-    }
-
-    fn written(&self) -> String {
-        let (of, pods) =
-            (quoted("of", Some(&self.of)), self.pods.and_then(|pods| arg("pods", pods)));
-        call("fill_inodes", [of, arg("by", self.by), quoted("over", self.over), pods])
     }
 }

@@ -3,10 +3,8 @@
 use serde::Deserialize;
 
 use crate::etcd::MemberFault;
-use crate::kernel::Stream;
 use crate::scenario::check::Check;
-use crate::scenario::context::{Ending, MemberEnding, StepContext};
-use crate::scenario::faults::{Fault, Targets, arg, call, heal, lasting, quoted, shorter};
+use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -47,31 +45,17 @@ impl Act for FullEtcdDisk {
     }
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
-        for slot in hands.strike(&Self::TOLD[0], &self.target.value) {
-            hands.strike_member(slot, MemberFault::FullDisk(true));
-            let ending = MemberEnding::Disk(slot, MemberFault::FullDisk(false));
-            hands.ends(self.lasting, &heal::OVER, Ending::Member(ending));
-        }
+        hands.fail_member_disk(
+            &Self::TOLD[0],
+            &self.target.value,
+            self.lasting,
+            MemberFault::FullDisk,
+        );
     }
 
     fn offers(on: &Chosen) -> Vec<Offer> {
         let Chosen::Member { number, .. } = on else { return Vec::new() };
         let words = format!("full_etcd_disk(target: etcd({number}), for: \"30s\")");
         vec![Offer::new("diskini doldur", "fill its disk", words)]
-    }
-}
-
-impl Fault for FullEtcdDisk {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        Some(Self { target: on.member(chance), lasting: lasting(chance) })
-    }
-
-    fn simpler(&self) -> Vec<Self> {
-        let shorter = shorter(self.lasting);
-        shorter.map(|lasting| Self { lasting: Some(lasting), ..self.clone() }).into_iter().collect()
-    }
-
-    fn written(&self) -> String {
-        call("full_etcd_disk", [arg("target", &self.target), quoted("for", self.lasting)])
     }
 }

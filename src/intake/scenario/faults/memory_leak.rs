@@ -2,10 +2,9 @@
 
 use serde::Deserialize;
 
-use crate::kernel::{Span, Stream};
+use crate::kernel::Span;
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
-use crate::scenario::faults::{Fault, Targets, arg, call, half, lasting, quoted};
 use crate::scenario::scalar_types::{Duration, ObjectRef, Size};
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -62,25 +61,5 @@ impl Act for MemoryLeak {
         };
         let words = format!("memory_leak(of: \"{object}\", by: \"2Gi\", over: \"2m\")");
         vec![Offer::open("belleği sızdır …", "leak memory …", words)]
-    }
-}
-
-impl Fault for MemoryLeak {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        let pods = chance.happens(500_000).then_some(1);
-        let by = Size(chance.between(1, 64) << 28);
-        Some(MemoryLeak { of: on.workload(chance)?, by, over: lasting(chance), pods })
-    }
-
-    fn simpler(&self) -> Vec<Self> {
-        let fewer = self.pods.is_none().then(|| MemoryLeak { pods: Some(1), ..self.clone() });
-        let less = half(self.by.0, 1 << 20).map(|by| MemoryLeak { by: Size(by), ..self.clone() });
-        fewer.into_iter().chain(less).collect()
-    }
-
-    fn written(&self) -> String {
-        let (of, by) = (quoted("of", Some(&self.of)), quoted("by", Some(self.by)));
-        let pods = self.pods.and_then(|pods| arg("pods", pods));
-        call("memory_leak", [of, by, quoted("over", self.over), pods])
     }
 }

@@ -3,6 +3,8 @@
 //! To add one, write its file, name the file below, and add a line to the list in
 //! [`crate::scenario::steps`]. Everything else is in the file: its checks, how it strikes, its words,
 //! how it is drawn at random and made smaller.
+//!
+//! Faults that take the same arguments share their implementation of [`Fault`] in `families`.
 
 pub mod clock_drift;
 pub mod clock_jump;
@@ -10,6 +12,7 @@ pub mod container_crash;
 pub mod corrupt_disk;
 pub mod crash;
 pub mod duplicate_messages;
+mod families;
 pub mod fill_disk;
 pub mod fill_inodes;
 pub mod full_etcd_disk;

@@ -2,10 +2,8 @@
 
 use serde::Deserialize;
 
-use crate::kernel::Stream;
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
-use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted, shorter};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -56,24 +54,5 @@ impl Act for NotReady {
         let Chosen::Pod { object, .. } = on else { return Vec::new() };
         let words = format!("not_ready(of: \"{object}\", for: \"60s\")");
         vec![Offer::new("60 s hazır olmasın", "let it be not ready for 60 s", words)]
-    }
-}
-
-impl Fault for NotReady {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        let pods = chance.happens(500_000).then_some(1);
-        Some(NotReady { of: on.workload(chance)?, pods, lasting: lasting(chance) })
-    }
-
-    fn simpler(&self) -> Vec<Self> {
-        let fewer = self.pods.is_none().then(|| NotReady { pods: Some(1), ..self.clone() });
-        let shorter = shorter(self.lasting);
-        let shorter = shorter.map(|lasting| NotReady { lasting: Some(lasting), ..self.clone() });
-        fewer.into_iter().chain(shorter).collect()
-    }
-
-    fn written(&self) -> String {
-        let pods = self.pods.and_then(|pods| arg("pods", pods));
-        call("not_ready", [quoted("of", Some(&self.of)), pods, quoted("for", self.lasting)])
     }
 }

@@ -2,10 +2,10 @@
 
 use serde::Deserialize;
 
-use crate::kernel::{ActorState, Stream};
+use crate::kernel::ActorState;
 use crate::scenario::check::Check;
 use crate::scenario::context::{Ending, StepContext};
-use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted, resume, shorter};
+use crate::scenario::faults::resume;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -56,23 +56,5 @@ impl Act for Pause {
             Offer::new("dondur", "freeze", format!("pause({target})")),
             Offer::new("30 s dondur", "freeze for 30 s", a_while),
         ]
-    }
-}
-
-impl Fault for Pause {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        Some(Pause { target: on.program(chance)?, lasting: lasting(chance) })
-    }
-
-    fn simpler(&self) -> Vec<Self> {
-        let one = self.target.value.simpler().map(Spanned::bare);
-        let smaller = one.map(|target| Pause { target, ..self.clone() });
-        let shorter = shorter(self.lasting);
-        let shorter = shorter.map(|lasting| Pause { lasting: Some(lasting), ..self.clone() });
-        smaller.into_iter().chain(shorter).collect()
-    }
-
-    fn written(&self) -> String {
-        call("pause", [arg("target", &self.target), quoted("for", self.lasting)])
     }
 }

@@ -2,10 +2,9 @@
 
 use serde::Deserialize;
 
-use crate::kernel::{Span, Stream};
+use crate::kernel::Span;
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
-use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -61,25 +60,5 @@ impl Act for ProcessLeak {
         let Chosen::Pod { object, .. } = on else { return Vec::new() };
         let words = format!("process_leak(of: \"{object}\", by: 60000, over: \"2m\")");
         vec![Offer::open("süreç sızdır …", "leak processes …", words)]
-    }
-}
-
-impl Fault for ProcessLeak {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        let pods = chance.happens(500_000).then_some(1);
-        let by = u32::try_from(chance.between(1, 100) * 1000).ok()?;
-        Some(ProcessLeak { of: on.workload(chance)?, by, over: lasting(chance), pods })
-    }
-
-    fn simpler(&self) -> Vec<Self> {
-        let fewer = self.pods.is_none().then(|| ProcessLeak { pods: Some(1), ..self.clone() });
-        let less = (self.by > 1).then(|| ProcessLeak { by: self.by / 2, ..self.clone() });
-        fewer.into_iter().chain(less).collect()
-    }
-
-    fn written(&self) -> String {
-        let (of, pods) =
-            (quoted("of", Some(&self.of)), self.pods.and_then(|pods| arg("pods", pods)));
-        call("process_leak", [of, arg("by", self.by), quoted("over", self.over), pods])
     }
 }

@@ -2,10 +2,9 @@
 
 use serde::Deserialize;
 
-use crate::kernel::Stream;
 use crate::scenario::check::Check;
 use crate::scenario::context::{Ending, MemberEnding, StepContext};
-use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted, recover, shorter};
+use crate::scenario::faults::recover;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -80,20 +79,5 @@ impl Act for StopMember {
         let Chosen::Member { number, .. } = on else { return Vec::new() };
         let words = format!("stop_member(target: etcd({number}))");
         vec![Offer::new("düzgünce durdur", "stop in order", words)]
-    }
-}
-
-impl Fault for StopMember {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        Some(Self { target: on.member(chance), lasting: lasting(chance) })
-    }
-
-    fn simpler(&self) -> Vec<Self> {
-        let shorter = shorter(self.lasting);
-        shorter.map(|lasting| Self { lasting: Some(lasting), ..self.clone() }).into_iter().collect()
-    }
-
-    fn written(&self) -> String {
-        call("stop_member", [arg("target", &self.target), quoted("for", self.lasting)])
     }
 }

@@ -1,0 +1,146 @@
+//! The [`Fault`] implementations of the faults that take the same arguments.
+//!
+//! These are macros because each fault is a distinct public struct.
+//!
+//! Invariant: the order of the random draws is behavior, since it decides the storm of a seed.
+
+use crate::kernel::Stream;
+use crate::scenario::scalar_types::Size;
+use crate::scenario::steps::Act;
+use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::scenario::target::Target;
+
+use super::{Fault, Targets, arg, call, half, lasting, quoted, shorter};
+
+/// Faults that take `target` and `for`. `$draw` chooses a target, and `$shrink` a smaller one.
+macro_rules! outage {
+    ([$($fault:ty),+], $draw:expr, $shrink:expr) => {$(
+        impl Fault for $fault {
+            fn draw(rng: &mut Stream, targets: &Targets) -> Option<Self> {
+                Some(Self { target: $draw(targets, rng)?, lasting: lasting(rng) })
+            }
+
+            fn simpler(&self) -> Vec<Self> {
+                let target = $shrink(&self.target.value).map(Spanned::bare);
+                let smaller = target.map(|target| Self { target, ..self.clone() });
+                let halved = shorter(self.lasting);
+                let halved = halved.map(|span| Self { lasting: Some(span), ..self.clone() });
+                smaller.into_iter().chain(halved).collect()
+            }
+
+            fn written(&self) -> String {
+                call(Self::TOLD[0].name, [arg("target", &self.target), quoted("for", self.lasting)])
+            }
+        }
+    )+};
+}
+
+outage!([super::crash::Crash, super::pause::Pause], Targets::program, Target::simpler);
+outage!(
+    [
+        super::full_etcd_disk::FullEtcdDisk,
+        super::stop_member::StopMember,
+        super::torn_write::TornWrite
+    ],
+    |targets: &Targets, rng: &mut Stream| Some(targets.member(rng)),
+    |_| None
+);
+
+/// Faults that take `of`, `pods` and `for`.
+macro_rules! pod_outage {
+    ($($fault:ty),+) => {$(
+        impl Fault for $fault {
+            fn draw(rng: &mut Stream, targets: &Targets) -> Option<Self> {
+                let pods = rng.happens(500_000).then_some(1);
+                Some(Self { of: targets.workload(rng)?, pods, lasting: lasting(rng) })
+            }
+
+            fn simpler(&self) -> Vec<Self> {
+                let fewer = self.pods.is_none().then(|| Self { pods: Some(1), ..self.clone() });
+                let halved = shorter(self.lasting);
+                let halved = halved.map(|span| Self { lasting: Some(span), ..self.clone() });
+                fewer.into_iter().chain(halved).collect()
+            }
+
+            fn written(&self) -> String {
+                let of = quoted("of", Some(&self.of));
+                let pods = self.pods.and_then(|pods| arg("pods", pods));
+                call(Self::TOLD[0].name, [of, pods, quoted("for", self.lasting)])
+            }
+        }
+    )+};
+}
+
+pod_outage!(super::hang::Hang, super::not_ready::NotReady);
+
+/// Faults that take `of`, `by`, `over`, `pods` and perhaps one more optional argument. A random
+/// `by` is 1 to `$max` times `$unit`.
+macro_rules! leak {
+    ($fault:ty, $max:expr, $unit:expr $(, $extra:ident)?) => {
+        impl Fault for $fault {
+            fn draw(rng: &mut Stream, targets: &Targets) -> Option<Self> {
+                let pods = rng.happens(500_000).then_some(1);
+                let by = LeakAmount::from_u64(rng.between(1, $max) * $unit)?;
+                let of = targets.workload(rng)?;
+                Some(Self { of, by, $($extra: None,)? over: lasting(rng), pods })
+            }
+
+            fn simpler(&self) -> Vec<Self> {
+                let fewer = self.pods.is_none().then(|| Self { pods: Some(1), ..self.clone() });
+                let less = self.by.halved().map(|by| Self { by, ..self.clone() });
+                fewer.into_iter().chain(less).collect()
+            }
+
+            fn written(&self) -> String {
+                let args = [
+                    quoted("of", Some(&self.of)),
+                    self.by.to_argument(),
+                    $(quoted(stringify!($extra), self.$extra.as_ref()),)?
+                    quoted("over", self.over),
+                    self.pods.and_then(|pods| arg("pods", pods)),
+                ];
+                call(Self::TOLD[0].name, args)
+            }
+        }
+    };
+}
+
+leak!(super::fill_disk::FillDisk, 100, 1 << 30, volume);
+leak!(super::fill_inodes::FillInodes, 100, 100_000);
+leak!(super::memory_leak::MemoryLeak, 64, 1 << 28);
+leak!(super::process_leak::ProcessLeak, 100, 1000);
+
+/// The argument `by` of a leak: a count, or a size in bytes.
+trait LeakAmount: Copy {
+    fn from_u64(amount: u64) -> Option<Self>;
+    fn halved(self) -> Option<Self>;
+    fn to_argument(self) -> Option<String>;
+}
+
+impl LeakAmount for u32 {
+    fn from_u64(amount: u64) -> Option<Self> {
+        amount.try_into().ok()
+    }
+
+    fn halved(self) -> Option<Self> {
+        (self > 1).then_some(self / 2)
+    }
+
+    fn to_argument(self) -> Option<String> {
+        arg("by", self)
+    }
+}
+
+impl LeakAmount for Size {
+    fn from_u64(amount: u64) -> Option<Self> {
+        Some(Size(amount))
+    }
+
+    fn halved(self) -> Option<Self> {
+        half(self.0, 1 << 20).map(Size)
+    }
+
+    fn to_argument(self) -> Option<String> {
+        quoted("by", Some(self))
+    }
+}
