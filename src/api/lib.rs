@@ -32,8 +32,8 @@
 //! | `storage` | volumes, claims, storage classes and attachments |
 //! | `limits` | quotas, LimitRanges, disruption budgets and priorities |
 //! | `rbac` `service_account` | roles, bindings and authorization · ServiceAccounts |
-//! | `horizontal_pod_autoscaler` `csr_approval_and_signing` `small_core_kinds` | the other kinds |
-//! | `prometheus_and_alertmanager_kinds` | the Prometheus operator's custom resources that result in pods |
+//! | `horizontal_pod_autoscaler` `certificate_signing_request` `small_core_kinds` | the other kinds |
+//! | `prometheus_operator` | the Prometheus operator's custom resources that result in pods |
 //! | `well_known_constants` | well-known reasons, conditions, taints and labels |
 //!
 //! Layer: 1
@@ -50,8 +50,8 @@ pub mod base64;
 mod batch;
 mod borrowed_object_key;
 pub mod cel;
+pub mod certificate_signing_request;
 pub mod conditions;
-pub mod csr_approval_and_signing;
 pub mod custom_resources;
 mod defaulting;
 pub mod horizontal_pod_autoscaler;
@@ -75,7 +75,7 @@ pub mod omitempty_numbers;
 pub mod pod_security;
 mod pods;
 pub mod printer_columns;
-pub mod prometheus_and_alertmanager_kinds;
+pub mod prometheus_operator;
 pub mod quantity;
 pub mod rbac;
 pub mod service_account;
@@ -90,9 +90,7 @@ pub mod well_known_constants;
 
 #[doc(hidden)]
 pub use apps::{controller_revision, daemon_set, deployment, replication_controller, stateful_set};
-pub use batch::{
-    cron_job, cron_schedule, failure_and_success_policy as job_policy, job, time_zone,
-};
+pub use batch::{cron_job, cron_schedule, job, job_policy, time_zone};
 pub use limits::{limit_range, pod_disruption_budget, priority_class, quota_usage, resource_quota};
 pub use networking::{
     gateway, ingress, network_policy, service, service_traffic_settings as service_traffic,
@@ -102,9 +100,8 @@ pub use nodes::{
     node, node_affinity_matching as node_selector,
 };
 pub use pods::{
-    pod, pod_affinity, pod_env_and_volumes, pod_probes, pod_resize, pod_status,
+    pod, pod_affinity, pod_env, pod_probes, pod_resize, pod_resources, pod_status, pod_volumes,
     scheduling_constraints as pod_scheduling, toleration_matching as toleration,
-    total_requests_and_limits as pod_resources,
 };
 pub use storage::{
     csi_storage_capacity as storage_capacity, persistent_volume, persistent_volume_claim,

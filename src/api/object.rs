@@ -387,7 +387,7 @@ impl Object {
 
     /// Finds everything that is wrong with its content.
     pub(super) fn check(&self, errors: &mut Vec<FieldError>) {
-        each!(self, it => it.check(errors), it => super::validation::unstructured_and_rbac::check(it, errors));
+        each!(self, it => it.check(errors), it => super::validation::unstructured::check(it, errors));
     }
 
     /// Finds everything that is wrong with its content as a change of `stored`.
@@ -395,7 +395,7 @@ impl Object {
         both!(
             (self, stored),
             (it, stored) => it.check_update(stored, errors),
-            (it, stored) => super::validation::unstructured_and_rbac::check_update(it, stored, errors),
+            (it, stored) => super::validation::unstructured::check_update(it, stored, errors),
             {}
         );
     }

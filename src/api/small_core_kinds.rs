@@ -391,11 +391,11 @@ impl Describe for ConfigMap {
     ];
 
     fn check(&self, errors: &mut Vec<FieldError>) {
-        validation::config_map_and_secret::check_config_map(self, errors);
+        validation::config_data::check_config_map(self, errors);
     }
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
-        validation::config_map_and_secret::keeps_config_map(self, stored, errors);
+        validation::config_data::keeps_config_map(self, stored, errors);
     }
 }
 
@@ -414,10 +414,10 @@ impl Describe for Secret {
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
-        validation::config_map_and_secret::check_secret(self, errors);
+        validation::config_data::check_secret(self, errors);
     }
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
-        validation::config_map_and_secret::keeps_secret(self, stored, errors);
+        validation::config_data::keeps_secret(self, stored, errors);
     }
 }

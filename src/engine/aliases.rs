@@ -8,14 +8,13 @@ pub(crate) mod apiserver {
 
 pub(crate) mod controllers {
     pub use crate::controllers::QueueStatus as Desk;
-    pub use crate::controllers::adoption_and_pod_results as adoption;
     pub use crate::controllers::controller_ref_manager as claim;
     pub use crate::controllers::controller_revisions as revisions;
     pub use crate::controllers::controller_trait as reconcile;
-    pub use crate::controllers::csr_approver_and_signer as certificates;
     pub use crate::controllers::enqueue_causes as causes;
     pub use crate::controllers::informers as caches;
     pub use crate::controllers::longhorn_pod_labels as longhorn_manager;
+    pub use crate::controllers::pod_control as adoption;
     pub use crate::controllers::pod_counts_by_owner as pod_counts;
     pub use crate::controllers::pods_by_pvc as claim_users;
     pub use crate::controllers::work_queue_runner as runner;
@@ -29,8 +28,8 @@ pub(crate) mod controllers_cronjob {
 pub(crate) mod controllers_deployment {
     pub use crate::controllers::deployment::SyncState as Look;
     pub use crate::controllers::deployment::proportional_scaling as scale;
-    pub use crate::controllers::deployment::replica_math_and_annotations as util;
-    pub use crate::controllers::deployment::revision_numbering_and_cleanup as history;
+    pub use crate::controllers::deployment::replica_counts as util;
+    pub use crate::controllers::deployment::revision_history as history;
     pub use crate::controllers::deployment::rolling_update as rolling;
     pub use crate::controllers::deployment::template_hash as template;
 }
@@ -59,7 +58,6 @@ pub(crate) mod controllers_job {
     pub use crate::controllers::job::SyncState as Look;
     pub use crate::controllers::job::backoff_per_index as per_index;
     pub use crate::controllers::job::completion_indexes as indexes;
-    pub use crate::controllers::job::failure_and_success_policy as policy;
     pub use crate::controllers::job::pod_failure_backoff as backoff;
     pub use crate::controllers::job::sync_plan as plan;
     pub use crate::controllers::job::sync_plan as course;
@@ -198,7 +196,7 @@ pub(crate) mod kubectl {
 }
 
 pub(crate) mod kubelet {
-    pub use crate::kubelet::eviction_thresholds_and_ranking as pressure;
+    pub use crate::kubelet::eviction_policy as pressure;
 }
 
 pub(crate) mod scheduler_plugins {

@@ -115,7 +115,7 @@ fn power_of_two(exponent: u64) -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use super::super::actor_ids_events_timers::Slot;
+    use super::super::actor::Slot;
     use super::super::random_streams::Purpose;
     use super::*;
 

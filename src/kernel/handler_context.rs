@@ -5,10 +5,9 @@
 
 use super::OrderedMap;
 
-use super::actor_ids_events_timers::{
-    ActorId, Event, EventId, KernelNote, LostWhy, Message, Noted, Slot,
-};
+use super::actor::{ActorId, Slot};
 use super::digest::Digest;
+use super::event::{Event, EventId, KernelNote, LostWhy, Message, Noted};
 use super::livelock::Standstill;
 use super::network_links::{Links, Passage};
 use super::queue::Queue;

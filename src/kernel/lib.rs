@@ -10,7 +10,7 @@
 //! | `time` | [`SimTime`] and [`Span`] in whole nanoseconds; parsing and formatting |
 //! | `go_duration` | the syntax of Go's durations |
 //! | `queue` | the pending events, a stable monotone priority queue |
-//! | `actor_ids_events_timers` | addresses, life numbers, events, timers |
+//! | `actor` `event` `timer` | addresses, life numbers, events, timers |
 //! | `handler_context` | the context of a handler: now, send, after, chance, note |
 //! | `sim` | the loop, crash, pause, resume, restart |
 //! | `random_streams` | random numbers, one stream per (seed, actor, purpose) |
@@ -29,7 +29,7 @@
 //! Layer: 0
 //! Imports: nothing
 
-mod actor_ids_events_timers;
+mod actor;
 #[doc(hidden)]
 pub mod calendar;
 mod chunked_list;
@@ -40,6 +40,7 @@ mod deterministic_hash_map;
 mod digest;
 mod distribution_tables;
 mod duration_distributions;
+mod event;
 #[doc(hidden)]
 pub mod fnv;
 #[doc(hidden)]
@@ -53,10 +54,9 @@ mod random_streams;
 mod shared_short_list;
 mod sim;
 mod time;
+mod timer;
 
-pub use actor_ids_events_timers::{
-    ActorId, Event, EventId, KernelNote, LostWhy, Message, Noted, Slot, Ticket, Timer,
-};
+pub use actor::{ActorId, Slot};
 pub use chunked_list::Chunks;
 pub use copy_on_write::Shared;
 pub use cow_hash_map::SharedMap;
@@ -64,6 +64,7 @@ pub use cow_sorted_map::SortedMap;
 pub use deterministic_hash_map::FixedMap;
 pub use digest::Digest;
 pub use duration_distributions::Dist;
+pub use event::{Event, EventId, KernelNote, LostWhy, Message, Noted};
 pub use handler_context::{Core, Cx, Detail};
 pub use hashbrown::Equivalent;
 pub use livelock::Standstill;
@@ -74,3 +75,4 @@ pub use random_streams::{Chance, Purpose, Stream};
 pub use shared_short_list::Few;
 pub use sim::{ActorState, Observer, Quiet, Sim, Start, World};
 pub use time::{ParseSpanError, SimTime, Span};
+pub use timer::{Ticket, Timer};

@@ -5,7 +5,8 @@
 
 use super::OrderedMap;
 
-use super::actor_ids_events_timers::{Event, Message, Slot};
+use super::actor::Slot;
+use super::event::{Event, Message};
 use super::handler_context::Core;
 use super::time::SimTime;
 

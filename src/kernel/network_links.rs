@@ -16,7 +16,7 @@ use super::{OrderedMap, OrderedSet};
 use petgraph::algo::astar;
 use petgraph::graph::{NodeIndex, UnGraph};
 
-use super::actor_ids_events_timers::Slot;
+use super::actor::Slot;
 use super::deterministic_hash_map::FixedMap;
 use super::random_streams::{Chance, Purpose, Stream};
 use super::time::{SimTime, Span};

@@ -7,7 +7,7 @@
 use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
-use super::actor_ids_events_timers::Slot;
+use super::actor::Slot;
 use super::fnv;
 
 /// What a stream is for; made from a name, at compile time.

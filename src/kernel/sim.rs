@@ -3,10 +3,9 @@
 
 use super::OrderedMap;
 
-use super::actor_ids_events_timers::{
-    ActorId, Event, EventId, KernelNote, LostWhy, Message, Noted, Slot,
-};
+use super::actor::{ActorId, Slot};
 use super::digest::Digest;
+use super::event::{Event, EventId, KernelNote, LostWhy, Message, Noted};
 use super::handler_context::{Core, Cx, Detail, Living};
 use super::livelock::{DELIVERIES_MAX, Standstill};
 use super::network_links::{CutId, Links};

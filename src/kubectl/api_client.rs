@@ -4,11 +4,11 @@ use prova_protocol::message::{Caller, Credential, JSON, Request, Response};
 use serde_json::{Value, json};
 
 use crate::argument_parser::DryRun;
+use crate::context::{Context, unexpected_answer};
 use crate::error::{Error, Result, fail};
 use crate::go_formatting::{quote, url_encode};
 use crate::invocation_state_machine::{Answer, Need};
 use crate::json_field_access::Json;
-use crate::suspend_and_resume::{Context, unexpected_answer};
 
 pub(crate) const MERGE_PATCH: &str = "application/merge-patch+json";
 pub(crate) const STRATEGIC_PATCH: &str = "application/strategic-merge-patch+json";

@@ -6,9 +6,9 @@ use prova_protocol::message::{Request, Response};
 use serde_json::Value;
 
 use crate::argument_parser::Arguments;
+use crate::context::{Context, Memory};
 use crate::error::Error;
 use crate::help;
-use crate::suspend_and_resume::{Context, Memory};
 
 /// One command line in progress. A clone continues independently from the same point.
 #[derive(Clone, Debug)]

@@ -5,7 +5,7 @@
 //! | File | Subject |
 //! |---|---|
 //! | `invocation_state_machine` | the public state machine |
-//! | `suspend_and_resume` | suspending and resuming a verb that is written as straight-line code |
+//! | `context` | suspending and resuming a verb that is written as straight-line code |
 //! | `shell_words`, `argument_parser` | from a line to words, and from words to a verb with flags |
 //! | `help`, `completion` | texts and candidates, both derived from the list of verbs |
 //! | `api_client`, `resource_discovery`, `watch` | requests, resource types and streams |
@@ -18,6 +18,7 @@
 mod api_client;
 mod argument_parser;
 mod completion;
+mod context;
 mod error;
 mod go_formatting;
 mod help;
@@ -28,7 +29,6 @@ mod output_formats;
 mod quantity;
 mod resource_discovery;
 mod shell_words;
-mod suspend_and_resume;
 mod tab_writer;
 mod table_output;
 #[cfg(test)]

@@ -9,13 +9,13 @@ use prova_protocol::schema::Schema;
 use serde_json::Value;
 
 use crate::api_client::{items_of, with_query};
+use crate::context::Context;
 use crate::error::{Catch, Error, Result, all_of, fail, not_built_in};
 use crate::go_formatting::{or, quote};
 use crate::invocation_state_machine::Need;
 use crate::json_field_access::Json;
 use crate::label_selector_text;
 use crate::resource_discovery::{self, Resource};
-use crate::suspend_and_resume::Context;
 
 /// One object. In a table or an unflattened list, one collection.
 #[derive(Clone, Debug)]

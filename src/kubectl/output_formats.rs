@@ -4,11 +4,11 @@ use prova_protocol::{jsonpath, yaml};
 use serde_json::{Value, json};
 
 use crate::argument_parser::{Arguments, DryRun};
+use crate::context::Context;
 use crate::error::{Result, fail, not_built_in};
 use crate::go_formatting::{or, quote};
 use crate::json_field_access::{Json, go_json};
 use crate::resource_discovery::qualified;
-use crate::suspend_and_resume::Context;
 
 /// The flags of a verb that prints objects.
 pub(crate) const FLAGS: &str =

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use prova_protocol::message::Request;
 use serde_json::Value;
 
+use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::{quote, url_encode};
 use crate::json_field_access::Json;
-use crate::suspend_and_resume::Context;
 
 const AGGREGATED: &str =
     "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json";

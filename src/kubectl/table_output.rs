@@ -7,12 +7,12 @@ use serde_json::{Value, json};
 
 use crate::api_client::items_of;
 use crate::argument_parser::Arguments;
+use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::{age, escape_terminal, join, quote};
 use crate::json_field_access::{Json, go_format};
 use crate::label_selector_text;
 use crate::quantity::{Quantity, QuantityExt};
-use crate::suspend_and_resume::Context;
 
 /// Turns the server's tables into tab-separated lines.
 #[derive(Clone, Debug, Default)]

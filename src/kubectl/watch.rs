@@ -4,10 +4,10 @@ use prova_protocol::message::Request;
 use serde_json::Value;
 
 use crate::api_client::{decode, items_of, with_query};
+use crate::context::{Context, unexpected_answer};
 use crate::error::{Catch, Error, Result};
 use crate::invocation_state_machine::{Answer, Need};
 use crate::json_field_access::Json;
-use crate::suspend_and_resume::{Context, unexpected_answer};
 
 /// Why reading from a stream has stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

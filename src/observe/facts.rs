@@ -26,11 +26,11 @@ use crate::wire::Note;
 use crate::wire::api::{ApiReply, CallId, WatchChange};
 use crate::wire::etcd::Revision;
 
+use super::active_faults::Harms;
 use super::api_call_boundaries::{begun, ended};
 use super::causal_graph::CausalGraph;
 use super::committed_state::Change;
 use super::notable_changes::{is_backstage, is_notable, matters, restarted};
-use super::unresponsive_by_fault::Harms;
 use cause_inference::Story;
 use forgetting::Forgetting;
 

@@ -15,7 +15,7 @@
 //! | `api_call_boundaries` | which messages begin and end a call |
 //! | `service_requests_per_second` | requests second by second, and of late by machine |
 //! | `request_network_paths` | the whole way of each client's last requests, and which pods answered |
-//! | `unresponsive_by_fault` | which fault silences whom |
+//! | `active_faults` | which fault silences whom |
 //! | `fact_fields` | what a fact says, in words for programs and named values |
 //! | `message_log` `timer_names` | the last messages and API calls, one by one; what timers are for |
 //! | `etcd_nospace_alarm` | when etcd is full |
@@ -43,6 +43,7 @@
 extern crate self as observe;
 use prova_engine::{api, cluster, etcd, kernel, raft, wire};
 
+mod active_faults;
 mod aliases;
 mod api_call_boundaries;
 mod audit_log;
@@ -71,7 +72,6 @@ mod raft_log_terms;
 mod request_network_paths;
 mod service_requests_per_second;
 mod timer_names;
-mod unresponsive_by_fault;
 mod unsettled_workloads;
 mod written_volume_data;
 

@@ -6,7 +6,7 @@
 //!
 //! Simplified: an `emptyDir` in memory outlives a restart of its machine.
 
-use crate::api::pod_env_and_volumes::Volume;
+use crate::api::pod_volumes::Volume;
 use crate::api::volume_source::Medium;
 use crate::api::{
     Container, Kind, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, Resource as _, Str,

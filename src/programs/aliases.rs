@@ -5,8 +5,9 @@ pub mod shell {
     use crate::Catalog;
     use crate::api::pod_probes::Probe;
     use crate::api::{Container, ObjectMeta, PodSpec, Str};
-    use crate::container_index_probe_outcome::{ContainerIndex, ProbeOutcome};
+    use crate::container_index::ContainerIndex;
     use crate::kernel::Span;
+    use crate::probe_outcome::ProbeOutcome;
 
     pub use crate::shell::{
         Behavior, Behavior as Course, End, Files, HERE, Links, Load, NESTING_MAX, NOT_STARTED,
@@ -65,7 +66,7 @@ pub mod image_facts {
     use crate::Program;
     use crate::kernel::OrderedMap;
     use crate::reference::repository;
-    use crate::rules::memory_and_startup_time::bytes;
+    use crate::rules::resource_estimates::bytes;
 
     /// The collectors of OpenTelemetry.
     /// Source: open-telemetry/opentelemetry-collector-releases:distributions.

@@ -7,7 +7,8 @@ use crate::catalog_rule_types::{
     DirectStart, EmptyDirectory, Entrypoint, HealthSwitch, Memory, Options, Pages, Password,
     PortSwitch, Removed, Requirement, Runs, ServiceConflict, Setup, TagPorts, UserRule, Writes,
 };
-use crate::version_ranges_word_lists::{Names as _, Versions, Words};
+use crate::version_range::Versions;
+use crate::word_list::{Names as _, Words};
 
 /// How the field of a variant joins that of its entry: a list grows, any other value is replaced.
 trait Join {

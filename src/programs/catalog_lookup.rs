@@ -8,7 +8,7 @@ use crate::catalog_entry::Program;
 use crate::kernel::FixedMap;
 use crate::parse_catalog_entry::{self, Entry};
 use crate::reference::{official, repository};
-use crate::version_ranges_word_lists::Names as _;
+use crate::word_list::Names as _;
 
 /// The built-in entries, and those that a scenario or the command line adds. The default adds none.
 ///

@@ -5,7 +5,8 @@
 
 use serde::Deserialize;
 
-use crate::version_ranges_word_lists::{Versions, Words};
+use crate::version_range::Versions;
+use crate::word_list::Words;
 
 /// The usual exit code of a program that refuses to start.
 const fn failure() -> u8 {

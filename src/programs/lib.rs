@@ -6,13 +6,13 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `catalog/*.ron` `built_in_catalog_files` | one entry per program; the list that embeds them |
-//! | `catalog_entry` `catalog_rule_types` `version_ranges_word_lists` | the fields of an entry · its rules · version ranges and word lists |
+//! | `catalog_entry` `catalog_rule_types` `version_range` `word_list` | the fields of an entry · its rules · version ranges and word lists |
 //! | `catalog_lookup` `parse_catalog_entry` | [`Catalog`] and its matcher · reading and checking an entry |
 //! | `reference` | image references, and which of them a registry can have |
 //! | `rules` | memory, ports, users, options and rejected settings, by the entry |
 //! | `models` | what cannot be data, such as nginx's configuration; entries name it by [`Model`] |
 //! | `shell` | how a container's command ends |
-//! | `container_index_probe_outcome` | a container's place in its pod; probe outcomes |
+//! | `container_index` `probe_outcome` | a container's place in its pod; probe outcomes |
 //!
 //! Layer: 1
 //! Imports: kernel, api
@@ -23,13 +23,15 @@ mod built_in_catalog_files;
 mod catalog_entry;
 mod catalog_lookup;
 mod catalog_rule_types;
-pub mod container_index_probe_outcome;
+pub mod container_index;
 pub mod models;
 mod parse_catalog_entry;
+pub mod probe_outcome;
 pub mod reference;
 pub mod rules;
 pub mod shell;
-mod version_ranges_word_lists;
+mod version_range;
+mod word_list;
 
 use prova_api as api;
 use prova_kernel as kernel;

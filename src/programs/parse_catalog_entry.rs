@@ -4,7 +4,8 @@ use ron::error::{Error, SpannedError};
 use ron::extensions::Extensions;
 
 use crate::catalog_entry::Program;
-use crate::version_ranges_word_lists::{BAD_RANGE, Names as _};
+use crate::version_range::BAD_RANGE;
+use crate::word_list::Names as _;
 
 /// Deeper than any entry, and far less than the stack holds.
 const DEPTH_MAX: usize = 24;

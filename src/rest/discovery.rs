@@ -11,10 +11,7 @@ use prova_protocol::openapi;
 use serde_json::{Value, json};
 
 use crate::served_resources::{self, Resource};
-use crate::{
-    Env, access_and_token_reviews, content_negotiation, resource_metrics, status_responses,
-    version_and_health,
-};
+use crate::{Env, content_negotiation, resource_metrics, reviews, status_responses, version};
 
 const AGGREGATED_GROUP: &str = "apidiscovery.k8s.io";
 const AGGREGATED_KIND: &str = "APIGroupDiscoveryList";
@@ -165,9 +162,8 @@ impl Entry {
 fn entries(env: Env<'_>) -> Vec<Entry> {
     let mut all: Vec<Entry> = served_resources::all(env).into_iter().map(Entry::stored).collect();
     all.push(Entry::created("", "Binding", true));
-    let review =
-        |(group, kind)| Entry::created(group, kind, kind == access_and_token_reviews::LOCAL);
-    all.extend(access_and_token_reviews::KINDS.map(review));
+    let review = |(group, kind)| Entry::created(group, kind, kind == reviews::LOCAL);
+    all.extend(reviews::KINDS.map(review));
     if env.sim.world().metrics_server().is_some() {
         all.extend([Entry::metrics("nodes", "NodeMetrics"), Entry::metrics("pods", "PodMetrics")]);
     }
@@ -346,6 +342,6 @@ pub(crate) fn open_api_v2(env: Env<'_>, accept: &str) -> Response {
         let content_type = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf".to_owned();
         return Response { status: 200, content_type, ..Response::default() };
     }
-    let info = json!({"title": "Kubernetes", "version": version_and_health::git_version(env)});
+    let info = json!({"title": "Kubernetes", "version": version::git_version(env)});
     Response::json(200, &json!({"swagger": "2.0", "info": info, "paths": {}, "definitions": {}}))
 }

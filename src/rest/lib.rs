@@ -8,42 +8,43 @@
 //! |---|---|
 //! | `request_pipeline` | the way of a request: availability, authentication, authorization, handler |
 //! | `api_server_reachability` | whether clients reach an API server, and whether etcd has a quorum |
-//! | `authn_and_authz` | authentication and authorization of a caller |
+//! | `auth` | authentication and authorization of a caller |
 //! | `request_info` `resource_routing` | parsing of a request's path and query; the resource that it names |
 //! | `served_resources` | the served resources: built-in ones and those of CustomResourceDefinitions |
-//! | `discovery` `version_and_health` | discovery and OpenAPI documents; version and health endpoints |
+//! | `discovery` `version` `health` | discovery and OpenAPI documents; version and health endpoints |
 //! | `content_negotiation` | the header `Accept` |
 //! | `etcd_reads` | etcd's revisions as objects |
-//! | `label_and_field_selectors` `list_options` | label and field selectors; the other options of lists and watches |
-//! | `get_and_list` `watch` | the verbs get, list and watch |
+//! | `selectors` `list_options` | label and field selectors; the other options of lists and watches |
+//! | `read` `watch` | the verbs get, list and watch |
 //! | `render_response` `table_columns` | objects as JSON, as metadata and as Tables |
 //! | `convert` | conversion between stored objects and their served versions |
 //! | `status_responses` | `Status` responses |
-//! | `access_and_token_reviews` | access and token reviews |
+//! | `reviews` | access and token reviews |
 //! | `resource_metrics` | `metrics.k8s.io` |
 //! | `write` | the verbs create, update, patch and delete |
 //! | `pods` | the subresources `log` and `exec` |
 
-mod access_and_token_reviews;
 mod api_server_reachability;
-mod authn_and_authz;
+mod auth;
 mod content_negotiation;
 mod convert;
 mod discovery;
 mod etcd_reads;
-mod get_and_list;
-mod label_and_field_selectors;
+mod health;
 mod list_options;
 mod pods;
+mod read;
 mod render_response;
 mod request_info;
 mod request_pipeline;
 mod resource_metrics;
 mod resource_routing;
+mod reviews;
+mod selectors;
 mod served_resources;
 mod status_responses;
 mod table_columns;
-mod version_and_health;
+mod version;
 mod watch;
 mod write;
 
@@ -53,7 +54,7 @@ use prova_intake::scenario::Plan;
 use prova_protocol::message::{Request, Response};
 
 pub use api_server_reachability::is_listening;
-pub use authn_and_authz::contexts;
+pub use auth::contexts;
 pub use request_pipeline::handle;
 pub use write::{Answered, InFlight, Prepared, documents, prepare};
 

@@ -4,8 +4,8 @@
 
 use prova_protocol::message::Request;
 
-use crate::authn_and_authz::Access;
-use crate::label_and_field_selectors;
+use crate::auth::Access;
+use crate::selectors;
 
 /// The parameters of a query, decoded.
 #[derive(Clone, Debug, Default)]
@@ -117,8 +117,7 @@ impl Target {
         verb.clone_into(&mut self.verb);
         if is_collection && matches!(verb, "list" | "watch") {
             let selector = self.query.get("fieldSelector").unwrap_or_default();
-            self.selected_name =
-                label_and_field_selectors::exact_name(selector).unwrap_or_default();
+            self.selected_name = selectors::exact_name(selector).unwrap_or_default();
         }
     }
 

@@ -5,14 +5,11 @@
 use prova_protocol::message::{Request, Response};
 
 use crate::api_server_reachability::{self, Connection};
-use crate::authn_and_authz::{self, User};
+use crate::auth::{self, User};
 use crate::request_info::Target;
 use crate::resource_routing::{self, Route};
-use crate::{
-    Env, Handled, access_and_token_reviews, content_negotiation, discovery, get_and_list, pods,
-    resource_metrics,
-};
-use crate::{status_responses, version_and_health, watch};
+use crate::{Env, Handled, content_negotiation, discovery, pods, read, resource_metrics, reviews};
+use crate::{health, status_responses, version, watch};
 
 /// Answers a request from the current state of the cluster, which it does not change.
 #[must_use]
@@ -31,7 +28,7 @@ pub fn handle(env: Env<'_>, request: &Request) -> Handled {
 }
 
 fn dispatch(env: Env<'_>, request: &Request) -> Result<Handled, Response> {
-    let user = authn_and_authz::authenticate(env, &request.caller)?;
+    let user = auth::authenticate(env, &request.caller)?;
     let target = Target::parse(request);
     let route = resource_routing::resolve_target(env, &target);
     let is_write = |route: &Route| request.method != "GET" && !is_connection(route);
@@ -39,11 +36,11 @@ fn dispatch(env: Env<'_>, request: &Request) -> Result<Handled, Response> {
         // The simulated API server authorizes a write when it arrives there.
         Ok(route) if is_write(&route) => write(env, route, request),
         Ok(route) => {
-            authn_and_authz::authorize(env, &user, &target.access())?;
+            auth::authorize(env, &user, &target.access())?;
             read(env, route, &target, request)
         }
         Err(refusal) => {
-            authn_and_authz::authorize(env, &user, &target.access())?;
+            auth::authorize(env, &user, &target.access())?;
             unstored(env, &user, &target, request).unwrap_or(Err(refusal))
         }
     }
@@ -69,8 +66,8 @@ fn read(
         (_, "log" | "exec") => pods::handle(env, &route)?,
         _ if is_connection(&route) => return Err(status_responses::not_simulated(&route)),
         ("watch", _) => watch::open(env, route, request)?,
-        ("list", _) => get_and_list::list(env, &route, request)?,
-        _ => get_and_list::get(env, &route, request)?,
+        ("list", _) => read::list(env, &route, request)?,
+        _ => read::get(env, &route, request)?,
     };
     if let Handled::Response(response) | Handled::Stream(response, _) = &mut handled {
         response.warnings.extend(warning);
@@ -93,7 +90,7 @@ fn unstored(
         (resource_metrics::GROUP, resource_metrics::VERSION) => {
             resource_metrics::handle(env, target, request)?
         }
-        _ => access_and_token_reviews::handle(env, user, target, request)?,
+        _ => reviews::handle(env, user, target, request)?,
     };
     Some(response.map(Handled::Response))
 }
@@ -102,9 +99,9 @@ fn non_resource(env: Env<'_>, target: &Target, request: &Request) -> Result<Resp
     let segments: Vec<&str> = target.path.trim_matches('/').split('/').collect();
     let response = match segments.as_slice() {
         [""] => discovery::root_paths(env),
-        ["version"] => version_and_health::version(env),
+        ["version"] => version::version(env),
         [endpoint @ ("healthz" | "livez" | "readyz"), check @ ..] => {
-            return version_and_health::health(env, endpoint, check, &target.query);
+            return health::health(env, endpoint, check, &target.query);
         }
         ["api", rest @ ..] => discovery::core(env, rest, &request.accept)?,
         ["apis", rest @ ..] => discovery::groups(env, rest, &request.accept)?,
@@ -120,7 +117,7 @@ fn bind(env: Env<'_>, target: &Target, request: &Request) -> Result<Handled, Res
     if target.verb != "create" || !target.is_in_namespace {
         return Err(status_responses::method_not_allowed());
     }
-    let binding = access_and_token_reviews::decode(request)?;
+    let binding = reviews::decode(request)?;
     let (namespace, name) = (&target.namespace, binding["metadata"]["name"].as_str().unwrap_or(""));
     if ![namespace, name].into_iter().all(prova_engine::api::name_syntax::is_dns1123_subdomain) {
         return Err(status_responses::bad_request("metadata.name must be the name of a pod"));

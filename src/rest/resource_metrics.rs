@@ -14,9 +14,9 @@ use prova_protocol::message::{Request, Response};
 use prova_protocol::time;
 use serde_json::{Value, json};
 
-use crate::label_and_field_selectors::Selectors;
 use crate::render_response::Format;
 use crate::request_info::Target;
+use crate::selectors::Selectors;
 use crate::{Env, api_server_reachability, status_responses, table_columns};
 
 pub(crate) const GROUP: &str = "metrics.k8s.io";

@@ -11,11 +11,11 @@ use serde_json::{Value, json};
 
 use crate::api_server_reachability::{self, Connection};
 use crate::etcd_reads::{self, Storage};
-use crate::get_and_list::is_selected;
-use crate::label_and_field_selectors::Selectors;
 use crate::list_options::ListOptions;
+use crate::read::is_selected;
 use crate::render_response::Format;
 use crate::resource_routing::Route;
+use crate::selectors::Selectors;
 use crate::served_resources::Resource;
 use crate::{Chunk, Env, Handled, Source, Stream, status_responses};
 

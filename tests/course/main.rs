@@ -6,7 +6,7 @@ mod exercises;
 mod figures;
 mod language;
 mod learn;
-mod manifests_and_incidents;
+mod manifest_exercises;
 #[path = "../common/program.rs"]
 mod program;
 mod quiz;

@@ -14,7 +14,7 @@ use crate::api::meta::{ObjectMeta, Str};
 use crate::api::pod::{PodSpec, PodTemplateSpec};
 use crate::api::printer_columns::{self, Column};
 use crate::api::stateful_set::UpdateStrategyType;
-use crate::api::validation::{FieldError, deployment_and_replica_set, not_negative};
+use crate::api::validation::{FieldError, not_negative, workloads};
 
 /// Annotation: how often the template changed, which pods carry as a label.
 /// Source: kubernetes/api:apps/v1/types.go `DeprecatedTemplateGeneration`.
@@ -219,10 +219,10 @@ impl Describe for DaemonSet {
     /// `ValidateDaemonSetSpec`.
     fn check(&self, errors: &mut Vec<FieldError>) {
         let spec = &self.spec;
-        deployment_and_replica_set::check_selector(&spec.selector, "daemonset", errors);
-        deployment_and_replica_set::check_template_meta(&spec.selector, &spec.template, errors);
-        deployment_and_replica_set::check_spec(&spec.template.spec, "spec.template.spec", errors);
-        deployment_and_replica_set::check_runs_on(&spec.template, "DaemonSet", errors);
+        workloads::check_selector(&spec.selector, "daemonset", errors);
+        workloads::check_template_meta(&spec.selector, &spec.template, errors);
+        workloads::check_spec(&spec.template.spec, "spec.template.spec", errors);
+        workloads::check_runs_on(&spec.template, "DaemonSet", errors);
         not_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
         not_negative(spec.revision_history_limit, "spec.revisionHistoryLimit", errors);
         let strategy = &spec.update_strategy;
@@ -235,11 +235,7 @@ impl Describe for DaemonSet {
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
         self.check(errors);
-        deployment_and_replica_set::selector_is_kept(
-            &self.spec.selector,
-            &stored.spec.selector,
-            errors,
-        );
+        workloads::selector_is_kept(&self.spec.selector, &stored.spec.selector, errors);
     }
 }
 
@@ -247,18 +243,11 @@ impl Describe for DaemonSet {
 fn check_bounds(bounds: &RollingUpdateDaemonSet, errors: &mut Vec<FieldError>) {
     let path = "spec.updateStrategy.rollingUpdate";
     let (unavailable, surge) = (&bounds.max_unavailable, &bounds.max_surge);
-    deployment_and_replica_set::check_part(unavailable, &format!("{path}.maxUnavailable"), errors);
-    deployment_and_replica_set::check_part(surge, &format!("{path}.maxSurge"), errors);
-    deployment_and_replica_set::check_percent(
-        unavailable,
-        &format!("{path}.maxUnavailable"),
-        errors,
-    );
-    deployment_and_replica_set::check_percent(surge, &format!("{path}.maxSurge"), errors);
-    match (
-        deployment_and_replica_set::is_zero(unavailable),
-        deployment_and_replica_set::is_zero(surge),
-    ) {
+    workloads::check_part(unavailable, &format!("{path}.maxUnavailable"), errors);
+    workloads::check_part(surge, &format!("{path}.maxSurge"), errors);
+    workloads::check_percent(unavailable, &format!("{path}.maxUnavailable"), errors);
+    workloads::check_percent(surge, &format!("{path}.maxSurge"), errors);
+    match (workloads::is_zero(unavailable), workloads::is_zero(surge)) {
         (false, false) => {
             let why = "may not be set when maxUnavailable is non-zero";
             errors.push(FieldError::invalid_json(format!("{path}.maxSurge"), surge, why));

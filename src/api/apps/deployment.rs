@@ -224,16 +224,12 @@ impl Describe for ReplicaSet {
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
-        validation::deployment_and_replica_set::check_replica_set(self, errors);
+        validation::workloads::check_replica_set(self, errors);
     }
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
         self.check(errors);
-        validation::deployment_and_replica_set::selector_is_kept(
-            &self.spec.selector,
-            &stored.spec.selector,
-            errors,
-        );
+        validation::workloads::selector_is_kept(&self.spec.selector, &stored.spec.selector, errors);
     }
 }
 
@@ -267,15 +263,11 @@ impl Describe for Deployment {
     }
 
     fn check(&self, errors: &mut Vec<FieldError>) {
-        validation::deployment_and_replica_set::check_deployment(self, errors);
+        validation::workloads::check_deployment(self, errors);
     }
 
     fn check_update(&self, stored: &Self, errors: &mut Vec<FieldError>) {
         self.check(errors);
-        validation::deployment_and_replica_set::selector_is_kept(
-            &self.spec.selector,
-            &stored.spec.selector,
-            errors,
-        );
+        validation::workloads::selector_is_kept(&self.spec.selector, &stored.spec.selector, errors);
     }
 }

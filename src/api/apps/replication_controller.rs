@@ -14,7 +14,7 @@ use crate::api::labels::{LabelSelector, Labels};
 use crate::api::meta::ObjectMeta;
 use crate::api::pod::PodTemplateSpec;
 use crate::api::printer_columns::{self, Column};
-use crate::api::validation::{FieldError, deployment_and_replica_set, not_negative};
+use crate::api::validation::{FieldError, not_negative, workloads};
 
 /// Keeps a number of equal pods.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -115,8 +115,8 @@ impl Describe for ReplicationController {
         }
         not_negative(spec.replicas, "spec.replicas", errors);
         let selector = LabelSelector::of(spec.selector.clone());
-        deployment_and_replica_set::check_template_meta(&selector, &spec.template, errors);
-        deployment_and_replica_set::check_spec(&spec.template.spec, "spec.template.spec", errors);
-        deployment_and_replica_set::check_runs_on(&spec.template, "ReplicationController", errors);
+        workloads::check_template_meta(&selector, &spec.template, errors);
+        workloads::check_spec(&spec.template.spec, "spec.template.spec", errors);
+        workloads::check_runs_on(&spec.template, "ReplicationController", errors);
     }
 }

@@ -16,11 +16,11 @@ use crate::api::labels::LabelSelector;
 use crate::api::meta::{ObjectMeta, Str};
 use crate::api::name_syntax::is_dns1123_label;
 use crate::api::pod::{PodSpec, PodTemplateSpec};
-use crate::api::pod_env_and_volumes::{PersistentVolumeClaimVolumeSource, Volume};
+use crate::api::pod_volumes::{PersistentVolumeClaimVolumeSource, Volume};
 use crate::api::printer_columns::Column;
 use crate::api::validation::object_meta::no_label;
 use crate::api::validation::pod_volumes::check_claim;
-use crate::api::validation::{FieldError, deployment_and_replica_set, not_negative};
+use crate::api::validation::{FieldError, not_negative, workloads};
 
 /// Keeps pods `NAME-0`, `NAME-1`, …, each with claims of its own.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -305,22 +305,12 @@ impl Describe for StatefulSet {
             self.check_pods(errors);
         }
         let (new, old) = (&self.spec, &stored.spec);
-        deployment_and_replica_set::is_kept("selector", &new.selector, &old.selector, errors);
+        workloads::is_kept("selector", &new.selector, &old.selector, errors);
         let claims = [&new.volume_claim_templates, &old.volume_claim_templates];
-        deployment_and_replica_set::is_kept("volumeClaimTemplates", claims[0], claims[1], errors);
-        deployment_and_replica_set::is_kept(
-            "serviceName",
-            &new.service_name,
-            &old.service_name,
-            errors,
-        );
+        workloads::is_kept("volumeClaimTemplates", claims[0], claims[1], errors);
+        workloads::is_kept("serviceName", &new.service_name, &old.service_name, errors);
         let policies = [new.pod_management_policy, old.pod_management_policy];
-        deployment_and_replica_set::is_kept(
-            "podManagementPolicy",
-            &policies[0],
-            &policies[1],
-            errors,
-        );
+        workloads::is_kept("podManagementPolicy", &policies[0], &policies[1], errors);
     }
 }
 
@@ -345,23 +335,23 @@ impl StatefulSet {
         not_negative(spec.replicas, "spec.replicas", errors);
         not_negative(spec.min_ready_seconds, "spec.minReadySeconds", errors);
         not_negative(spec.start(), "spec.ordinals.start", errors);
-        deployment_and_replica_set::check_selector(&spec.selector, "statefulset", errors);
-        deployment_and_replica_set::check_template_meta(&spec.selector, &spec.template, errors);
-        deployment_and_replica_set::check_runs_on(&spec.template, "StatefulSet", errors);
+        workloads::check_selector(&spec.selector, "statefulset", errors);
+        workloads::check_template_meta(&spec.selector, &spec.template, errors);
+        workloads::check_runs_on(&spec.template, "StatefulSet", errors);
     }
 
     /// The pods' spec, with a volume for each claim.
     fn check_pods(&self, errors: &mut Vec<FieldError>) {
-        deployment_and_replica_set::check_spec(&self.spec.of_pods(), "spec.template.spec", errors);
+        workloads::check_spec(&self.spec.of_pods(), "spec.template.spec", errors);
     }
 }
 
 fn check_max_unavailable(most: &IntOrString, path: &str, errors: &mut Vec<FieldError>) {
-    deployment_and_replica_set::check_part(most, path, errors);
+    workloads::check_part(most, path, errors);
     if most.scaled(100, true) == Ok(0) {
         errors.push(FieldError::invalid_json(path, most, "cannot be 0"));
     }
-    deployment_and_replica_set::check_percent(most, path, errors);
+    workloads::check_percent(most, path, errors);
 }
 
 #[cfg(test)]

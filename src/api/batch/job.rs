@@ -12,7 +12,7 @@ use crate::api::labels::{LabelSelector, Labels};
 use crate::api::meta::{ObjectMeta, Str};
 use crate::api::pod::{PodSpec, PodTemplateSpec};
 use crate::api::printer_columns::Column;
-use crate::api::validation::{FieldError, deployment_and_replica_set, job, job_update};
+use crate::api::validation::{FieldError, job, job_update, workloads};
 
 pub use crate::api::batch::job_status::{JobStatus, UncountedTerminatedPods};
 
@@ -254,7 +254,7 @@ impl Job {
         if selector.is_empty() {
             errors.push(FieldError::required("spec.selector", ""));
         }
-        deployment_and_replica_set::check_template_meta(selector, &self.spec.template, errors);
+        workloads::check_template_meta(selector, &self.spec.template, errors);
     }
 
     /// The labels of its pods.

@@ -2,7 +2,7 @@
 
 pub mod cron_job;
 pub mod cron_schedule;
-pub mod failure_and_success_policy;
 pub mod job;
+pub mod job_policy;
 pub(super) mod job_status;
 pub mod time_zone;

@@ -9,7 +9,7 @@
 use ::cel::common::ast::{CallExpr, ComprehensionExpr, EntryExpr, Expr, IdedExpr, LiteralValue};
 
 use super::comprehensions;
-use super::functions_and_operators::spelled_out;
+use super::functions::spelled_out;
 use super::runtime_cost::{LIST, MAP};
 
 /// A value that is not there yet: only its schema is known, and so its largest size.

@@ -10,7 +10,7 @@ use ::cel::common::ast::{
 use super::opaque_values::Special;
 use super::runtime_cost::{self, Run, is_constant, is_path};
 use super::value::{Key, RESERVED, Value};
-use super::{comprehensions, functions_and_operators, numbers, regexp};
+use super::{comprehensions, functions, numbers, regexp};
 use crate::kernel::OrderedMap;
 
 /// What an expression comes to, or why it fails.
@@ -93,7 +93,7 @@ fn named(name: &str, run: &Run<'_>, scope: Option<&Scope<'_>>) -> Outcome {
     if let Some(value) = run.variables.get(name) {
         return value;
     }
-    let types = functions_and_operators::TYPES.iter().find(|own| **own == name);
+    let types = functions::TYPES.iter().find(|own| **own == name);
     types.map(|own| Value::Type(own)).ok_or_else(|| format!("no such attribute(s): {name}"))
 }
 
@@ -106,7 +106,7 @@ fn select(own: &SelectExpr, run: &Run<'_>, scope: Option<&Scope<'_>>) -> Outcome
         run.spend(if *test { 1 } else { 2 })?;
         return if *test { Ok(Value::Bool(value?.type_name() != "null_type")) } else { value };
     }
-    if let Some(name) = functions_and_operators::named_type(own) {
+    if let Some(name) = functions::named_type(own) {
         return Ok(Value::Type(name));
     }
     run.spend(u64::from(!test) + u64::from(!is_path(operand)))?;
@@ -237,7 +237,7 @@ fn call(own: &CallExpr, run: &Run<'_>, scope: Option<&Scope<'_>>) -> Outcome {
         _ if comprehensions::names(own).is_some() => return comprehensions::walk(own, run, scope),
         _ => {}
     }
-    if let Some(name) = functions_and_operators::spelled_out(own) {
+    if let Some(name) = functions::spelled_out(own) {
         let args = args.iter().map(|tree| evaluate(tree, run, scope));
         return charged((own, &name), &args.collect::<Result<Vec<_>, _>>()?, run);
     }
@@ -269,7 +269,7 @@ fn charged((own, name): (&CallExpr, &str), args: &[Value], run: &Run<'_>) -> Out
     }
     let found = match regexp::call(name, args, &run.patterns) {
         Some(found) => found,
-        None => functions_and_operators::call(name, args),
+        None => functions::call(name, args),
     };
     match &found {
         Ok(result) => run.spend(runtime_cost::made(name, result).saturating_sub(price))?,

@@ -11,7 +11,7 @@ use crate::kernel::OrderedMap;
 
 use ::cel::common::ast::{CallExpr, Expr, IdedExpr, LiteralValue, SelectExpr, operators};
 
-use super::functions_and_operators::{named_type, spelled_out};
+use super::functions::{named_type, spelled_out};
 
 /// The name of a type; none when it is not known here.
 pub type Type = Option<&'static str>;

@@ -8,7 +8,7 @@ use ::cel::common::ast::{CallExpr, EntryExpr, Expr, IdedExpr, LiteralValue, oper
 use super::expression_result_type::{
     ARITHMETIC, COMPARISONS, Own, Scope, Type, are_alike, field, is_plain, item, named, within,
 };
-use super::functions_and_operators::spelled_out;
+use super::functions::spelled_out;
 use super::regexp::{is_beyond, pattern};
 use super::{comprehensions, timestamps};
 

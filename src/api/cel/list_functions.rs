@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::comprehensions;
 use super::evaluate::{Outcome, no_overload};
-use super::functions_and_operators::{ITEMS_MAX, add, too_dear};
+use super::functions::{ITEMS_MAX, add, too_dear};
 use super::value::Value;
 
 /// The longest list that an expression counts up: each number costs 1.

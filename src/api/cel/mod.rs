@@ -6,10 +6,10 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `evaluate` `comprehensions` `functions_and_operators` | evaluation, comprehensions and function calls |
+//! | `evaluate` `comprehensions` `functions` | evaluation, comprehensions and function calls |
 //! | `value` `opaque_values` `type_conversions` | values, opaque values and type conversions |
 //! | `numbers` `string_functions` `regexp` `string_format` `list_equality` `list_functions` `timestamps` | functions by type |
-//! | `ip_cidr_url` `ip_cidr_parser` `semantic_versions` `named_formats` `authorizer_library` | Kubernetes' CEL libraries |
+//! | `network_functions` `address_parser` `semantic_versions` `named_formats` `authorizer_library` | Kubernetes' CEL libraries |
 //! | `runtime_cost` `cost_estimate` | runtime cost; a static lower bound of it |
 //! | `undeclared_names` `expression_result_type` `find_type_errors` | static checks before evaluation |
 //! | `types` `function_signatures` `type_checker` | type checking when all variables are declared |
@@ -20,6 +20,7 @@
 //!
 //! Source: google/cel-spec:doc/langdef.md; kubernetes/apiserver:pkg/cel/library.
 
+mod address_parser;
 mod authorizer_library;
 mod comprehensions;
 mod cost_estimate;
@@ -27,12 +28,11 @@ mod evaluate;
 mod expression_result_type;
 mod find_type_errors;
 mod function_signatures;
-mod functions_and_operators;
-mod ip_cidr_parser;
-mod ip_cidr_url;
+mod functions;
 mod list_equality;
 mod list_functions;
 mod named_formats;
+mod network_functions;
 mod numbers;
 mod opaque_values;
 mod regexp;
@@ -57,10 +57,10 @@ use super::meta::Str;
 pub use authorizer_library::{Check, Decision};
 pub use cost_estimate::Sizes;
 pub use expression_result_type::{Own, Type};
-pub use ip_cidr_url::Url;
 pub use list_equality::{Items, Order};
 pub(crate) use named_formats::dns1035_label_faults;
 pub use named_formats::{has_format, with_format};
+pub use network_functions::Url;
 pub use opaque_values::Special;
 pub use regexp::{is_beyond, pattern};
 pub use runtime_cost::{BUDGET, CONDITIONS_BUDGET, EXCEEDED};
@@ -166,7 +166,7 @@ impl Expression {
             runtime_cost::weight(own, runtime_cost::WEIGHT_MAX) >= runtime_cost::WEIGHT_MAX
         };
         let found = match found {
-            Ok(own) if is_deep(&own) => functions_and_operators::too_dear(),
+            Ok(own) if is_deep(&own) => functions::too_dear(),
             found => run.check().and(found),
         };
         (found, run.spent())

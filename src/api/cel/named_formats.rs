@@ -12,7 +12,7 @@ use crate::api::name_syntax::{
 use crate::api::validation::object_meta::{DNS1035, LABEL_VALUE};
 
 use super::evaluate::{Outcome, no_overload};
-use super::ip_cidr_url::Url;
+use super::network_functions::Url;
 use super::opaque_values::Special;
 use super::timestamps;
 use super::value::Value;

@@ -7,7 +7,7 @@ use std::fmt;
 use semver::Version;
 
 use super::authorizer_library::{Check, Decision};
-use super::ip_cidr_url::Url;
+use super::network_functions::Url;
 use super::timestamps;
 
 /// A value of a type that CEL's or Kubernetes' libraries bring.

@@ -6,7 +6,7 @@
 //! Source: google/cel-go:ext/formatting.go; kubernetes/apiserver:pkg/cel/environment/base.go.
 
 use super::evaluate::Outcome;
-use super::functions_and_operators::{LENGTH_MAX, too_dear};
+use super::functions::{LENGTH_MAX, too_dear};
 use super::numbers;
 use super::opaque_values::Special;
 use super::runtime_cost::EXCEEDED;

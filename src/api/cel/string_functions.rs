@@ -3,7 +3,7 @@
 //! Source: google/cel-go:ext/strings.go.
 
 use super::evaluate::{Outcome, no_overload};
-use super::functions_and_operators::{LENGTH_MAX, too_dear};
+use super::functions::{LENGTH_MAX, too_dear};
 use super::string_format;
 use super::value::Value;
 

@@ -12,7 +12,7 @@ use super::comprehensions;
 use super::expression_result_type::named;
 use super::find_type_errors::meaningless;
 use super::function_signatures::{Way, ways};
-use super::functions_and_operators::{TYPES, named_type, spelled_out};
+use super::functions::{TYPES, named_type, spelled_out};
 use super::types::{CelType, Fields, Found, wider};
 
 const BOOL: &str = "bool";

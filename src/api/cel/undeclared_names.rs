@@ -3,7 +3,7 @@
 
 use ::cel::common::ast::{CallExpr, EntryExpr, Expr, IdedExpr, LiteralValue};
 
-use super::functions_and_operators::{TYPES, named_type, spelled_out};
+use super::functions::{TYPES, named_type, spelled_out};
 use super::regexp::{is_beyond, pattern};
 use super::{comprehensions, named_formats};
 

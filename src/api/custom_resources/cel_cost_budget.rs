@@ -12,7 +12,7 @@ use serde_json::Value as Json;
 use crate::api::cel::{Expression, Sizes};
 
 use super::cel_values::escaped;
-use super::pruning_and_defaulting::{field, others, says};
+use super::normalization::{field, others, says};
 use super::structural_schema_check::{fields, kind};
 
 /// The most that a rule may cost, in CEL's units of cost: `StaticEstimatedCostLimit`.

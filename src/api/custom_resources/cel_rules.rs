@@ -14,8 +14,8 @@ use crate::api::cel::{BUDGET, EXCEEDED, Expression, Value, Variables};
 use crate::api::validation::{ErrorType, FieldError};
 use crate::kernel::OrderedMap;
 
+use super::normalization::{field, others};
 use super::object_validation::Past;
-use super::pruning_and_defaulting::{field, others};
 use super::{COMMON, cel_values, child, quoted, shown};
 
 /// Longer messages are not sent \[bytes\].

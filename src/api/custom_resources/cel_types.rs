@@ -13,7 +13,7 @@ use crate::api::cel::{CelType, Expression, Fields, RESERVED};
 
 use super::COMMON;
 use super::cel_values::escaped;
-use super::pruning_and_defaulting::{field, others, says};
+use super::normalization::{field, others, says};
 use super::structural_schema_check::kind;
 
 /// The type of a value that rules see.

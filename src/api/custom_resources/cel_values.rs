@@ -9,7 +9,7 @@ use serde_json::Value as Json;
 
 use crate::api::cel::{Key, Order, RESERVED, Value, with_format};
 
-use super::pruning_and_defaulting::{field, others};
+use super::normalization::{field, others};
 
 /// A field's name in expressions: `foo-bar` is `foo__dash__bar`.
 pub(super) fn escaped(name: &str) -> String {

@@ -14,7 +14,7 @@ use super::cel_cost_budget::{self, Count};
 use super::crd_validation::spread;
 use super::structural_schema_check::{fields as properties, has};
 use super::{
-    COMMON, cel_types, object_validation, pruning_and_defaulting, schema_keyword_validation,
+    COMMON, cel_types, normalization, object_validation, schema_keyword_validation,
     structural_schema_check,
 };
 
@@ -58,7 +58,7 @@ pub(super) fn check_schemas(versions: &[Json], errors: &mut Vec<FieldError>) {
         {
             errors.push(FieldError::invalid(&*path, "", WITH_STATUS));
         }
-        if pruning_and_defaulting::says(schema, "nullable") {
+        if normalization::says(schema, "nullable") {
             let why = "nullable cannot be true at the root";
             errors.push(FieldError::forbidden(format!("{path}.nullable"), why));
         }
@@ -83,7 +83,7 @@ fn check(schema: &Json, path: &str, errors: &mut Vec<FieldError>) {
 fn defaults(schema: &Json, is_root: bool, path: &str, errors: &mut Vec<FieldError>) {
     if let Some(own) = schema.get("default").filter(|own| !own.is_null()) {
         let path = format!("{path}.default");
-        if pruning_and_defaulting::has_unknown(own, schema) {
+        if normalization::has_unknown(own, schema) {
             errors.push(FieldError::invalid_json(&*path, own, "must not have unknown fields"));
         }
         for mut error in object_validation::check(schema, own, None).errors {
@@ -134,8 +134,7 @@ fn search(schema: &Json, place: Place<'_>, errors: &mut Vec<FieldError>) {
     let rules = schema.get("x-kubernetes-validations").and_then(Json::as_array);
     let Some(rules) = rules.filter(|own| !own.is_empty()) else { return };
     let path = format!("{path}.x-kubernetes-validations");
-    let is_whole =
-        place.is_root || pruning_and_defaulting::says(schema, "x-kubernetes-embedded-resource");
+    let is_whole = place.is_root || normalization::says(schema, "x-kubernetes-embedded-resource");
     let Some(own) = cel_types::of(schema, is_whole) else {
         let why = "internal error: failed to construct type information for x-kubernetes-validations rules: unable to convert structural schema to CEL declarations";
         return errors.push(FieldError::invalid(path, "", why));
@@ -159,7 +158,7 @@ fn check_rule(
     let refusal = |field: &str, why: &str| {
         FieldError::invalid_text(format!("{path}.{field}"), text(field), why)
     };
-    let about = (own, pruning_and_defaulting::says(rule, "optionalOldSelf"));
+    let about = (own, normalization::says(rule, "optionalOldSelf"));
     let expression = match read(text("rule"), about, "bool") {
         Ok(expression) => expression,
         Err(why) => return errors.push(refusal("rule", &why)),

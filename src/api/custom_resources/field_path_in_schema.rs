@@ -4,7 +4,7 @@
 
 use serde_json::Value as Json;
 
-use super::pruning_and_defaulting::{field, others, says};
+use super::normalization::{field, others, says};
 use super::structural_schema_check::fields;
 
 /// Follows a JSON path through a schema. Returns the names on it, and the schema that it leads to.

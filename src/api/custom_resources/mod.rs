@@ -3,7 +3,7 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `pruning_and_defaulting` | pruning and defaulting; uniqueness of list items |
+//! | `normalization` `list_types` | pruning and defaulting; uniqueness of list items |
 //! | `object_validation` | validation of types, bounds, patterns and required fields |
 //! | `cel_rules` | the CEL rules of `x-kubernetes-validations` |
 //! | `cel_values` | objects as CEL values |
@@ -25,9 +25,10 @@ mod crd_schema_validation;
 mod crd_update_validation;
 mod crd_validation;
 mod field_path_in_schema;
+mod list_types;
+mod normalization;
 mod object_validation;
 mod printer_column_validation;
-mod pruning_and_defaulting;
 mod schema_keyword_validation;
 mod structural_schema_check;
 
@@ -85,7 +86,7 @@ pub fn settle(definition: &Stored, object: &mut Object) -> Vec<String> {
     let Some(schema) = schema(definition, object) else { return Vec::new() };
     let mut json = object.to_json();
     let before = json.clone();
-    let unknown = pruning_and_defaulting::settle(&mut json, schema);
+    let unknown = normalization::settle(&mut json, schema);
     let Object::Stored(own) = object else { return unknown };
     let is_own = |name: &&String| !COMMON.contains(&name.as_str());
     let (Json::Object(old), Json::Object(new)) = (&before, &json) else { return unknown };
@@ -105,7 +106,7 @@ pub fn check(definition: &Stored, new: &Object, old: Option<&Object>) -> Vec<Fie
     let (new, old) = (new.to_json(), old.map(Object::to_json));
     let found = object_validation::check(schema, &new, old.as_ref());
     let mut errors = found.errors;
-    let twice = |object: &Json| pruning_and_defaulting::duplicates(schema, object);
+    let twice = |object: &Json| list_types::duplicates(schema, object);
     if old.as_ref().is_none_or(|own| twice(own).is_empty()) {
         errors.extend(twice(&new));
     }

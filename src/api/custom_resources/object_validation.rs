@@ -9,7 +9,8 @@ use crate::api::cel::{has_format, is_beyond, pattern};
 use crate::api::validation::{ErrorType, FieldError};
 use crate::kernel::{OrderedMap, OrderedSet};
 
-use super::pruning_and_defaulting::{field, keys, others};
+use super::list_types::keys;
+use super::normalization::{field, others};
 use super::{COMMON, child, quoted, shown};
 
 /// What is wrong.

@@ -11,7 +11,7 @@ use serde_json::Value as Json;
 use crate::api::validation::FieldError;
 
 use super::structural_schema_check::{fields, has, kind};
-use super::{COMMON, field_path_in_schema, pruning_and_defaulting};
+use super::{COMMON, field_path_in_schema, normalization};
 
 /// Types that a schema can have. Source: as above, `openapiV3Types`.
 const TYPES: [&str; 6] = ["array", "boolean", "integer", "number", "object", "string"];
@@ -55,8 +55,7 @@ fn node(schema: &Json, place: Place<'_>, path: &str, errors: &mut Vec<FieldError
         let no_default = if is_common { Some(free) } else { no_default };
         node(others, Place { no_default, ..inner }, &at, errors);
     }
-    let is_whole =
-        is_root || pruning_and_defaulting::says(schema, "x-kubernetes-embedded-resource");
+    let is_whole = is_root || normalization::says(schema, "x-kubernetes-embedded-resource");
     for (name, own) in fields(schema) {
         let is_one = is_whole && COMMON.contains(&name.as_str());
         let top = format!("in top-level {name}");
@@ -98,11 +97,11 @@ fn own(schema: &Json, place: Place<'_>, path: &str, errors: &mut Vec<FieldError>
         let why = "items must be a schema object and not an array";
         errors.push(FieldError::forbidden(at("items"), why));
     }
-    if place.is_common && pruning_and_defaulting::says(schema, "x-kubernetes-embedded-resource") {
+    if place.is_common && normalization::says(schema, "x-kubernetes-embedded-resource") {
         let why = "must not be used inside of resource meta";
         errors.push(FieldError::forbidden(at("x-kubernetes-embedded-resource"), why));
     }
-    if pruning_and_defaulting::says(schema, "uniqueItems") {
+    if normalization::says(schema, "uniqueItems") {
         let why =
             "uniqueItems cannot be set to true since the runtime complexity becomes quadratic";
         errors.push(FieldError::forbidden(at("uniqueItems"), why));
@@ -144,7 +143,7 @@ fn lists(schema: &Json, path: &str, errors: &mut Vec<FieldError>) {
     }
     let items = schema.get("items").filter(|_| matches!(list, Some("set" | "map")));
     let Some(items) = items else { return };
-    if pruning_and_defaulting::says(items, "nullable") {
+    if normalization::says(items, "nullable") {
         let why =
             format!("cannot be nullable when x-kubernetes-list-type is {}", list.unwrap_or(""));
         errors.push(FieldError::forbidden(at("items.nullable"), &why));
@@ -189,7 +188,7 @@ fn keys(schema: &Json, path: &str, errors: &mut Vec<FieldError>) {
             ));
         }
         let name = key.as_str().unwrap_or_default();
-        let Some(own) = pruning_and_defaulting::field(items, name) else {
+        let Some(own) = normalization::field(items, name) else {
             let why = "entries must all be names of item properties";
             errors.push(FieldError::invalid_json(&*at, &keys, why));
             continue;
@@ -204,7 +203,7 @@ fn keys(schema: &Json, path: &str, errors: &mut Vec<FieldError>) {
             let why = format!("{why} must have a default or be a required property");
             errors.push(FieldError::required(at("default"), &why));
         }
-        if pruning_and_defaulting::says(own, "nullable") {
+        if normalization::says(own, "nullable") {
             let why = format!("{why} cannot be nullable");
             errors.push(FieldError::forbidden(at("nullable"), &why));
         }

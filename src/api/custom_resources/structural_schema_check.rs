@@ -8,7 +8,7 @@ use serde_json::{Value as Json, json};
 use crate::api::cel::{is_beyond, pattern};
 use crate::api::validation::FieldError;
 
-use super::pruning_and_defaulting::says;
+use super::normalization::says;
 
 /// Where a schema stands.
 #[derive(Clone, Copy, PartialEq)]

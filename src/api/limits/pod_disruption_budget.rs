@@ -13,7 +13,7 @@ use crate::api::kind_metadata::{Facts, facts};
 use crate::api::labels::LabelSelector;
 use crate::api::meta::{ObjectMeta, Str, Time};
 use crate::api::printer_columns::Column;
-use crate::api::validation::{FieldError, deployment_and_replica_set};
+use crate::api::validation::{FieldError, workloads};
 use crate::api::{Conditions, Pod};
 
 /// Condition: whether a pod may be evicted now.
@@ -151,7 +151,7 @@ impl Describe for PodDisruptionBudget {
         {
             let path = format!("spec.{field}");
             let Some(part) = part else { continue };
-            deployment_and_replica_set::check_part(part, &path, errors);
+            workloads::check_part(part, &path, errors);
             if matches!(part, IntOrString::String(_)) && part.scaled(100, true) > Ok(100) {
                 let why = "must not be greater than 100%";
                 errors.push(FieldError::invalid_text(path, &part.to_string(), why));

@@ -174,12 +174,12 @@ impl Describe for Node {
         }
         let range = &self.spec.pod_cidr;
         if !range.is_empty() {
-            validation::ingress_and_network_policy::check_range(range, "spec.podCIDRs[0]", errors);
+            validation::network_policy::check_range(range, "spec.podCIDRs[0]", errors);
         }
         let both = self.metadata.rest.at("/spec/podCIDRs").filter(|all| all.get(1).is_some());
         if let Some(both) = both {
             let [one, other] = [0, 1].map(|place| both[place].as_str().unwrap_or_default());
-            validation::ingress_and_network_policy::check_range(other, "spec.podCIDRs[1]", errors);
+            validation::network_policy::check_range(other, "spec.podCIDRs[1]", errors);
             if one.contains(':') == other.contains(':') || both.get(2).is_some() {
                 let why = "may specify no more than one CIDR for each IP family";
                 errors.push(FieldError::invalid_json("spec.podCIDRs", both, why));

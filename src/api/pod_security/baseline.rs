@@ -4,9 +4,7 @@
 
 use serde_json::Value;
 
-use crate::api::validation::seccomp_apparmor_annotations::{
-    APP_ARMOR, SECCOMP_CONTAINER, SECCOMP_POD,
-};
+use crate::api::validation::security_annotations::{APP_ARMOR, SECCOMP_CONTAINER, SECCOMP_POD};
 use crate::kernel::OrderedSet;
 
 use super::check_helpers::{Subject, containers, context, list, plural, quoted, setters, text};

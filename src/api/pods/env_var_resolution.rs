@@ -1,6 +1,6 @@
 //! Resolves a container's environment variables from ConfigMaps and Secrets.
 
-use crate::api::pod_env_and_volumes::{EnvFromSource, EnvVar, EnvVarSource, KeySelector};
+use crate::api::pod_env::{EnvFromSource, EnvVar, EnvVarSource, KeySelector};
 use crate::api::{Container, Kind, Object, PodSpec, Secret, Str, base64};
 
 /// The text under a key of a ConfigMap or Secret.

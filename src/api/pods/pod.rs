@@ -13,7 +13,7 @@ use crate::api::kind_behavior::{Describe, status_with_conditions};
 use crate::api::kind_metadata::{Facts, facts};
 use crate::api::labels::Labels;
 use crate::api::meta::{ObjectMeta, Str};
-use crate::api::pod_env_and_volumes::{EnvFromSource, EnvVar, Volume, VolumeMount};
+use crate::api::pod_env::{EnvFromSource, EnvVar};
 use crate::api::pod_probes::Lifecycle;
 pub use crate::api::pod_probes::Probe;
 pub use crate::api::pod_scheduling::{
@@ -24,6 +24,7 @@ pub use crate::api::pod_status::{
     ContainerState, ContainerStateRunning, ContainerStateTerminated, ContainerStateWaiting,
     ContainerStatus, PodPhase, PodStatus, QosClass,
 };
+use crate::api::pod_volumes::{Volume, VolumeMount};
 use crate::api::printer_columns::Column;
 use crate::api::quantity::ResourceList;
 use crate::api::unsimulated_fields::Rest;

@@ -10,7 +10,7 @@ use crate::api::Container;
 use crate::api::name_syntax::{
     config_key_faults, is_dns1123_subdomain, label_key_faults, without_last_dash,
 };
-use crate::api::pod_env_and_volumes::{EnvFromSource, EnvVar, EnvVarSource, KeySelector};
+use crate::api::pod_env::{EnvFromSource, EnvVar, EnvVarSource, KeySelector};
 
 use super::FieldError;
 use super::object_meta::no_subdomain;

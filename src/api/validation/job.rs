@@ -9,7 +9,7 @@ use crate::api::{Job, Labels, Str};
 
 use super::object_meta::check_domain_path;
 use super::pod::check_spec as check_pod_spec;
-use super::{FieldError, job_failure_success_policy, not_negative};
+use super::{FieldError, job_policy, not_negative};
 
 /// Most pods at once, and most failed indexes, of an indexed Job.
 /// Source: as above, `maxParallelismForIndexedJob`, `maxFailedIndexesForIndexedJob`.
@@ -54,12 +54,7 @@ pub(crate) fn check_spec(spec: &JobSpec, path: &str, errors: &mut Vec<FieldError
         check_not_indexed(spec, path, errors);
     }
     if let Some(policy) = &spec.pod_failure_policy {
-        job_failure_success_policy::check_failure(
-            policy,
-            spec,
-            &format!("{path}.podFailurePolicy"),
-            errors,
-        );
+        job_policy::check_failure(policy, spec, &format!("{path}.podFailurePolicy"), errors);
     }
     check_template(spec, path, errors);
 }
@@ -136,12 +131,7 @@ fn check_indexed(spec: &JobSpec, path: &str, errors: &mut Vec<FieldError>) {
         }
     }
     if let Some(policy) = &spec.success_policy {
-        job_failure_success_policy::check_success(
-            policy,
-            completions,
-            &format!("{path}.successPolicy"),
-            errors,
-        );
+        job_policy::check_success(policy, completions, &format!("{path}.successPolicy"), errors);
     }
 }
 
@@ -149,10 +139,7 @@ fn check_not_indexed(spec: &JobSpec, path: &str, errors: &mut Vec<FieldError>) {
     let given = [
         ("backoffLimitPerIndex", spec.backoff_limit_per_index.map(|value| value.to_string())),
         ("maxFailedIndexes", spec.max_failed_indexes.map(|value| value.to_string())),
-        (
-            "successPolicy",
-            spec.success_policy.as_ref().map(job_failure_success_policy::show_success),
-        ),
+        ("successPolicy", spec.success_policy.as_ref().map(job_policy::show_success)),
     ];
     for (field, value) in given {
         if let Some(value) = value {

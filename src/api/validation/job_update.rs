@@ -9,9 +9,9 @@ use crate::api::job::{CompletionMode, JobSpec, SUSPENDED};
 use crate::api::{Container, Job};
 
 use super::FieldError;
-use super::deployment_and_replica_set::is_kept;
-use super::job_failure_success_policy::{show_failure, show_success};
+use super::job_policy::{show_failure, show_success};
 use super::pod_update::same_neighbours;
+use super::workloads::is_kept;
 
 const KEPT: &str = "field is immutable";
 

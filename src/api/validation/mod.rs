@@ -12,23 +12,24 @@
 //! | `selector` | selectors of labels and of nodes |
 //! | `pod` | pod specs, containers, probes, tolerations |
 //! | `affinity` `container_resources` `security_context` | parts of a pod |
-//! | `container_probes_restarts_mounts` `hooks_probes_host_ports` `pod_dns_host_namespaces` `pod_level_fields` `seccomp_apparmor_annotations` `env` `pod_volumes` `vendor_volume_sources` | pod fields |
+//! | `container_fields` `container_handlers` `probe_targets` `host_ports` `env` `volume_mounts` | container fields |
+//! | `pod_host` `pod_dns` `pod_level_fields` `security_annotations` `pod_volumes` `vendor_volume_sources` | pod fields |
 //! | `pod_update` | pod updates |
 //! | `windows_pods` | Windows pods |
 //! | `pod_resize` | in-place pod resize |
 //! | `pod_cross_field` | consistency across a pod's fields |
-//! | `deployment_and_replica_set` `autoscaler` | Deployment, ReplicaSet; what all workloads share; HorizontalPodAutoscaler |
-//! | `job` `job_failure_success_policy` `job_update` | Jobs, also of CronJobs; their policies; updates |
+//! | `workloads` `autoscaler` | Deployment, ReplicaSet; what all workloads share; HorizontalPodAutoscaler |
+//! | `job` `job_policy` `job_update` | Jobs, also of CronJobs; their policies; updates |
 //! | `service` `service_traffic_policy` | Service, EndpointSlice; its traffic |
-//! | `endpoints` `ingress_and_network_policy` | Endpoints; Ingress, NetworkPolicy |
+//! | `endpoints` `ingress` `network_policy` | Endpoints; Ingress, NetworkPolicy |
 //! | `ip_addresses` | IP addresses and CIDRs |
-//! | `persistent_volumes_and_claims` | PersistentVolume, PersistentVolumeClaim |
-//! | `config_map_and_secret` | ConfigMap, Secret |
-//! | `unstructured_and_rbac` | unstructured kinds |
+//! | `persistent_storage` | PersistentVolume, PersistentVolumeClaim |
+//! | `config_data` | ConfigMap, Secret |
+//! | `unstructured` `rbac` | unstructured kinds; roles and bindings |
 //! | `webhook_configurations` `admission_policies` | admission webhooks; admission policies |
-//! | `apiservice_runtimeclass_csr` | APIService, RuntimeClass, CertificateSigningRequest |
+//! | `api_service` `runtime_class` `certificate_signing_request` | APIService, RuntimeClass, CertificateSigningRequest |
 //! | `dra_objects` | DeviceClass, ResourceClaim, ResourceSlice |
-//! | `trust_bundles_pod_certificates` `csi_and_device_drivers` | trust bundles; the objects of storage and device drivers |
+//! | `cluster_trust_bundle` `pod_certificate_request` `driver_objects` | trust bundles; the objects of storage and device drivers |
 //! | `event` | Event |
 //! | `gateway_api` | the Gateway API |
 //! | `flow_control` | API Priority and Fairness |
@@ -40,14 +41,16 @@
 
 mod admission_policies;
 pub(crate) mod affinity;
-mod apiservice_runtimeclass_csr;
+mod api_service;
 pub(super) mod autoscaler;
-pub(super) mod config_map_and_secret;
-mod container_probes_restarts_mounts;
+mod certificate_signing_request;
+mod cluster_trust_bundle;
+pub(super) mod config_data;
+mod container_fields;
+mod container_handlers;
 mod container_resources;
-mod csi_and_device_drivers;
-pub(super) mod deployment_and_replica_set;
 mod dra_objects;
+mod driver_objects;
 mod endpoints;
 mod env;
 pub(super) mod event;
@@ -56,33 +59,40 @@ mod field_rule_engine;
 mod field_rules_by_kind;
 mod flow_control;
 mod gateway_api;
-mod hooks_probes_host_ports;
-pub(super) mod ingress_and_network_policy;
+mod host_ports;
+pub(super) mod ingress;
 pub(super) mod ip_addresses;
 pub(super) mod job;
-mod job_failure_success_policy;
+mod job_policy;
 pub(super) mod job_update;
+pub(super) mod network_policy;
 pub(super) mod object_meta;
 mod older_version_rules;
-mod persistent_volumes_and_claims;
+mod persistent_storage;
 pub(super) mod pod;
+mod pod_certificate_request;
 mod pod_cross_field;
-mod pod_dns_host_namespaces;
+mod pod_dns;
+mod pod_host;
 mod pod_level_fields;
 mod pod_resize;
 pub(super) mod pod_update;
 pub(super) mod pod_volumes;
+mod probe_targets;
 mod ratcheting;
-pub(super) mod seccomp_apparmor_annotations;
+pub(super) mod rbac;
+mod runtime_class;
+pub(super) mod security_annotations;
 mod security_context;
 mod selector;
 pub(super) mod service;
 mod service_traffic_policy;
-mod trust_bundles_pod_certificates;
-pub(super) mod unstructured_and_rbac;
+pub(super) mod unstructured;
 mod vendor_volume_sources;
+mod volume_mounts;
 pub(super) mod webhook_configurations;
 mod windows_pods;
+pub(super) mod workloads;
 
 use serde_json::Value;
 
@@ -91,7 +101,7 @@ use super::Object;
 pub use field_error::{ErrorType, FieldError};
 pub use older_version_rules::{Gates, older};
 pub use pod_resize::resize;
-pub use seccomp_apparmor_annotations::APP_ARMOR;
+pub use security_annotations::APP_ARMOR;
 
 /// Everything that is wrong with a new object.
 #[must_use]
@@ -99,7 +109,7 @@ pub fn create(object: &Object) -> Vec<FieldError> {
     let mut errors = Vec::new();
     object_meta::check(object, &mut errors);
     object.check(&mut errors);
-    persistent_volumes_and_claims::check(object, &mut errors);
+    persistent_storage::check(object, &mut errors);
     field_rules_by_kind::check(object, &mut errors);
     webhook_configurations::check_reserved(object, &mut errors);
     errors
@@ -121,7 +131,7 @@ pub fn update(object: &Object, stored: &Object) -> Vec<FieldError> {
     let mut errors = Vec::new();
     object_meta::check_update(object.meta(), stored.meta(), &mut errors);
     object.check_update(stored, &mut errors);
-    persistent_volumes_and_claims::check_update(object, stored, &mut errors);
+    persistent_storage::check_update(object, stored, &mut errors);
     // Simplified: a change of a typed kind is held to that kind's own rules only.
     if matches!(object, Object::Stored(_)) {
         field_rules_by_kind::check(object, &mut errors);

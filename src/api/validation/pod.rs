@@ -12,18 +12,19 @@ use crate::api::pod::{ContainerPort, Probe, RestartPolicy};
 use crate::api::{Container, Pod, PodSpec, Taint, TaintEffect, Toleration};
 
 use super::affinity::{check_affinity, check_spreading};
+use super::container_handlers::check_hooks;
 use super::container_resources::{check_overhead, check_resources};
 use super::env::check_environment;
-use super::hooks_probes_host_ports::{check_hooks, check_shared_ports};
+use super::host_ports::check_shared_ports;
 use super::object_meta::{check_key, check_labels, check_value, no_label, no_subdomain};
 use super::pod_cross_field::{check_handlers, check_host_ports, check_init, check_volumes};
-use super::pod_dns_host_namespaces::check_host;
+use super::pod_host::check_host;
 use super::pod_volumes::check_made_claims;
-use super::seccomp_apparmor_annotations::{check_agreement, check_profiles};
+use super::security_annotations::{check_agreement, check_profiles};
 use super::security_context::check_security;
 use super::windows_pods::check_system;
 use super::{
-    FieldError, container_probes_restarts_mounts, items, not_negative, pod_level_fields, text,
+    FieldError, container_fields, items, not_negative, pod_level_fields, probe_targets, text,
 };
 
 pub(super) const PROTOCOLS: [&str; 3] = ["SCTP", "TCP", "UDP"];
@@ -186,7 +187,7 @@ fn check_containers(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
             let os = spec.rest.at("/os/name").and_then(Value::as_str).unwrap_or("");
             let grace = spec.termination_grace_period_seconds;
             check_hooks(container, (grace, os), left, &at, errors);
-            container_probes_restarts_mounts::check_rest((container, spec), left, &at, errors);
+            container_fields::check_rest((container, spec), left, &at, errors);
             if list == "initContainers" {
                 check_init(container, &at, errors);
             }
@@ -261,7 +262,7 @@ fn check_port(port: &ContainerPort, at: &dyn Fn() -> String, errors: &mut Vec<Fi
 
 fn check_probe(probe: &Probe, field: &str, at: &dyn Fn() -> String, errors: &mut Vec<FieldError>) {
     check_handlers(probe, &|| format!("{}.{field}", at()), errors);
-    container_probes_restarts_mounts::check_asked(probe, &|| format!("{}.{field}", at()), errors);
+    probe_targets::check_asked(probe, &|| format!("{}.{field}", at()), errors);
     for (name, value) in [
         ("initialDelaySeconds", probe.initial_delay_seconds),
         ("timeoutSeconds", probe.timeout_seconds),

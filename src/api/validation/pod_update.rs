@@ -13,7 +13,7 @@ use crate::api::{Container, Labels, Pod, PodSpec, Requirement, Toleration};
 
 use super::FieldError;
 use super::pod::{MIRROR, check_annotations, check_images, check_spec, check_tokens};
-use super::seccomp_apparmor_annotations::{APP_ARMOR, check_profiles};
+use super::security_annotations::{APP_ARMOR, check_profiles};
 
 const IMMUTABLE: &str = "pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)";
 

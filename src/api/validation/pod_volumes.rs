@@ -6,14 +6,14 @@
 use serde_json::{Value, json};
 
 use crate::api::name_syntax::dns1123_subdomain_faults;
-use crate::api::pod_env_and_volumes::{KeyToPath, ProjectedVolumeSource, Volume};
+use crate::api::pod_volumes::{KeyToPath, ProjectedVolumeSource, Volume};
 use crate::api::{Kind, Object, Pod, Quantity};
 use crate::kernel::OrderedSet;
 
-use super::apiservice_runtimeclass_csr::check_signer;
+use super::certificate_signing_request::check_signer;
 use super::env::{FILE_FIELDS, check_field, check_resource};
 use super::field_rules_by_kind::check_only_marks;
-use super::persistent_volumes_and_claims::check_claimed;
+use super::persistent_storage::check_claimed;
 use super::selector::check_written_selector;
 use super::vendor_volume_sources::check_other;
 use super::{FieldError, items, text};

@@ -7,11 +7,11 @@ use crate::api::service::{Endpoint, EndpointPort, ServicePort, ServiceType};
 use crate::api::{EndpointSlice, Service};
 
 use super::FieldError;
-use super::container_probes_restarts_mounts::check_target;
 use super::endpoints::check_address;
 use super::field_rule_engine::{Row, Rule, hold};
 use super::object_meta::{check_key, check_labels, no_label, no_subdomain};
 use super::pod::{PORT_RANGE, PROTOCOLS};
+use super::probe_targets::check_target;
 use super::service_traffic_policy::{check_reach, check_reach_update};
 
 /// Most endpoints in one slice. Source: kubernetes/kubernetes:pkg/apis/discovery/validation.

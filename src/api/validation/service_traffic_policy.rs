@@ -12,10 +12,10 @@ use crate::api::service::ServiceType;
 
 use super::endpoints::check_address;
 use super::field_rule_engine::{Rule, hold};
-use super::ingress_and_network_policy::check_range;
+use super::network_policy::check_range;
 use super::object_meta::check_key;
 use super::pod::PORT_RANGE;
-use super::pod_dns_host_namespaces::check_ip;
+use super::pod_dns::check_ip;
 use super::{FieldError, items};
 
 /// Longest time that a client stays with its pod \[s\].

@@ -11,7 +11,7 @@
 //! | `actor` | the actor: state and message dispatch |
 //! | `client_connections` | client connections |
 //! | `in_flight_requests` | in-flight requests, queues, notes for observers |
-//! | `request_handler` `get_and_list` `prepare_writes` `write_txn_result` | request handling |
+//! | `request_handler` `reads` `prepare_writes` `write_txn_result` | request handling |
 //! | `auth_flags` `authenticate` `authorize` `rbac_policy` | authentication, authorization, RBAC |
 //! | `flow_control` | API Priority and Fairness |
 //! | `auth_filter` | authentication, then authorization |
@@ -62,12 +62,12 @@ mod external_auth_queries;
 mod external_writes;
 mod flag_types;
 mod flow_control;
-mod get_and_list;
 mod in_flight_requests;
 mod load_balancer;
 mod pod_spec_interning;
 mod prepare_writes;
 mod rbac_policy;
+mod reads;
 mod registry;
 mod request_handler;
 mod service_allocator;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::api::{Kind, Object, ObjectMeta, Time, csr_approval_and_signing, validation};
+use crate::api::{Kind, Object, ObjectMeta, Time, certificate_signing_request, validation};
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, Status};
 use crate::wire::etcd::{Key, KeyValue, TxnResponse};
@@ -117,7 +117,7 @@ impl ApiServer {
         let attributes = Attributes { key: &key, ..self.attributes(cx, call, None) };
         custom_resource_validation::settle(&attributes, &mut object)?;
         if let (Object::Stored(own), Some(who)) = (&mut object, attributes.who) {
-            csr_approval_and_signing::sign_request(own, (&who.user, who.caller().groups));
+            certificate_signing_request::sign_request(own, (&who.user, who.caller().groups));
         }
         let mut told = call.admission_notes(cx);
         let admitted = admission::admit(&attributes, Some(&mut object), &mut told);

@@ -19,10 +19,10 @@
 //! | `cloud_provider_wiring` | cloud-provisioned machines |
 //! | `kubeadm` | the workloads in `kube-system` |
 //! | `snapshot` | starting from an existing cluster |
-//! | `leader_and_object_queries` | read-only queries over the cluster |
+//! | `queries` | read-only queries over the cluster |
 //! | `rest_layer_accessors` | what the REST layer reads: etcd's revisions, API servers, metrics |
 //! | `external_apiserver_access` | the API servers, for clients outside the simulation |
-//! | `etcd_inspect_and_restore` | etcd's disks: encryption, snapshots, restore |
+//! | `etcd_data` | etcd's disks: encryption, snapshots, restore |
 //!
 //! Layer: 4
 //! Imports: kernel, api, programs, raft, wire, apiserver, autoscaler, controllers, etcd, hosts, kubelet, metrics, kubectl, proxy, runtime, scheduler, traffic
@@ -31,13 +31,13 @@ mod actor_directory;
 mod build;
 mod cloud_provider_wiring;
 mod dns_lookup_shortcut;
-mod etcd_inspect_and_restore;
+mod etcd_data;
 mod external_apiserver_access;
 mod kubeadm;
 mod kubernetes_versions;
-mod leader_and_object_queries;
 mod message_dispatch;
 mod note_detail;
+mod queries;
 mod rest_layer_accessors;
 mod settings_by_flag_name;
 #[cfg(test)]
@@ -50,11 +50,11 @@ pub use crate::apiserver::{Encryption, EncryptionRule};
 pub use crate::controllers::WallClock;
 pub use actor_directory::{Counts, Directory, Machine, Role};
 pub use build::{BuildError, build};
-pub use etcd_inspect_and_restore::Backup;
+pub use etcd_data::Backup;
 pub use kubeadm::{SYSTEM_PODS, kube_system};
 pub use kubernetes_versions::{CHANGED, Changed, Version};
-pub use leader_and_object_queries::Group;
 pub use message_dispatch::Cluster;
+pub use queries::Group;
 pub use settings_by_flag_name::{Configs, SettingError, settings};
 pub use snapshot::Snapshot;
 pub use spec::{

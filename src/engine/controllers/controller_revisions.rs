@@ -16,10 +16,10 @@ use crate::api::{
 };
 use crate::wire::api::{ApiCall, DeleteOptions, Part, StatusReason};
 
-use super::adoption_and_pod_results::{Claimed, Claiming};
 use super::controller_ref_manager::{claim, owner_reference};
 use super::controller_trait::{Answer, View, answered_object};
 use super::deployment::template_hash;
+use super::pod_control::{Claimed, Claiming};
 
 /// Label of a revision: the hash in its name.
 /// Source: kubernetes/kubernetes:pkg/controller/history/controller_history.go.

@@ -33,9 +33,9 @@ use crate::wire::metrics_server_messages::{PodPlace, Usage};
 
 use super::api_service_availability::ApiServiceController;
 use super::attach_detach::AttachDetachController;
+use super::certificates::{CertificateApprover, CertificateSigner};
 use super::config::Config;
 use super::cronjob::CronJobController;
-use super::csr_approver_and_signer::{CertificateApprover, CertificateSigner};
 use super::daemonset::DaemonSetController;
 use super::deployment::DeploymentController;
 use super::device_taint_eviction::DeviceTaintEvictionController;

@@ -9,7 +9,7 @@
 
 use serde_json::json;
 
-use crate::api::pod_env_and_volumes::Volume;
+use crate::api::pod_volumes::Volume;
 use crate::api::{Kind, Object, ObjectKey, PersistentVolumeClaim, Pod};
 use crate::wire::api::ApiCall;
 

@@ -15,24 +15,23 @@
 //! | `enqueue_causes` | the events that enqueued keys, for the observers |
 //! | `config` | the flags |
 //! | `queue_key_display` | how their keys read |
-//! | `controller_ref_manager` `adoption_and_pod_results` `expectations` `controller_revisions` | what several controllers need |
-//! | `deployment` `replicaset` `statefulset` `daemonset` `job` `cronjob` `garbage_collector` `pod_gc` `namespace` `node_lifecycle` `taint_eviction` `endpoint_slice` `endpoint_slice_mirroring` `api_service_availability` `hpa` `service_account` `service_account_token` `root_ca_publisher` `disruption` `resource_quota` `service_lb` `ingress` `gateway` `csr_approver_and_signer` `volume_binder` `volume_provisioner` `attach_detach` `pvc_protection` `pv_protection` `ephemeral_volume` `resource_claim` `device_taint_eviction` | controllers |
+//! | `controller_ref_manager` `pod_control` `expectations` `controller_revisions` | what several controllers need |
+//! | `deployment` `replicaset` `statefulset` `daemonset` `job` `cronjob` `garbage_collector` `pod_gc` `namespace` `node_lifecycle` `taint_eviction` `endpoint_slice` `endpoint_slice_mirroring` `api_service_availability` `hpa` `service_account` `service_account_token` `root_ca_publisher` `disruption` `resource_quota` `service_lb` `ingress` `gateway` `certificates` `volume_binder` `volume_provisioner` `attach_detach` `pvc_protection` `pv_protection` `ephemeral_volume` `resource_claim` `device_taint_eviction` | controllers |
 //! | `prometheus_operator` `longhorn_pod_labels` | programs that people install, and whose manifests alone do not tell which pods there will be |
 //! | `test_harness` | controllers against an in-memory API server, for tests |
 //!
 //! Layer: 3
 //! Imports: kernel, api, programs, wire, client
 
-pub mod adoption_and_pod_results;
 mod api_service_availability;
 pub mod attach_detach;
 mod cache_event;
+pub mod certificates;
 mod config;
 pub mod controller_ref_manager;
 pub mod controller_revisions;
 pub mod controller_trait;
 pub mod cronjob;
-pub mod csr_approver_and_signer;
 pub mod daemonset;
 pub mod deployment;
 pub mod device_taint_eviction;
@@ -53,6 +52,7 @@ mod manager;
 mod metadata_cache;
 pub mod namespace;
 pub mod node_lifecycle;
+pub mod pod_control;
 pub mod pod_counts_by_owner;
 pub mod pod_gc;
 pub mod pods_by_pvc;

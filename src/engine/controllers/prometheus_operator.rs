@@ -13,7 +13,7 @@
 
 mod stateful_set;
 
-use crate::api::prometheus_and_alertmanager_kinds::{self, ALERTMANAGER, PROMETHEUS};
+use crate::api::prometheus_operator::{self, ALERTMANAGER, PROMETHEUS};
 use crate::api::service_account::user_of_pods;
 use crate::api::{Container, Deployment, Kind, Object, ObjectKey, StatefulSet, Str};
 use crate::kernel::OrderedSet;
@@ -65,7 +65,7 @@ impl Controller for PrometheusOperator {
             if !is_ready || operator_in(change.object()).is_none() {
                 self.at_work.remove(&change.key());
             } else if self.at_work.insert(change.key()) {
-                let all = prometheus_and_alertmanager_kinds::KINDS
+                let all = prometheus_operator::KINDS
                     .iter()
                     .flat_map(|kind| view.caches.all_stored(*kind));
                 all.for_each(|own| queue.add(stateful_set::key(own)));

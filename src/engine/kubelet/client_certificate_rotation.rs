@@ -16,7 +16,7 @@
 
 use std::sync::Arc;
 
-use crate::api::csr_approval_and_signing::{BACKDATE, NODES, end, request, user_of};
+use crate::api::certificate_signing_request::{BACKDATE, NODES, end, request, user_of};
 use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::{SimTime, Span, Ticket, Timer};
 use crate::wire::Cx;
@@ -24,7 +24,7 @@ use crate::wire::api::{ApiCall, ApiOk, Status};
 use crate::wire::credentials::{CLUSTER_CA, Certificate, Credential, Login};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
-use super::node_registration_and_lease::NodeTag;
+use super::node_registration::NodeTag;
 use super::pod_worker_context::Hub;
 
 /// How often it looks whether its request was signed.

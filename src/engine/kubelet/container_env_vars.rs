@@ -4,13 +4,13 @@
 
 use std::sync::Arc;
 
-use crate::api::pod_env_and_volumes::KeySelector;
+use crate::api::pod_env::KeySelector;
 use crate::api::{Container, Kind, Str};
 use crate::client::Told;
 use crate::wire::Cx;
 use crate::wire::cri::ContainerIndex;
 
-use super::configmap_secret_cache::{Obstacle, View, has_text};
+use super::config_data_cache::{Obstacle, View, has_text};
 use super::pod_worker_context::Hub;
 use super::pod_worker_state::{Step, Worker};
 use super::run_as_non_root;
@@ -105,7 +105,7 @@ impl Hub {
 
 #[cfg(test)]
 mod tests {
-    use super::super::configmap_secret_cache::{Known, Source, Sources};
+    use super::super::config_data_cache::{Known, Source, Sources};
     use super::*;
     use crate::api::{ConfigMap, Labels, ObjectKey, Uid};
     use crate::kernel::SimTime;

@@ -21,7 +21,7 @@ use crate::wire::stats_summary::NodeUse;
 
 use super::Kubelet;
 use super::admission::Rejection;
-use super::eviction_thresholds_and_ranking::{
+use super::eviction_policy::{
     Contender, Demand, IMMEDIATE, Resource, over_limit, rank, why_evicted,
 };
 use super::pod_worker_context::Hub;

@@ -14,18 +14,18 @@
 //! | `pod_worker_state` | what is remembered of one pod |
 //! | `pod_updates` | pods come, change and go |
 //! | `initial_state_from_dump` | what a kubelet remembers that was at work before the run began |
-//! | `admission` `os_sysctl_volume_checks` | whether a pod can run here; what no machine has by itself |
+//! | `admission` `unsupported_features` | whether a pod can run here; what no machine has by itself |
 //! | `sync_pod` | what to do next for a pod |
-//! | `volume_mounts` `configmap_secret_refresh` | ConfigMaps and Secrets as files: FailedMount; files that follow them |
+//! | `volume_mounts` `config_volume_refresh` | ConfigMaps and Secrets as files: FailedMount; files that follow them |
 //! | `start_container` | the steps of starting a container |
 //! | `image_puller` | serial image pulls |
 //! | `container_env_vars` `run_as_non_root` | environment variables, `runAsNonRoot`: CreateContainerConfigError |
-//! | `configmap_secret_cache` | the ConfigMaps and Secrets that pods refer to |
+//! | `config_data_cache` | the ConfigMaps and Secrets that pods refer to |
 //! | `post_start` | postStart |
 //! | `static_pods` | static pods |
 //! | `network_readiness` | pod network readiness |
 //! | `pod_termination` | graceful pod termination, with preStop |
-//! | `eviction_thresholds_and_ranking` `eviction_manager` | node-pressure eviction: the rules; the eviction manager |
+//! | `eviction_policy` `eviction_manager` | node-pressure eviction: the rules; the eviction manager |
 //! | `resize` | in-place pod resize |
 //! | `restart_all_containers` | `RestartAllContainers`, triggered by a container's restart rule |
 //! | `node_shutdown` | graceful node shutdown |
@@ -36,7 +36,7 @@
 //! | `compute_pod_phase` `restart_policy` `container_status` `pod_status` | status computation, as pure functions |
 //! | `go_list_format` | Go's formatting of lists |
 //! | `client_certificate_rotation` | the client certificate and its expiry |
-//! | `node_registration_and_lease` `node_status` | the Node object and its Lease; node status updates |
+//! | `node_registration` `node_lease` `node_status` | the Node object and its Lease; node status updates |
 //! | `pvc_mount_checks` | whether a pod's claims are bound, reachable and attached |
 //!
 //! Layer: 3
@@ -46,21 +46,21 @@ mod admission;
 mod client_certificate_rotation;
 mod compute_pod_phase;
 mod config;
-mod configmap_secret_cache;
-mod configmap_secret_refresh;
+mod config_data_cache;
+mod config_volume_refresh;
 mod container_env_vars;
 mod container_status;
 mod eviction_manager;
-pub mod eviction_thresholds_and_ranking;
+pub mod eviction_policy;
 mod go_list_format;
 mod image_puller;
 mod initial_state_from_dump;
 mod kube_reserved_settings;
 mod network_readiness;
-mod node_registration_and_lease;
+mod node_lease;
+mod node_registration;
 mod node_shutdown;
 mod node_status;
-mod os_sysctl_volume_checks;
 mod pleg;
 mod pod_status;
 mod pod_termination;
@@ -81,6 +81,7 @@ mod start_container;
 mod static_pods;
 mod status_manager;
 mod sync_pod;
+mod unsupported_features;
 mod volume_mounts;
 
 #[doc(hidden)]

@@ -19,8 +19,8 @@ use crate::wire::api::{ApiCall, ApiOk, Patch, Status, StatusReason};
 use crate::wire::cri::CriCall;
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
-use super::eviction_thresholds_and_ranking::Resource;
-use super::node_registration_and_lease::{NodeTag, TRIES};
+use super::eviction_policy::Resource;
+use super::node_registration::{NodeTag, TRIES};
 use super::pod_worker_context::Hub;
 
 impl Hub {

@@ -10,11 +10,11 @@ use crate::wire::cri::{ContainerInfo, CriCall, SandboxInfo};
 
 use super::Kubelet;
 use super::admission::{Requests, admit, admit_ports};
-use super::os_sysctl_volume_checks::turn_away;
 use super::pod_worker_context::Hub;
 use super::pod_worker_state::{Patch, Stage, Step, Worker};
 use super::restart_policy::LastRun;
 use super::static_pods::is_mirror;
+use super::unsupported_features::turn_away;
 
 impl Kubelet {
     /// Both the API server and the runtime have told what there is: match the two.

@@ -13,10 +13,10 @@ use crate::wire::node_machine_messages::RuntimeIn;
 
 use super::client_certificate_rotation::Shown;
 use super::config::{Config, NodeFacts};
-use super::configmap_secret_cache::Sources;
-use super::eviction_thresholds_and_ranking::Pressure;
+use super::config_data_cache::Sources;
+use super::eviction_policy::Pressure;
 use super::image_puller::Pulls;
-use super::node_registration_and_lease::{NodeAgent, NodeTag};
+use super::node_registration::{NodeAgent, NodeTag};
 use super::node_shutdown::Shutdown;
 use super::pleg::Relist;
 use super::probe_schedule::Schedule;

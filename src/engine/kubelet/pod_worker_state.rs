@@ -10,7 +10,7 @@ use crate::wire::cri::{ContainerId, ContainerIndex, ProbeKind, RunState, Sandbox
 
 use super::admission::Requests;
 use super::compute_pod_phase::is_sidecar;
-use super::configmap_secret_refresh::Files;
+use super::config_volume_refresh::Files;
 use super::container_status::Known;
 use super::pod_termination::Ending;
 use super::probe_thresholds::Thresholds;

@@ -17,9 +17,9 @@ use crate::api::{
 use crate::kernel::{SimTime, Span};
 
 use super::config::NodeFacts;
-use super::configmap_secret_cache::{Obstacle, View};
-use super::os_sysctl_volume_checks::{NO_PLUGIN, is_unknown};
+use super::config_data_cache::{Obstacle, View};
 use super::pod_worker_context::Hub;
+use super::unsupported_features::{NO_PLUGIN, is_unknown};
 
 /// After this long without a disk the kubelet says so, and again each time.
 /// Source: kubernetes/kubernetes:pkg/kubelet/volumemanager/volume_manager.go

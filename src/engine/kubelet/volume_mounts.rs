@@ -5,18 +5,18 @@
 //! Source: kubernetes/kubernetes:pkg/volume/{configmap,secret,projected},
 //! pkg/kubelet/volumemanager.
 
-use crate::api::pod_env_and_volumes::{KeyToPath, ProjectedVolumeSource, Volume};
+use crate::api::pod_volumes::{KeyToPath, ProjectedVolumeSource, Volume};
 use crate::api::{Kind, Pod, PodSpec, Str};
 use crate::client::Told;
 use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
 
 use super::config::NodeFacts;
-use super::configmap_secret_cache::{Obstacle, View, has_key};
-use super::os_sysctl_volume_checks::unmountable;
+use super::config_data_cache::{Obstacle, View, has_key};
 use super::pod_worker_context::Hub;
 use super::pod_worker_state::{Step, Worker};
 use super::pvc_mount_checks;
+use super::unsupported_features::unmountable;
 
 /// First and longest wait between two attempts to mount a volume.
 /// Source: kubernetes/kubernetes:pkg/util/goroutinemap/exponentialbackoff/exponential_backoff.go.

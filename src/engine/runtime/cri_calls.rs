@@ -121,11 +121,8 @@ impl Runtime {
         let Some(spec) = index.of(&pod.spec) else { return };
         let is_proven = self.proven.has(&pod, index);
         let (model, played) = if is_proven
-            && super::dump_readiness_overrides_guesses::is_guessed_to_fail(
-                &self.config.catalog,
-                &pod,
-                index,
-            ) {
+            && super::dump_readiness::is_guessed_to_fail(&self.config.catalog, &pod, index)
+        {
             (self.plain_model(&pod, index), None)
         } else {
             self.model_of(&pod, index, &spec.image)

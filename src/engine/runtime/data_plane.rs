@@ -13,8 +13,8 @@ use crate::wire::traffic_client_messages::TrafficIn;
 use crate::wire::{Cx, Note};
 
 use super::container_process::Process;
+use super::handler_specs;
 use super::ingress_forwarding::Lead;
-use super::probe_and_hook_specs;
 use super::sandbox::Sandbox;
 use super::service_routing::{self, Way};
 use super::steady_probes::STEADY_WAIT_MAX;
@@ -181,7 +181,7 @@ impl Runtime {
         };
         let named = running().find(|(_, process)| opens(process));
         let first = || {
-            let silent = probe_and_hook_specs::names_no_ports(spec);
+            let silent = handler_specs::names_no_ports(spec);
             let mut silent = running().filter(|(_, own)| silent && own.model.ports.is_none());
             silent.find(|(_, process)| !process.index.is_init(spec))
         };

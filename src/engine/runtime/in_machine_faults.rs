@@ -10,7 +10,7 @@ use crate::wire::node_machine_messages::{Behaviour, RuntimeFault};
 use super::Runtime;
 use super::container_process::End;
 use super::cri_calls::SIGKILLED;
-use super::node_usage_and_oom::Written;
+use super::node_usage::Written;
 
 impl Runtime {
     pub(super) fn fault(&mut self, cx: &mut Cx<'_>, fault: RuntimeFault) {

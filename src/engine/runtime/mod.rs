@@ -13,16 +13,16 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `actual_container_state` | the machine's actual state, for observers |
-//! | `logs_and_exec_access` | containers and the network, for `logs` and `exec` |
+//! | `pod_inspection` | containers and the network, for `logs` and `exec` |
 //! | `config` | latencies, images, behaviour of applications |
-//! | `image_store_and_pulls` | the image store and pulls |
+//! | `image_store` | the image store and pulls |
 //! | `container_process` | one container: lifecycle, work, CPU, queue |
-//! | `probe_and_hook_specs` | a container's probes and hooks, as its manifest states them |
+//! | `handler_specs` | a container's probes and hooks, as its manifest states them |
 //! | `derive_program_model` | a program's behavior, by its command, its catalogue entry and its role |
 //! | `sandbox` | one pod's sandbox, addresses |
-//! | `running_pods_from_dump` `dump_readiness_overrides_guesses` | pods that ran here before the run began; containers like theirs |
-//! | `node_usage_and_oom` `oom_score` `tmpfs_size` | memory and disk that run short |
-//! | `cri_calls` `run_probes_and_hooks` | CRI, call by call; probes and hooks |
+//! | `running_pods_from_dump` `dump_readiness` | pods that ran here before the run began; containers like theirs |
+//! | `node_usage` `oom_score` `tmpfs_size` | memory and disk that run short |
+//! | `cri_calls` `handler_execution` | CRI, call by call; probes and hooks |
 //! | `steady_probes` | which probes may sleep, and what wakes them |
 //! | `data_plane` | rules, connections, requests |
 //! | `resize` | changing the limits of running containers |
@@ -47,21 +47,21 @@ mod cri_calls;
 mod data_plane;
 mod derive_program_model;
 mod dns_resolver;
-mod dump_readiness_overrides_guesses;
+mod dump_readiness;
 mod endpoint_selection;
-mod image_store_and_pulls;
+mod handler_execution;
+mod handler_specs;
+mod image_store;
 mod in_machine_faults;
 mod in_pod_informers;
 mod ingress_forwarding;
 mod kube_proxy_lifetime;
-mod logs_and_exec_access;
 mod network_policy_enforcement;
-mod node_usage_and_oom;
+mod node_usage;
 mod oom_score;
-mod probe_and_hook_specs;
+mod pod_inspection;
 mod program_model_cache;
 mod resize;
-mod run_probes_and_hooks;
 mod running_pods_from_dump;
 mod sandbox;
 mod service_routing;
@@ -83,14 +83,14 @@ pub use actual_container_state::Life;
 pub use config::{AppModels, Config, ImageModel, ImageSpec, SETTINGS};
 use container_process::Process;
 pub use dns_resolver::Lookups;
-pub(crate) use dump_readiness_overrides_guesses::Proven;
-use image_store_and_pulls::Images;
+pub(crate) use dump_readiness::Proven;
+use image_store::Images;
 #[doc(hidden)]
-pub use image_store_and_pulls::matches_image;
+pub use image_store::matches_image;
 pub use kube_proxy_lifetime::is_kube_proxy;
+pub use node_usage::NodeUsage;
 #[doc(hidden)]
-pub use logs_and_exec_access::{Arrival, ContainerRun};
-pub use node_usage_and_oom::NodeUsage;
+pub use pod_inspection::{Arrival, ContainerRun};
 use sandbox::Sandbox;
 
 #[doc(hidden)]

@@ -68,7 +68,7 @@ impl Runtime {
     /// An image that cannot be fetched from the beginning.
     pub fn miss_image(&mut self, image: Str) {
         // Without a tag the name would stand for every tag.
-        let is_bare = super::image_store_and_pulls::tagless(&image) == image.as_str();
+        let is_bare = super::image_store::tagless(&image) == image.as_str();
         let image = if is_bare { arcstr::format!("{image}:latest") } else { image };
         self.images.set_failing(Some(image), true);
     }

@@ -11,7 +11,7 @@ use crate::wire::cri::{ContainerId, ProbeKind, ProbeOutcome, RuntimeReply, Sandb
 
 use super::Runtime;
 use super::container_process::Process;
-use super::probe_and_hook_specs;
+use super::handler_specs;
 use super::sandbox::Sandbox;
 
 /// The longest that a steady probe waits for its answer. It is less than the shortest period and
@@ -39,7 +39,7 @@ impl Runtime {
             return true;
         }
         let Some(own) = process.index.of(&sandbox.pod.spec) else { return false };
-        let Some(probe) = probe_and_hook_specs::probe(own, kind) else { return false };
+        let Some(probe) = handler_specs::probe(own, kind) else { return false };
         if probe.exec.is_some() {
             let age = now.since(process.since().unwrap_or(now));
             return process.played.as_ref().is_none_or(|own| own.files.after(age) == own.files);

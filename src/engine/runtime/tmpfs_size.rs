@@ -1,7 +1,7 @@
 //! The size of a memory-backed emptyDir.
 
 use crate::api::PodSpec;
-use crate::api::pod_env_and_volumes::EmptyDirVolumeSource;
+use crate::api::pod_volumes::EmptyDirVolumeSource;
 
 /// The size of the file system \[bytes\]: the smallest of what the machine has for pods, what the pod
 /// may hold, and the volume's own limit. A write beyond it fails; nobody is evicted for it.

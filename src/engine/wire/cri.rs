@@ -4,13 +4,14 @@
 //!
 //! Source: kubernetes/cri-api `RuntimeService` and `ImageService`.
 
-mod trace_labels_and_digest;
+mod trace;
 
 use std::sync::Arc;
 
 use crate::api::{Container, Pod, PodSpec, Str, Uid};
 use crate::kernel::{Shared, SimTime, Span};
-pub use crate::programs::container_index_probe_outcome::{ContainerIndex, ProbeOutcome};
+pub use crate::programs::container_index::ContainerIndex;
+pub use crate::programs::probe_outcome::ProbeOutcome;
 
 use super::metrics_server_messages::PodSample;
 use super::stats_summary::NodeUse;

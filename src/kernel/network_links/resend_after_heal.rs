@@ -10,7 +10,8 @@
 //! Source: etcd-io/etcd:server/etcdserver/api/rafthttp/peer.go, `ConnReadTimeout`.
 
 use super::super::OrderedMap;
-use super::super::actor_ids_events_timers::{Event, Slot};
+use super::super::actor::Slot;
+use super::super::event::Event;
 use super::super::queue::Queue;
 use super::super::random_streams::{Chance, Purpose};
 use super::super::time::SimTime;

@@ -1,6 +1,7 @@
 //! Tests of message delivery over network links.
 
-use super::super::actor_ids_events_timers::{ActorId, Event, EventId};
+use super::super::actor::ActorId;
+use super::super::event::{Event, EventId};
 use super::super::queue::Queue;
 use super::*;
 

@@ -1,11 +1,11 @@
 //! `kubectl annotate`.
 
+use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::join;
 use crate::json_field_access::Json;
 use crate::object_selection::Select;
 use crate::output_formats::Printer;
-use crate::suspend_and_resume::Context;
 use crate::verbs::{Verb, label};
 
 pub(super) const VERB: Verb = Verb {

@@ -1,8 +1,8 @@
 //! `kubectl api-resources` and `kubectl api-versions`.
 
+use crate::context::Context;
 use crate::error::{Result, fail, not_built_in};
 use crate::resource_discovery::qualified;
-use crate::suspend_and_resume::Context;
 use crate::tab_writer;
 use crate::verbs::Verb;
 

@@ -4,12 +4,12 @@ use prova_protocol::{merge_patch, strategic_merge};
 use serde_json::{Value, json};
 
 use crate::api_client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, decode, with_query};
+use crate::context::Context;
 use crate::error::{Catch, Error, Result, all_of, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::{Json, go_json, is_empty};
 use crate::object_selection::{Item, Select};
 use crate::output_formats::{self, Format, Printer};
-use crate::suspend_and_resume::Context;
 use crate::verbs::mutation_helpers::{LAST_APPLIED, require_files, with_last_applied};
 use crate::verbs::{FILES, VALIDATE, Verb, WRITE};
 

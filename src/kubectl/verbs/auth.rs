@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
+use crate::context::Context;
 use crate::error::{Error, Result, fail};
 use crate::json_field_access::{Json, go_format};
 use crate::output_formats::{self, Format, Printer};
-use crate::suspend_and_resume::Context;
 use crate::tab_writer;
 use crate::verbs::Verb;
 use crate::verbs::describe::rule_rows;

@@ -2,13 +2,13 @@
 
 use serde_json::{Value, json};
 
+use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::json_field_access::Json;
 use crate::object_selection::Select;
 use crate::output_formats::{self, Printer};
 use crate::quantity::{Quantity, QuantityExt};
 use crate::resource_discovery;
-use crate::suspend_and_resume::Context;
 use crate::verbs::mutation_helpers::with_saved_config;
 use crate::verbs::{FILES, Verb, WRITE};
 

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use serde_json::json;
 
 use crate::api_client::STRATEGIC_PATCH;
+use crate::context::Context;
 use crate::error::{Catch, Result, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
 use crate::object_selection::{Select, Selection};
 use crate::output_formats::Printer;
-use crate::suspend_and_resume::Context;
 use crate::verbs::Verb;
 
 pub(super) const FLAGS: &str = "l/selector= dry-run=?unchanged";

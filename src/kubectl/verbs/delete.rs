@@ -4,10 +4,10 @@ use prova_protocol::message::{JSON, Request};
 use serde_json::{Value, json};
 
 use crate::argument_parser::{Arguments, DryRun};
+use crate::context::Context;
 use crate::error::{Catch, Result, all_of, fail};
 use crate::json_field_access::Json;
 use crate::object_selection::{Item, Select};
-use crate::suspend_and_resume::Context;
 use crate::verbs::mutation_helpers::refuse_all_with_selector;
 use crate::verbs::{FILES, Verb, wait};
 

@@ -9,11 +9,11 @@ use prova_protocol::message::{JSON, Request};
 use serde_json::{Value, json};
 
 use crate::argument_parser::DryRun;
+use crate::context::Context;
 use crate::error::{Catch, Error, Result, all_of};
 use crate::go_formatting::{SECOND_NANOS, format_duration, join, quote};
 use crate::json_field_access::Json;
 use crate::resource_discovery;
-use crate::suspend_and_resume::Context;
 use crate::verbs::{Verb, cordon};
 
 pub(super) const VERB: Verb = Verb {

@@ -6,12 +6,12 @@ use prova_protocol::yaml;
 use serde_json::Value;
 
 use crate::api_client::items_of;
+use crate::context::Context;
 use crate::error::{Result, all_of, fail};
 use crate::invocation_state_machine::Need;
 use crate::json_field_access::{Json, go_json};
 use crate::object_selection::{Item, Select};
 use crate::output_formats::{self, Format, Printer};
-use crate::suspend_and_resume::Context;
 use crate::verbs::mutation_helpers::{LAST_APPLIED, difference, with_last_applied};
 use crate::verbs::{FILES, VALIDATE, Verb};
 

@@ -5,13 +5,13 @@ use prova_protocol::time;
 use serde_json::{Value, json};
 
 use crate::api_client::{decode, with_query};
+use crate::context::Context;
 use crate::error::{Error, Result, fail};
 use crate::go_formatting::{age, escape_terminal, or};
 use crate::json_field_access::Json;
 use crate::object_selection::type_and_name;
 use crate::output_formats::{self, Format, Printer};
 use crate::resource_discovery;
-use crate::suspend_and_resume::Context;
 use crate::tab_writer::{self, Tabs};
 use crate::verbs::Verb;
 

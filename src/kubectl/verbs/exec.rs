@@ -3,13 +3,13 @@
 use prova_protocol::message::{EXEC_RESULT, Request};
 
 use crate::api_client::with_query;
+use crate::context::Context;
 use crate::error::{Error, Result, fail};
 use crate::go_formatting::url_encode;
 use crate::json_field_access::Json;
 use crate::object_selection::Select;
 use crate::resource_discovery;
-use crate::suspend_and_resume::Context;
-use crate::verbs::{Verb, find_pod_and_container};
+use crate::verbs::{Verb, target_pod};
 
 pub(super) const VERB: Verb = Verb {
     name: "exec",
@@ -33,19 +33,19 @@ fn run(cx: &mut Context<'_>) -> Result {
         (_, []) => return fail("you must specify at least one command for the container"),
         ([target, ..], command) => (target, command),
     };
-    let selection = cx.select_all(Select::named(&find_pod_and_container::operand(target)))?;
+    let selection = cx.select_all(Select::named(&target_pod::operand(target)))?;
     let mut pod = selection.items.first().map(|item| item.object.clone()).unwrap_or_default();
     if pod["kind"] != "Pod" {
-        pod = find_pod_and_container::of(cx, &pod, "attach to", 60)?.swap_remove(0);
+        pod = target_pod::of(cx, &pod, "attach to", 60)?.swap_remove(0);
     }
-    if find_pod_and_container::is_finished(&pod) {
+    if target_pod::is_finished(&pod) {
         let phase = pod.text("status.phase");
         return fail(format!(
             "cannot exec into a container in a completed pod; current phase is {phase}"
         ));
     }
     let container = match args.text("container") {
-        "" => find_pod_and_container::default_container(cx, &pod, args.is_on("quiet")),
+        "" => target_pod::default_container(cx, &pod, args.is_on("quiet")),
         name => name,
     };
     if args.is_on("tty") && args.is_on("stdin") && !args.is_on("quiet") {

@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::{or, quote};
 use crate::json_field_access::Json;
@@ -9,9 +10,8 @@ use crate::label_selector_text;
 use crate::object_selection::{Item, Select};
 use crate::output_formats::{self, Printer};
 use crate::resource_discovery::qualified;
-use crate::suspend_and_resume::Context;
 use crate::verbs::mutation_helpers::{apply_overrides, int_or_string};
-use crate::verbs::{FILES, Verb, WRITE, create, find_pod_and_container};
+use crate::verbs::{FILES, Verb, WRITE, create, target_pod};
 
 pub(super) const VERB: Verb = Verb {
     name: "expose",
@@ -95,7 +95,7 @@ fn service(cx: &Context<'_>, item: &Item) -> Result<Value> {
 
 fn ports(cx: &Context<'_>, object: &Value) -> Result<Vec<Value>> {
     let args = cx.args;
-    let containers = find_pod_and_container::spec_path(object.text("kind"))
+    let containers = target_pod::spec_path(object.text("kind"))
         .map_or(&[][..], |path| object.at(path).list("containers"));
     let declared = containers
         .iter()

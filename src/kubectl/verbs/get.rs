@@ -4,12 +4,12 @@ use prova_protocol::message::Request;
 use serde_json::{Value, json};
 
 use crate::api_client::{decode, items_of, with_query};
+use crate::context::Context;
 use crate::error::{Error, Result, all_of, fail};
 use crate::invocation_state_machine::Need;
 use crate::json_field_access::{Json, go_json};
 use crate::object_selection::{Item, Select};
 use crate::output_formats::{self, Format, Printer};
-use crate::suspend_and_resume::Context;
 use crate::tab_writer::{self, Tabs};
 use crate::table_output::{self, TablePrinter};
 use crate::verbs::{FILES, Verb};

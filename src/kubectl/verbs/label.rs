@@ -6,12 +6,12 @@ use serde_json::Value;
 
 use crate::api_client::MERGE_PATCH;
 use crate::argument_parser::Arguments;
+use crate::context::Context;
 use crate::error::{Result, all_of, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
 use crate::object_selection::{Item, Select};
 use crate::output_formats::{self, Printer};
-use crate::suspend_and_resume::Context;
 use crate::verbs::mutation_helpers::objects_and_changes;
 use crate::verbs::{FILES, Verb, WRITE};
 

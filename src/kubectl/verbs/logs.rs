@@ -5,14 +5,14 @@ use serde_json::Value;
 
 use crate::api_client::with_query;
 use crate::argument_parser::Arguments;
+use crate::context::Context;
 use crate::error::{Catch, Result, fail, not_built_in};
 use crate::go_formatting::{SECOND_NANOS, quote};
 use crate::invocation_state_machine::Need;
 use crate::json_field_access::Json;
 use crate::object_selection::Select;
 use crate::resource_discovery;
-use crate::suspend_and_resume::Context;
-use crate::verbs::{Verb, find_pod_and_container, get};
+use crate::verbs::{Verb, get, target_pod};
 
 pub(super) const VERB: Verb = Verb {
     name: "logs",
@@ -73,18 +73,14 @@ fn run(cx: &mut Context<'_>) -> Result {
         let mut sources = Vec::new();
         for pod in find_pods(cx)? {
             let names = match named_container(args) {
-                _ if args.is_on("all-containers") => find_pod_and_container::container_names(&pod),
-                Some(name) if find_pod_and_container::container_names(&pod).contains(&name) => {
+                _ if args.is_on("all-containers") => target_pod::container_names(&pod),
+                Some(name) if target_pod::container_names(&pod).contains(&name) => {
                     vec![name]
                 }
                 Some(name) => {
                     return fail(format!("container {name} is not valid for pod {}", pod.name()));
                 }
-                None => vec![find_pod_and_container::default_container(
-                    cx,
-                    &pod,
-                    args.is_on("all-pods"),
-                )],
+                None => vec![target_pod::default_container(cx, &pod, args.is_on("all-pods"))],
             };
             sources.extend(names.into_iter().map(|container| source(args, &pod, container)));
         }
@@ -106,10 +102,8 @@ fn run(cx: &mut Context<'_>) -> Result {
 
 fn find_pods(cx: &mut Context<'_>) -> Result<Vec<Value>> {
     let args = cx.args;
-    let operands = args
-        .operands
-        .first()
-        .map_or(["pods".to_owned()], |word| find_pod_and_container::operand(word));
+    let operands =
+        args.operands.first().map_or(["pods".to_owned()], |word| target_pod::operand(word));
     let selection =
         cx.select_all(Select::named(&operands)).map_err(|error| match error.code() {
             404 => format!(
@@ -122,7 +116,7 @@ fn find_pods(cx: &mut Context<'_>) -> Result<Vec<Value>> {
     match &selection.items[..] {
         [] => get::note_nothing_found(cx, true),
         [owner] if owner.resource.kind != "Pod" => {
-            let mut found = find_pod_and_container::of(cx, &owner.object, "get the logs from", 20)?;
+            let mut found = target_pod::of(cx, &owner.object, "get the logs from", 20)?;
             if found.len() > 1 && !args.is_on("all-pods") {
                 cx.note(format!("Found {} pods, using pod/{}", found.len(), found[0].name()));
                 found.truncate(1);

@@ -14,7 +14,6 @@ mod edit;
 mod events;
 mod exec;
 mod expose;
-mod find_pod_and_container;
 mod get;
 mod label;
 mod logs;
@@ -26,12 +25,13 @@ mod run;
 mod scale;
 mod set;
 mod taint;
+mod target_pod;
 mod top;
 mod version;
 mod wait;
 
+use crate::context::Context;
 use crate::error::Result;
-use crate::suspend_and_resume::Context;
 
 /// One command of kubectl.
 #[derive(Debug)]

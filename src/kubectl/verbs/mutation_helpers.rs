@@ -5,11 +5,11 @@ use serde_json::Value;
 
 use crate::api_client::{MERGE_PATCH, STRATEGIC_PATCH};
 use crate::argument_parser::Arguments;
+use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::json_field_access::{Json, go_json, is_empty};
 use crate::object_selection::Item;
 use crate::output_formats::Printer;
-use crate::suspend_and_resume::Context;
 
 pub(super) use prova_protocol::kubectl_rules::LAST_APPLIED;
 

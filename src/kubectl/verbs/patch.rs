@@ -5,12 +5,12 @@ use prova_protocol::{merge_patch, strategic_merge};
 use serde_json::Value;
 
 use crate::api_client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH};
+use crate::context::Context;
 use crate::error::{Catch, Result, fail};
 use crate::go_formatting::quote;
 use crate::invocation_state_machine::Need;
 use crate::object_selection::Select;
 use crate::output_formats::{self, Printer};
-use crate::suspend_and_resume::Context;
 use crate::verbs::mutation_helpers::parse_json;
 use crate::verbs::{FILES, Verb, WRITE};
 

@@ -1,11 +1,11 @@
 //! `kubectl replace`.
 
 use crate::argument_parser::DryRun;
+use crate::context::Context;
 use crate::error::{Catch, Result, fail};
 use crate::json_field_access::Json;
 use crate::object_selection::{Item, Select};
 use crate::output_formats::{self, Printer};
-use crate::suspend_and_resume::Context;
 use crate::verbs::mutation_helpers::{
     LAST_APPLIED, require_files, with_last_applied, with_saved_config,
 };

@@ -3,12 +3,12 @@
 use serde_json::{Value, json};
 
 use crate::argument_parser::Arguments;
+use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
 use crate::label_selector_text;
 use crate::output_formats::{self, Format, Printer};
-use crate::suspend_and_resume::Context;
 use crate::verbs::mutation_helpers::apply_overrides;
 use crate::verbs::{Verb, WRITE, create};
 

@@ -4,12 +4,12 @@ use serde_json::json;
 
 use crate::api_client::MERGE_PATCH;
 use crate::argument_parser::DryRun;
+use crate::context::Context;
 use crate::error::{Result, all_of, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
 use crate::object_selection::{Item, Select};
 use crate::output_formats::{self, Printer};
-use crate::suspend_and_resume::Context;
 use crate::verbs::{FILES, Verb};
 
 pub(super) const VERB: Verb = Verb {

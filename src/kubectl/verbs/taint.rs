@@ -3,12 +3,12 @@
 use prova_protocol::kubectl_rules::taints::{self, covers};
 use serde_json::{Value, json};
 
+use crate::context::Context;
 use crate::error::{Catch, Error, Result, all_of, fail};
 use crate::go_formatting::join;
 use crate::json_field_access::Json;
 use crate::object_selection::{Item, Select};
 use crate::output_formats::{self, Printer};
-use crate::suspend_and_resume::Context;
 use crate::verbs::{VALIDATE, Verb, WRITE, label, mutation_helpers};
 
 pub(super) const VERB: Verb = Verb {

@@ -4,12 +4,12 @@ use std::cmp::Reverse;
 
 use serde_json::Value;
 
+use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::{SECOND_NANOS, format_duration};
 use crate::json_field_access::Json;
 use crate::quantity::{Quantity, QuantityExt};
 use crate::resource_discovery;
-use crate::suspend_and_resume::Context;
 use crate::tab_writer;
 use crate::verbs::{Verb, get};
 

@@ -1,9 +1,9 @@
 //! `kubectl version`.
 
 use crate::api_client::VERSION;
+use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::json_field_access::Json;
-use crate::suspend_and_resume::Context;
 use crate::verbs::Verb;
 
 pub(super) const VERB: Verb = Verb {

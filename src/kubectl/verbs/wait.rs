@@ -3,12 +3,12 @@
 use prova_protocol::jsonpath;
 use serde_json::Value;
 
+use crate::context::Context;
 use crate::error::{Catch, Result, all_of, fail};
 use crate::go_formatting::{SECOND_NANOS, quote};
 use crate::json_field_access::{Json, go_format};
 use crate::object_selection::{Item, Select};
 use crate::output_formats::{self, Printer};
-use crate::suspend_and_resume::Context;
 use crate::table_output::relaxed_path;
 use crate::verbs::Verb;
 

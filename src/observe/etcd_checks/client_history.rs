@@ -17,8 +17,8 @@ use crate::wire::etcd::{
 };
 use crate::wire::etcd_load_messages::KEY_PREFIX;
 
-use super::findings::{Evidence, Findings, Situation};
 use super::reference_store::Reference;
+use super::violations::{Evidence, Findings, Situation};
 use super::{EtcdChecks, name};
 
 /// A request without an answer so far.

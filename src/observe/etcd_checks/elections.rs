@@ -3,8 +3,8 @@
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::raft::{Index, NodeId, Role, Term, VoterSet};
 
-use super::findings::{Evidence, Excuse, Situation};
 use super::member_state::Marks;
+use super::violations::{Evidence, Excuse, Situation};
 use super::{EtcdChecks, name};
 
 /// A partition counts as present for so long after it last dropped a message between members.

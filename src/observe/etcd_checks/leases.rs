@@ -7,7 +7,7 @@ use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::raft::{Index, Position, Term};
 use crate::wire::etcd::LeaseId;
 
-use super::findings::{Evidence, Excuse, Findings, Situation};
+use super::violations::{Evidence, Excuse, Findings, Situation};
 
 /// For so long after leadership was contested, messages of the former leader may still arrive.
 const SETTLING: Span = Span::secs(2);

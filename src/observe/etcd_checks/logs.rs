@@ -9,8 +9,8 @@ use crate::kernel::{Chunks, SharedMap};
 use crate::raft::{Entry, Index, Position, Role, Term};
 use crate::wire::etcd::{Command, MemberChange, Mutation, Revision};
 
-use super::findings::{Evidence, Situation};
 use super::member_state::{Inspect, Marks};
+use super::violations::{Evidence, Situation};
 use super::{EtcdChecks, name};
 
 /// An entry as it was first seen.

@@ -11,17 +11,17 @@
 //! | `logs` | log matching, leader completeness, the committed log |
 //! | `reference_store` `stores` | a model that replays that log; the members' stores against it |
 //! | `client_history` `watches` `leases` | what the clients of a load were told |
-//! | `findings` | broken properties and rare situations |
+//! | `violations` | broken properties and rare situations |
 
 mod client_history;
 mod elections;
-mod findings;
 mod leases;
 mod logs;
 mod member_state;
 mod observation;
 mod reference_store;
 mod stores;
+mod violations;
 mod watches;
 
 use std::fmt;
@@ -32,16 +32,16 @@ use crate::wire::etcd::member_number;
 use crate::wire::etcd_load_messages::ClientNote;
 use crate::wire::etcd_properties::Property;
 
-pub use findings::{BrokenProperty, Evidence, Situation};
 pub use member_state::{Inspect, Marks};
 pub use reference_store::Base;
+pub use violations::{BrokenProperty, Evidence, Situation};
 
 use client_history::History;
 use elections::Elections;
-use findings::{Excuse, Findings};
 use leases::Leases;
 use logs::Logs;
 use reference_store::Reference;
+use violations::{Excuse, Findings};
 use watches::Watches;
 
 /// The checks of one run, with their history.

@@ -7,8 +7,8 @@ use crate::raft::NodeId;
 use crate::wire::etcd::{Key, KeyRange, KeyValue, Revision, Value};
 use crate::wire::observer_notes::AppliedRevision;
 
-use super::findings::Evidence;
 use super::member_state::{Inspect, Marks};
+use super::violations::Evidence;
 use super::{EtcdChecks, name};
 
 impl EtcdChecks {

@@ -5,8 +5,8 @@
 use crate::kernel::FixedMap;
 use crate::wire::etcd::{Event, Key, Revision, WatchCreate, WatchId, WatchResponse};
 
-use super::findings::{Evidence, Findings, Situation};
 use super::reference_store::Reference;
+use super::violations::{Evidence, Findings, Situation};
 
 #[derive(Clone, Debug)]
 struct Watch {

@@ -9,9 +9,9 @@ use crate::wire::etcd::Revision;
 use crate::wire::observer_notes::{CallNote, RaftNote, RaftRole, RequestLost, RequestNote};
 
 use super::{Fact, FactId, Facts, What};
+use crate::observe::active_faults::runtime_of;
 use crate::observe::committed_state::Change;
 use crate::observe::notable_changes::is_ready;
-use crate::observe::unresponsive_by_fault::runtime_of;
 
 /// How the users of kubelets begin.
 const KUBELET: &str = "system:node:";

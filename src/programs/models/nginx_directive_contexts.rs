@@ -5,7 +5,7 @@
 //! `ngx_conf_handler` ("unknown directive", "directive is not allowed here"), src/event/ngx_event.c
 //! `ngx_event_init_conf` ("no \"events\" section in configuration").
 
-use crate::api::pod_env_and_volumes::VolumeMount;
+use crate::api::pod_volumes::VolumeMount;
 
 /// Where a file is read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

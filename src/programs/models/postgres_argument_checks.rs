@@ -2,7 +2,7 @@
 
 use super::postgres_settings_table::{BROKEN, FIXED, GONE, Row, SINCE, SWITCHES, WHOLE, WORDS};
 use crate::reference::{is_in, is_slip, version};
-use crate::version_ranges_word_lists::Words;
+use crate::word_list::Words;
 
 /// The first version of PostgreSQL whose settings are all in its entry.
 const FIRST: u32 = 12;

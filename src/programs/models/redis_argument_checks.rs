@@ -1,7 +1,8 @@
 //! Redis's settings as given on its command line.
 
 use crate::reference::{is_in, is_slip};
-use crate::version_ranges_word_lists::{Version, Words};
+use crate::version_range::Version;
+use crate::word_list::Words;
 
 /// The first version of Redis that may have settings which are not in the list. From there on an unknown name
 /// is refused only when it is one letter away from a known one: then it is a typing mistake.

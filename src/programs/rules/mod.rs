@@ -4,12 +4,12 @@
 
 mod default_image_user;
 mod listening_ports;
-pub(crate) mod memory_and_startup_time;
 mod rejected_settings;
+pub(crate) mod resource_estimates;
 #[cfg(test)]
 mod tests;
 pub(crate) mod unknown_options;
 
 pub use default_image_user::user_of;
 pub use listening_ports::{listens, probe_port};
-pub use memory_and_startup_time::{heap, memory, warms_up};
+pub use resource_estimates::{heap, memory, warms_up};

@@ -4,7 +4,7 @@ use crate::Model;
 use crate::Program;
 use crate::models::{postgres_argument_checks, redis_argument_checks};
 use crate::reference::{tag, version};
-use crate::version_ranges_word_lists::Names as _;
+use crate::word_list::Names as _;
 
 impl Program {
     /// Whether the program ends at once because it is told something that it does not take.

@@ -5,7 +5,7 @@ use crate::Model;
 use crate::catalog_rule_types::{Options, Style};
 use crate::models::traefik_known_settings;
 use crate::reference::{is_slip, tag, version};
-use crate::version_ranges_word_lists::Names as _;
+use crate::word_list::Names as _;
 
 /// What stands before the names of MySQL's options.
 /// Source: mysql/mysql-server:mysys/my_getopt.cc `special_opt_prefix`.

@@ -201,7 +201,7 @@ fn need(host: &str, port: Option<i32>, answers: bool) -> Asked {
 mod tests {
     use crate::aliases::shell::{Files, HERE, Need, beside};
     use crate::api::{PodSpec, Str};
-    use crate::container_index_probe_outcome::ContainerIndex;
+    use crate::container_index::ContainerIndex;
 
     #[test]
     fn who_names_nobody_asks_the_server_of_the_own_pod() {

@@ -6,13 +6,13 @@ use crate::Catalog;
 use crate::Model;
 use crate::Program;
 use crate::User;
-use crate::api::pod_env_and_volumes::{Volume, VolumeMount};
+use crate::api::pod_volumes::{Volume, VolumeMount};
 use crate::api::{Container, PodSpec};
 use crate::catalog_rule_types::Contents;
-use crate::container_index_probe_outcome::ContainerIndex;
+use crate::container_index::ContainerIndex;
 use crate::reference::{repository, tag};
 use crate::rules::user_of;
-use crate::version_ranges_word_lists::Names as _;
+use crate::word_list::Names as _;
 
 use super::command_duration_models::is_in;
 
@@ -81,9 +81,7 @@ impl<'s> Inside<'s> {
 
     fn image(&self) -> Option<&'s Contents> {
         let contents = self.mirrored().contents.as_ref();
-        contents.filter(|_| {
-            !super::default_command_and_ports::is_namesake(self.catalog, self.container)
-        })
+        contents.filter(|_| !super::image_defaults::is_namesake(self.catalog, self.container))
     }
 
     /// Whether all that its own program makes is known: nothing.

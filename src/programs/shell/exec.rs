@@ -6,8 +6,8 @@ use crate::kernel::OrderedMap;
 
 use super::command_duration_models::{Argument, is_in};
 use super::command_results::NOT_FOUND;
-use super::container_env_and_command::{Environment, host_name};
 use super::container_filesystem::Inside;
+use super::environment::{Environment, host_name};
 use super::interpreter::Play;
 use super::parser::{Command, Node, read};
 use super::script_stdout::{echoed, plain};

@@ -7,10 +7,10 @@ use crate::kernel::Span;
 use crate::reference::{official, tag};
 
 use super::command_duration_models::{Argument, is_in};
-use super::container_env_and_command::Environment;
 use super::container_filesystem::Inside;
-use super::default_command_and_ports::is_server;
+use super::environment::Environment;
 use super::image_contents::ENTRY;
+use super::image_defaults::is_server;
 use super::program_argument_checks::{Told, refused};
 use super::{Behavior, End, Files, Load, Term};
 
@@ -130,7 +130,7 @@ pub(super) fn course(end: End, is_sure: bool) -> Behavior {
 mod tests {
     use crate::aliases::shell::{End, course};
     use crate::api::{ObjectMeta, PodSpec};
-    use crate::container_index_probe_outcome::ContainerIndex;
+    use crate::container_index::ContainerIndex;
 
     #[test]
     fn images_end_when_they_are_not_told_enough() {

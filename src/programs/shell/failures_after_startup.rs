@@ -4,12 +4,12 @@
 use crate::Catalog;
 use crate::Model;
 use crate::api::Container;
-use crate::api::pod_env_and_volumes::UNTOLD;
+use crate::api::pod_env::UNTOLD;
 use crate::api::pod_probes::Probe;
 use crate::catalog_rule_types::Dependency;
-use crate::container_index_probe_outcome::ProbeOutcome;
 use crate::kernel::Span;
-use crate::version_ranges_word_lists::Names as _;
+use crate::probe_outcome::ProbeOutcome;
+use crate::word_list::Names as _;
 
 use super::contacted_hosts::{Asked, of_url};
 use super::{Behavior, End, Need, ServiceLookup, exits_without_command};

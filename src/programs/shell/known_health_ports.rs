@@ -4,7 +4,7 @@
 use crate::Catalog;
 use crate::Model;
 use crate::api::Container;
-use crate::api::pod_env_and_volumes::UNTOLD;
+use crate::api::pod_env::UNTOLD;
 use crate::api::pod_probes::HttpGetAction;
 use crate::reference::{tag, version};
 

@@ -8,12 +8,12 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `lexer` `parser` `arithmetic` | lexer, parser, arithmetic |
-//! | `container_env_and_command` `service_env_vars` | a program's environment; Service environment variables |
+//! | `environment` `service_env_vars` | a program's environment; Service environment variables |
 //! | `interpreter` `control_flow` `subshell` `builtins` `expansion` | the interpreter: time, results, exits |
 //! | `command_duration_models` `command_results` | models of well-known commands, and their outcomes |
 //! | `stress_resource_usage` | resource usage of load generators |
 //! | `contacted_hosts` | commands that wait for a Service |
-//! | `default_command_and_ports` `exits_without_command` | the default commands of images |
+//! | `image_defaults` `exits_without_command` | the default commands of images |
 //! | `required_privileges` `new_volume_failures` | required privileges; new volumes owned by root |
 //! | `required_startup_files` | required files |
 //! | `program_argument_checks` `service_env_conflicts` | invalid, required and conflicting settings |
@@ -34,17 +34,17 @@ mod builtins;
 mod command_duration_models;
 mod command_results;
 mod contacted_hosts;
-mod container_env_and_command;
 mod container_filesystem;
 mod control_flow;
 mod daemonizing_servers;
-mod default_command_and_ports;
 mod endless_loop_transcript;
+mod environment;
 mod exec;
 mod exits_without_command;
 mod expansion;
 mod failures_after_startup;
 mod image_contents;
+mod image_defaults;
 mod interpreter;
 mod known_health_ports;
 mod lexer;
@@ -69,16 +69,16 @@ mod transcript;
 
 use crate::Catalog;
 use crate::api::{ObjectMeta, PodSpec, Str};
-use crate::container_index_probe_outcome::ContainerIndex;
+use crate::container_index::ContainerIndex;
 use crate::kernel::Span;
 
 use command_duration_models::Argument;
-use container_env_and_command::Environment;
 use container_filesystem::Inside;
-pub use default_command_and_ports::{is_namesake, is_server, is_set, is_told_file, ports, serves};
+use environment::Environment;
 #[doc(hidden)]
 pub use exec::{Finished, Host, execute};
 pub use failures_after_startup::falters;
+pub use image_defaults::{is_namesake, is_server, is_set, is_told_file, ports, serves};
 use interpreter::{Play, Reached, Trap, Way};
 pub use known_health_ports::{answers as answers_health, opens_by_options};
 pub use localhost_bound_servers::is_local;
@@ -270,11 +270,11 @@ fn interpret(
     if unread.is_some() {
         return unread;
     }
-    let Some(words) = default_command_and_ports::command(catalog, container) else {
+    let Some(words) = image_defaults::command(catalog, container) else {
         let ends = exits_without_command::ends(inside?, &environment);
         return ends.or_else(|| failures_after_startup::gives_up(catalog, container, sight));
     };
-    let mut play = Play::new(sight, default_command_and_ports::has_stdin(spec, index));
+    let mut play = Play::new(sight, image_defaults::has_stdin(spec, index));
     play.inside = inside;
     if let Some(recorder) = recorder {
         recorder.has_command.set(true);
@@ -286,15 +286,15 @@ fn interpret(
     let words = environment.command(&words);
     (play.variables, play.has_more) = (environment.variables, environment.has_more);
     play.has_links = environment.has_links;
-    if let Some(host) = container_env_and_command::host_name(meta, spec) {
+    if let Some(host) = environment::host_name(meta, spec) {
         play.variables.entry("HOSTNAME".to_owned()).or_insert(Some(host));
     }
     play.namespace = meta.namespace.to_string();
-    let stays = default_command_and_ports::is_to_stay(spec, index);
+    let stays = image_defaults::is_to_stay(spec, index);
     let mut way = play.whole(&words);
     if way == Way::Exits(NOT_STARTED)
         && container.command.is_empty()
-        && default_command_and_ports::has_entry(catalog, container)
+        && image_defaults::has_entry(catalog, container)
     {
         // The image's own script has started, and does not find it.
         way = Way::Exits(command_results::NOT_FOUND);

@@ -74,7 +74,7 @@ fn runs(container: &Container, program: &str) -> bool {
 mod tests {
     use super::*;
     use crate::api::{Kind, Object};
-    use crate::container_index_probe_outcome::ContainerIndex;
+    use crate::container_index::ContainerIndex;
     use serde_json::{Value, json};
 
     /// How a container ends that has a volume at `path`.

@@ -3,11 +3,12 @@
 use crate::Catalog;
 use crate::api::pod_probes::Probe;
 use crate::api::{Container, PodSpec};
-use crate::container_index_probe_outcome::{ContainerIndex, ProbeOutcome};
-use crate::version_ranges_word_lists::Names as _;
+use crate::container_index::ContainerIndex;
+use crate::probe_outcome::ProbeOutcome;
+use crate::word_list::Names as _;
 
 use super::container_filesystem::Inside;
-use super::default_command_and_ports::{is_server, is_set};
+use super::image_defaults::{is_server, is_set};
 use super::known_health_ports;
 
 /// The bad answer that a probe surely gets; none when it is good, or nobody can tell.

@@ -6,7 +6,7 @@ use crate::Model;
 use crate::catalog_rule_types::{Password, Requirement};
 use crate::kernel::OrderedMap;
 use crate::rules::unknown_options;
-use crate::version_ranges_word_lists::Names as _;
+use crate::word_list::Names as _;
 
 use super::command_duration_models::{Argument, is_in};
 use super::container_filesystem::Inside;
@@ -184,7 +184,7 @@ impl Told<'_> {
 mod tests {
     use crate::aliases::shell::{End, course};
     use crate::api::{ObjectMeta, PodSpec};
-    use crate::container_index_probe_outcome::ContainerIndex;
+    use crate::container_index::ContainerIndex;
     use crate::shell::tests::ends;
 
     #[test]

@@ -8,13 +8,13 @@ use crate::Catalog;
 use crate::Model;
 use crate::api::{Container, PodSpec};
 use crate::catalog_rule_types::Writes;
-use crate::container_index_probe_outcome::ContainerIndex;
+use crate::container_index::ContainerIndex;
 use crate::kernel::Span;
 use crate::reference::{tag, version};
 
 use super::command_duration_models::Argument;
 use super::container_filesystem::Inside;
-use super::{Behavior, End, Files, default_command_and_ports, exits_without_command};
+use super::{Behavior, End, Files, exits_without_command, image_defaults};
 
 /// How long they try.
 const TRIES: Span = Span::millis(500);
@@ -55,7 +55,7 @@ pub(super) fn refused(
         return Some(exits_without_command::course(End::Exits(Span::ZERO, 1), true));
     }
     if user == 0 && !is_frozen && capabilities.is_none()
-        || !default_command_and_ports::is_server(catalog, container)
+        || !image_defaults::is_server(catalog, container)
     {
         return None;
     }

@@ -8,7 +8,7 @@ use crate::reference::official;
 
 use super::command_duration_models::{Argument, is_in};
 use super::container_filesystem::Inside;
-use super::default_command_and_ports::is_told_file;
+use super::image_defaults::is_told_file;
 use super::{Behavior, End, exits_without_command};
 
 /// Modules that Python does not come with, and that run a server.
@@ -101,7 +101,7 @@ pub(super) fn unread(inside: Inside<'_>, words: &[Argument]) -> Option<Behavior>
 mod tests {
     use crate::aliases::shell::{End, course};
     use crate::api::{ObjectMeta, PodSpec};
-    use crate::container_index_probe_outcome::ContainerIndex;
+    use crate::container_index::ContainerIndex;
 
     #[test]
     fn programs_end_without_the_files_that_they_must_read() {

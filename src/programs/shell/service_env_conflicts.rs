@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 
 use crate::Program;
 use crate::catalog_rule_types::ServiceConflict;
-use crate::version_ranges_word_lists::Names as _;
+use crate::word_list::Names as _;
 
 use super::container_filesystem::Inside;
 use super::program_argument_checks::Told;
@@ -70,7 +70,7 @@ mod tests {
 
     use crate::aliases::shell::{End, course_among};
     use crate::api::{ObjectMeta, PodSpec, Service};
-    use crate::container_index_probe_outcome::ContainerIndex;
+    use crate::container_index::ContainerIndex;
     use crate::shell::tests::ends;
 
     /// How a container ends beside a Service.

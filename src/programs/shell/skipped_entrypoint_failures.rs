@@ -2,7 +2,7 @@
 //! their data and switched the user.
 
 use crate::kernel::Span;
-use crate::version_ranges_word_lists::Names as _;
+use crate::word_list::Names as _;
 
 use super::container_filesystem::Inside;
 use super::{Behavior, End, exits_without_command};
@@ -41,7 +41,7 @@ mod tests {
 
     use super::*;
     use crate::api::{Kind, Object};
-    use crate::container_index_probe_outcome::ContainerIndex;
+    use crate::container_index::ContainerIndex;
 
     #[test]
     fn some_servers_need_the_entry_point_of_their_image() {

@@ -3,7 +3,7 @@
 use super::*;
 use crate::api::{Kind, Object};
 
-mod image_contents_and_ports;
+mod images;
 mod script_stdout;
 mod value_dependent_exits;
 
@@ -175,7 +175,7 @@ fn the_forms_of_bash_are_read() {
 #[test]
 fn a_host_name_that_is_cut_ends_in_no_dash() {
     let meta = ObjectMeta { name: format!("{}-0", "a".repeat(62)).into(), ..meta() };
-    let name = container_env_and_command::host_name(&meta, &PodSpec::default());
+    let name = environment::host_name(&meta, &PodSpec::default());
     assert_eq!(name, Some("a".repeat(62)));
 }
 

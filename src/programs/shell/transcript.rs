@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use crate::Catalog;
 use crate::api::{ObjectMeta, PodSpec, Service};
-use crate::container_index_probe_outcome::ContainerIndex;
+use crate::container_index::ContainerIndex;
 use crate::kernel::Span;
 
 use super::command_duration_models::{Argument, is_in};

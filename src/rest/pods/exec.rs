@@ -9,7 +9,7 @@ use prova_engine::wire::cri::RunState;
 use prova_protocol::message::{EXEC_RESULT, Response};
 use serde_json::json;
 
-use super::downward_api_and_services::{Inputs, date, unix_seconds};
+use super::command_inputs::{Inputs, date, unix_seconds};
 use super::files::FileSystem;
 use super::{container, dns, http_clients};
 use crate::resource_routing::Query;

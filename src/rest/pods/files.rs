@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use prova_engine::api::pod_env_and_volumes::VolumeMount;
+use prova_engine::api::pod_volumes::VolumeMount;
 use prova_engine::programs::shell::Finished;
 
 use super::exec::Context;

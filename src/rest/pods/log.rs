@@ -9,8 +9,8 @@ use prova_engine::wire::cri::{ContainerId, RunState};
 use prova_protocol::message::Response;
 use prova_protocol::time;
 
+use super::command_inputs::{Inputs, unix_seconds};
 use super::container::{self, Unreachable};
-use super::downward_api_and_services::{Inputs, unix_seconds};
 use super::log_lines::{Line, Log};
 use crate::resource_routing::Query;
 use crate::{Chunk, Env, Handled, Source, Stream, status_responses};

@@ -4,7 +4,7 @@ use prova_engine::kernel::SimTime;
 use prova_engine::programs::shell::Effect;
 use prova_engine::wire::cri::RunState;
 
-use super::downward_api_and_services::Inputs;
+use super::command_inputs::Inputs;
 use crate::Env;
 
 const STARTED: &str = "[prova] container started\n";

@@ -5,15 +5,15 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `container` | the container that a request names, and the connection to its kubelet |
-//! | `downward_api_and_services` | the inputs of a container's command: downward API, Services, the date |
+//! | `command_inputs` | the inputs of a container's command: downward API, Services, the date |
 //! | `log` `log_lines` | the options and the stream of `log`; the lines of one run |
 //! | `exec` | the options of `exec`, and the programs that need the cluster |
 //! | `files` `volumes` `written_files` | `cat` and `ls`; files of API objects; files that scripts wrote |
 //! | `dns` `network` `http_clients` | name resolution and `nslookup`; connections; `wget` and `curl` |
 
+mod command_inputs;
 mod container;
 mod dns;
-mod downward_api_and_services;
 mod exec;
 mod files;
 mod http_clients;

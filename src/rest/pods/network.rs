@@ -9,8 +9,8 @@ use prova_engine::runtime::Arrival;
 use prova_engine::wire::network_policy_table::Caller;
 use prova_engine::wire::node_machine_messages::{ServiceRules, Target};
 
+use super::command_inputs;
 use super::dns::{self, Resolution};
-use super::downward_api_and_services;
 use super::exec::Context;
 use crate::api_server_reachability;
 
@@ -60,7 +60,7 @@ fn choose<T>(context: &Context<'_>, all: Vec<T>, stays: bool) -> Option<T> {
 }
 
 fn to_address(context: &Context<'_>, address: &str, port: i32) -> Result<Outcome, String> {
-    let services = downward_api_and_services::services(context.env);
+    let services = command_inputs::services(context.env);
     if let Some(service) = services.iter().find(|own| own.spec.cluster_ip == address) {
         let rules = context.runtime.packet_rules().get(&service.metadata.key());
         // No machine has a Service's address: without a rule for it, nothing answers.

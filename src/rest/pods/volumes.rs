@@ -2,11 +2,11 @@
 //!
 //! Simplified: files of the downward API change at once, and not at the pod's next sync.
 
-use prova_engine::api::pod_env_and_volumes::VolumeMount;
+use prova_engine::api::pod_volumes::VolumeMount;
 use prova_engine::api::{Container, Kind, Labels, Object, ObjectKey};
 use serde_json::Value;
 
-use super::downward_api_and_services;
+use super::command_inputs;
 use super::exec::Context;
 use super::files::Contents;
 use crate::etcd_reads::{self, Storage};
@@ -108,7 +108,7 @@ fn downward(context: &Context<'_>, container: &Container, item: &Value) -> Optio
     let meta = &context.pod.metadata;
     let Some(path) = item["fieldRef"]["fieldPath"].as_str() else {
         let field = serde_json::from_value(item["resourceFieldRef"].clone()).ok()?;
-        return downward_api_and_services::resource(&context.pod.spec, container, &field);
+        return command_inputs::resource(&context.pod.spec, container, &field);
     };
     let lines = |map: &Labels| {
         let lines = map.iter().map(|(key, value)| format!("{key}={:?}", value.as_str()));

@@ -4,12 +4,12 @@
 
 use std::collections::BTreeSet;
 
-use prova_engine::api::pod_env_and_volumes::VolumeMount;
+use prova_engine::api::pod_volumes::VolumeMount;
 use prova_engine::kernel::SimTime;
 use prova_engine::programs::shell::Effect;
 use prova_engine::runtime::ContainerRun;
 
-use super::downward_api_and_services::Inputs;
+use super::command_inputs::Inputs;
 use super::exec::Context;
 use super::files::{Contents, below, mount_of, mounted_at, normalize};
 

@@ -9,7 +9,7 @@ use prova_protocol::time;
 use serde_json::{Map, Value};
 
 use super::{Call, Write, request_body, response};
-use crate::authn_and_authz::service_account_jwt::unix_seconds;
+use crate::auth::service_account_jwt::unix_seconds;
 use crate::resource_routing::Route;
 use crate::{Env, convert};
 

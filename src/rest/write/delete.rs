@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use super::{Call, Write, bad_request};
 use crate::resource_routing::Route;
-use crate::{Env, authn_and_authz, get_and_list};
+use crate::{Env, auth, read};
 
 /// A longer grace period, a century, is cut to this so that the deadline fits the virtual clock.
 const GRACE_SECONDS_MAX: i64 = 100 * 365 * 86_400;
@@ -61,9 +61,9 @@ pub(super) fn delete(
     } else if kind == Kind::Namespace {
         return Err(super::method_not_allowed());
     } else {
-        let user = authn_and_authz::authenticate(env, &request.caller)?;
-        authn_and_authz::authorize(env, &user, &super::access(route, &request.method))?;
-        let objects = get_and_list::select(env, route)?;
+        let user = auth::authenticate(env, &request.caller)?;
+        auth::authorize(env, &user, &super::access(route, &request.method))?;
+        let objects = read::select(env, route)?;
         objects.iter().map(|object| call(object.key(), Some(("deletecollection", "")))).collect()
     };
     Ok(Write { calls, dry_run, warnings: Vec::new() })

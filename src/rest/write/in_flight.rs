@@ -15,7 +15,7 @@ use prova_protocol::message::{Request, Response};
 use super::response::{Answered, Outcome};
 use super::{Call, Write};
 use crate::resource_routing::{self, Route};
-use crate::{Env, authn_and_authz};
+use crate::{Env, auth};
 
 /// How long a client waits for one call: a little longer than the API server's `request-timeout`.
 const TIMEOUT: Span = Span::secs(65);
@@ -54,7 +54,7 @@ pub fn prepare(env: Env<'_>, request: &Request) -> Result<Prepared, Answered> {
     }
     let prepared = || -> Result<Prepared, Response> {
         let route = resource_routing::resolve(env, request)?;
-        let caller = authn_and_authz::credentials(env, &request.caller)?;
+        let caller = auth::credentials(env, &request.caller)?;
         let write = super::translate(env, &route, request)?;
         let mut fingerprint = Digest::default();
         fingerprint.fold_content(&(&request.method, &request.target, &caller.0));

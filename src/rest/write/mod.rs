@@ -8,19 +8,19 @@
 //! |---|---|
 //! | `request_body` | request bodies: media types, YAML, field validation |
 //! | `enum_errors` | the refusal of an unsupported enum value |
-//! | `create` `update_and_patch` `delete` | the API calls for each verb |
-//! | `eviction_binding_token` | eviction, binding and token |
+//! | `create` `update` `delete` | the API calls for each verb |
+//! | `subresources` | eviction, binding and token |
 //! | `in_flight` | a submitted write, until it is answered |
 //! | `response` | the HTTP response to an answered write |
 
 mod create;
 mod delete;
 mod enum_errors;
-mod eviction_binding_token;
 mod in_flight;
 mod request_body;
 mod response;
-mod update_and_patch;
+mod subresources;
+mod update;
 
 use std::sync::Arc;
 
@@ -29,7 +29,7 @@ use prova_engine::wire::external_writes::UpdatedObject;
 use prova_protocol::message::{Request, Response};
 use serde_json::Value;
 
-use crate::authn_and_authz::{self, ANONYMOUS, Access};
+use crate::auth::{self, ANONYMOUS, Access};
 use crate::resource_routing::Route;
 use crate::status_responses::{bad_request, method_not_allowed};
 use crate::{Env, convert};
@@ -71,8 +71,8 @@ pub(crate) fn normalize(
     route: Route,
     request: &Request,
 ) -> Result<Request, Response> {
-    let user = authn_and_authz::authenticate(env, &request.caller)?;
-    let allowed = authn_and_authz::authorize(env, &user, &access(&route, &request.method));
+    let user = auth::authenticate(env, &request.caller)?;
+    let allowed = auth::authorize(env, &user, &access(&route, &request.method));
     if user.name == ANONYMOUS {
         allowed.clone()?;
     }
@@ -85,8 +85,7 @@ pub(crate) fn normalize(
 
 fn with_json_body(env: Env<'_>, route: &Route, request: &Request) -> Result<Request, Response> {
     let (content_type, mut json) = request_body::decode(request)?;
-    let is_the_object =
-        request.method != "DELETE" && eviction_binding_token::named(route).is_none();
+    let is_the_object = request.method != "DELETE" && subresources::named(route).is_none();
     if let Some(json) = json.as_mut().filter(|json| is_the_object && json.is_object()) {
         convert::shift_times(&route.resource.schema, json, env.time_offset.saturating_neg());
     }
@@ -141,12 +140,12 @@ fn translate(env: Env<'_>, route: &Route, request: &Request) -> Result<Write, Re
     let (content_type, json) = request_body::decode(request)?;
     let lacks_namespace = route.resource.namespaced && route.namespace.is_empty();
     let (is_named, is_main) = (!route.name.is_empty(), route.subresource.is_empty());
-    let mut write = match (request.method.as_str(), eviction_binding_token::named(route)) {
+    let mut write = match (request.method.as_str(), subresources::named(route)) {
         _ if lacks_namespace => return Err(method_not_allowed()),
         ("POST", Some(subresource)) => subresource(route, &json.unwrap_or_default())?,
         ("POST", None) if !is_named => create::create(env, route, required(json)?)?,
         ("PUT" | "PATCH", None) if is_named => {
-            update_and_patch::update(env, route, request, (content_type, required(json)?))?
+            update::update(env, route, request, (content_type, required(json)?))?
         }
         ("DELETE", None) if is_main => delete::delete(env, route, request, json.as_ref())?,
         _ => return Err(method_not_allowed()),

@@ -11,7 +11,7 @@ use prova_protocol::message::Response;
 use prova_protocol::time;
 use serde_json::{Value, json};
 
-use crate::authn_and_authz::service_account_jwt;
+use crate::auth::service_account_jwt;
 use crate::resource_routing::Route;
 use crate::{convert, status_responses};
 

@@ -16,7 +16,7 @@ use crate::api::job::{COMPLETE, FAILED};
 use crate::api::pod_status::{ContainerState, ContainerStatus};
 use crate::api::{
     ConditionStatus, Container, HorizontalPodAutoscaler, Job, Kind, Object, ObjectKey, Pod,
-    PodPhase, Resource as _, Service, Str, prometheus_and_alertmanager_kinds, well_known_constants,
+    PodPhase, Resource as _, Service, Str, prometheus_operator, well_known_constants,
 };
 use crate::controllers::hpa::desired_replicas::{
     ABLE_TO_SCALE, AMBIGUOUS_SELECTOR, SCALING_ACTIVE,
@@ -297,7 +297,7 @@ fn whole<'m>(
     if let Object::HorizontalPodAutoscaler(scaler) = object {
         return not_scaling(scaler, object, model);
     }
-    if prometheus_and_alertmanager_kinds::KINDS.contains(&object.kind()) {
+    if prometheus_operator::KINDS.contains(&object.kind()) {
         return unmade(object, index);
     }
     if object.kind() == Kind::Ingress {

@@ -1,7 +1,7 @@
 //! What the program tells of the three guards and of the network: warnings, rights, the way of a request.
 
-mod cures;
 mod failures;
+mod remedies;
 
 use super::{code, err, folder, out, prova, with};
 

@@ -13,7 +13,7 @@ use prova::wire::apiserver_messages::ApiServerIn;
 use prova::wire::kubectl_messages::{Command, DrainFlags, KubectlIn};
 use serde_json::{Value, json};
 
-use super::stage::Stage;
+use super::harness::Stage;
 use super::{ADMIN, begin};
 
 /// A pod as `kubectl get pod -o json` shows it.

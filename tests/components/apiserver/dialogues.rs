@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use super::dialogue;
-use super::stage::{Stage, describe};
+use super::harness::{Stage, describe};
 use prova::api::{Kind, LabelSelector, Object, ObjectKey, Uid};
 use prova::apiserver::Config;
 use prova::kernel::Span;

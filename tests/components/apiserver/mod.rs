@@ -6,11 +6,12 @@ mod content;
 mod custom;
 use crate::dialogue;
 mod dialogues;
-mod rights;
-mod stage;
+mod harness;
+mod rbac;
 
 use std::collections::BTreeMap;
 
+use harness::{Stage, describe};
 use proptest::prelude::*;
 use prova::api::{ConfigMap, Kind, Object, ObjectKey, ObjectMeta, Pod, Uid};
 use prova::apiserver::Config;
@@ -22,7 +23,6 @@ use prova::wire::api::{
 };
 use prova::wire::apiserver_balancer_messages::BalancerIn;
 use prova::wire::apiserver_messages::ApiServerIn;
-use stage::{Stage, describe};
 
 const ADMIN: &str = "kubernetes-admin";
 

@@ -5,8 +5,8 @@ use prova::api::pod::RestartPolicy;
 use prova::api::{Container, Pod, PodPhase, Str};
 use prova::kernel::Span;
 
+use super::harness::{Play, pod, web};
 use super::moments;
-use super::stage::{Play, pod, web};
 
 /// A pod whose container runs a script.
 fn scripted(name: &str, script: &str, policy: RestartPolicy) -> Pod {

@@ -3,7 +3,7 @@
 use prova::api::{Container, Pod};
 use serde_json::{Value, json};
 
-use super::stage::{Play, pod};
+use super::harness::{Play, pod};
 use super::{moments, without_times};
 
 fn with(name: &str, lifecycle: Value, grace: i64) -> Pod {

@@ -4,12 +4,13 @@
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod commands;
+mod harness;
 mod hooks;
-mod stage;
 mod starting;
 
 use std::sync::Arc;
 
+use harness::{KUBELET, MACHINE, PROXY, Play, pod, web};
 use prova::api::pod::{Probe, RestartPolicy};
 use prova::api::{
     ConditionStatus, Container, Kind, Node, Object, Pod, PodPhase, Quantity, well_known_constants,
@@ -17,7 +18,6 @@ use prova::api::{
 use prova::kernel::Span;
 use prova::wire::api::{ApiCall, Part, Patch};
 use prova::wire::node_machine_messages::{AppModel, Behaviour, RuntimeFault};
-use stage::{KUBELET, MACHINE, PROXY, Play, pod, web};
 
 /// The moments [ms] at which lines of the log with `word` were told.
 fn moments(play: &mut Play, word: &str) -> Vec<u64> {

@@ -7,7 +7,7 @@ use prova::wire::node_machine_messages::RuntimeFault;
 use prova::wire::{Msg, Note};
 use serde_json::{Value, json};
 
-use super::stage::{API, KUBELET, Play, Stage, pod};
+use super::harness::{API, KUBELET, Play, Stage, pod};
 use super::{moments, without_times};
 
 /// A pod whose container has these further fields; `volumes` are the pod's.

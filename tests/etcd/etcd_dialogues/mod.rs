@@ -7,7 +7,7 @@
 use crate::dialogue;
 use crate::etcd_stage;
 
-mod words;
+mod formatting;
 
 use std::fmt::Write as _;
 
@@ -20,7 +20,7 @@ use prova::wire::etcd::{
 };
 
 use etcd_stage::Stage;
-use words::{answer_text, note_text, watch_text};
+use formatting::{answer_text, note_text, watch_text};
 
 /// A cluster, once the dialogue has made one.
 #[derive(Default)]

@@ -7,7 +7,7 @@
 
 use crate::dialogue;
 
-mod words;
+mod formatting;
 
 use std::collections::VecDeque;
 use std::fmt::Write as _;
@@ -17,7 +17,7 @@ use prova::raft::{
     VoterSet, Write,
 };
 
-use words::{describe, describe_entry, describe_fact, position, text};
+use formatting::{describe, describe_entry, describe_fact, position, text};
 
 type Packet = Message<String, String>;
 

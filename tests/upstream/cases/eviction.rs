@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use prova::api::{Kind, Object, Quantity, Uid};
 use prova::kernel::{SimTime, Span};
 use prova::kubelet::Config;
-use prova::kubelet::eviction_thresholds_and_ranking::{Contender, Pressure, Resource, rank};
+use prova::kubelet::eviction_policy::{Contender, Pressure, Resource, rank};
 use prova::wire::stats_summary::{ContainerUse, NodeUse, PodUse, Share};
 use serde_json::{Value, json};
 

@@ -10,8 +10,7 @@ use prova::api::{
 };
 use prova::controllers::deployment::proportional_scaling::Resize;
 use prova::controllers::deployment::{
-    proportional_scaling, replica_math_and_annotations, revision_numbering_and_cleanup,
-    rolling_update, status, template_hash,
+    proportional_scaling, replica_counts, revision_history, rolling_update, status, template_hash,
 };
 use prova::kernel::{SimTime, Span};
 use serde_json::Value;
@@ -28,11 +27,11 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         "resolve_fenceposts" => fenceposts(input, expect),
         "new_rs_new_replicas" => new_replicas(input, expect),
         "max_unavailable" => {
-            let got = replica_math_and_annotations::max_unavailable(&deployment(input, "replicas"));
+            let got = replica_counts::max_unavailable(&deployment(input, "replicas"));
             same("maxUnavailable", &got, &int(&expect["maxUnavailable"]))
         }
         "min_available" => {
-            let got = replica_math_and_annotations::min_available(&deployment(input, "replicas"));
+            let got = replica_counts::min_available(&deployment(input, "replicas"));
             same("minAvailable", &got, &int(&expect["minAvailable"]))
         }
         "complete" => complete(input, expect),
@@ -100,7 +99,7 @@ fn counts(value: &Value) -> DeploymentStatus {
 
 fn fenceposts(input: &Value, expect: &Value) -> Result<(), String> {
     let (surge, unavailable) = (bound(&input["maxSurge"]), bound(&input["maxUnavailable"]));
-    let got = replica_math_and_annotations::resolve_fenceposts(
+    let got = replica_counts::resolve_fenceposts(
         surge.as_ref(),
         unavailable.as_ref(),
         int(&input["desired"]),
@@ -120,8 +119,7 @@ fn new_replicas(input: &Value, expect: &Value) -> Result<(), String> {
     let names = ["new_replicas", "new_rs_replicas", "new_rs"];
     let new = Arc::new(replica_set("new", field(&names), 0));
     let old = Arc::new(replica_set("old", field(&["old_replicas", "old_rs"]), 1));
-    let got =
-        replica_math_and_annotations::new_rs_new_replicas(&deployment, &[old, new.clone()], &new);
+    let got = replica_counts::new_rs_new_replicas(&deployment, &[old, new.clone()], &new);
     let want = names.iter().chain(&["replicas"]).map(|name| &expect[*name]);
     same("replicas", &got, &want.into_iter().find(|value| !value.is_null()).map_or(0, int))
 }
@@ -169,7 +167,7 @@ fn sized(item: &Value, input: &Value, age: u64) -> Arc<ReplicaSet> {
     let desired = int(if desired.is_null() { &input["old_size"] } else { desired });
     let surge = bound(&input["old_maxSurge"]).unwrap_or(IntOrString::Int(0));
     let surge = surge.scaled(int(&input["old_size"]), true).unwrap_or(0);
-    replica_math_and_annotations::set_replicas_annotations(&mut rs, desired, desired + surge);
+    replica_counts::set_replicas_annotations(&mut rs, desired, desired + surge);
     Arc::new(rs)
 }
 
@@ -222,7 +220,7 @@ fn cleanup(case: &Case) -> Result<(), String> {
         Arc::new(rs)
     };
     let old: Vec<Arc<ReplicaSet>> = items.iter().zip(1..).map(set).collect();
-    let got = revision_numbering_and_cleanup::superfluous(&deployment, &old).len();
+    let got = revision_history::superfluous(&deployment, &old).len();
     same("deletions", &Some(got as u64), &expect["deletions"].as_u64())
 }
 
@@ -242,7 +240,7 @@ fn fraction(input: &Value, expect: &Value) -> Result<(), String> {
     let mut rs = replica_set("rs", int(&input["rs_replicas"]), 0);
     if !input["max_replicas_annotation"].is_null() {
         let max = int(&input["max_replicas_annotation"]);
-        replica_math_and_annotations::set_replicas_annotations(&mut rs, 0, max);
+        replica_counts::set_replicas_annotations(&mut rs, 0, max);
     }
     same("fraction", &proportional_scaling::fraction(&deployment, &rs), &int(&expect["fraction"]))
 }
@@ -255,11 +253,11 @@ fn annotations(input: &Value, expect: &Value) -> Result<(), String> {
         let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
         (!value.is_null()).then_some((key, Str::from(text)))
     };
-    let desired = pair("desired", replica_math_and_annotations::ANNOTATION_DESIRED_REPLICAS);
-    let max = pair("max", replica_math_and_annotations::ANNOTATION_MAX_REPLICAS);
+    let desired = pair("desired", replica_counts::ANNOTATION_DESIRED_REPLICAS);
+    let max = pair("max", replica_counts::ANNOTATION_MAX_REPLICAS);
     rs.metadata.annotations = desired.into_iter().chain(max).collect();
     let (desired, max) = (int(&input["want_desired"]), int(&input["want_max"]));
-    let got = replica_math_and_annotations::replicas_annotations_need_update(&rs, desired, max);
+    let got = replica_counts::replicas_annotations_need_update(&rs, desired, max);
     same("needs update", &Some(got), &expect["needs_update"].as_bool())
 }
 

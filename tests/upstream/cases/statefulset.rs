@@ -136,7 +136,7 @@ fn storage(input: &Value, expect: &Value) -> Result<(), String> {
         None => Some(json!([volume(text_or(input, "volume", "datadir"), &input["claim"])])),
     };
     if let Some(volumes) = volumes {
-        let volumes: Vec<prova::api::pod_env_and_volumes::Volume> =
+        let volumes: Vec<prova::api::pod_volumes::Volume> =
             serde_json::from_value(volumes).map_err(|error| error.to_string())?;
         pod.spec.volumes = volumes.into();
     }

@@ -9,7 +9,7 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `default_levels_and_schemas` | the default priority levels and FlowSchemas |
+//! | `default_objects` | the default priority levels and FlowSchemas |
 //! | `flow_schemas` | classification into priority level and flow |
 //! | `priority_level` | the seats and queues of a level |
 //! | `seat_borrowing` | seat borrowing between levels |
@@ -20,7 +20,7 @@
 //! Source: kubernetes/apiserver:pkg/util/flowcontrol, pkg/server/filters/priority-and-fairness.go;
 //! kubernetes.io/docs/concepts/cluster-administration/flow-control.
 
-mod default_levels_and_schemas;
+mod default_objects;
 mod flow_schemas;
 mod priority_level;
 mod retry_after_tracker;
@@ -37,7 +37,7 @@ use super::watchcache::KindCache;
 use flow_schemas::{FlowSchema, LevelSpec};
 use priority_level::Level;
 
-pub(super) use default_levels_and_schemas::objects;
+pub(super) use default_objects::objects;
 pub(super) use flow_schemas::Asked;
 
 /// The kinds that say whose turn it is. The server keeps them in caches of its own from the moment that
@@ -74,7 +74,7 @@ pub(super) struct Fairness {
 impl Fairness {
     /// The usual levels and schemas, with so many seats.
     pub(super) fn usual(seats: usize) -> Self {
-        let objects = default_levels_and_schemas::objects();
+        let objects = default_objects::objects();
         let mut fairness =
             Fairness { schemas: Arc::default(), levels: Vec::new(), lends_at: SimTime::ZERO };
         fairness.configure(&objects.iter().collect::<Vec<_>>(), seats);
@@ -89,7 +89,7 @@ impl Fairness {
     }
 
     fn configure(&mut self, objects: &[&Object], seats: usize) {
-        let mandatory = default_levels_and_schemas::mandatory();
+        let mandatory = default_objects::mandatory();
         let missing = mandatory.iter().filter(|own| {
             let is_it = |it: &&Object| it.kind() == own.kind() && it.meta().name == own.meta().name;
             !objects.iter().any(is_it)

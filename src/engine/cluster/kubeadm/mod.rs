@@ -24,7 +24,7 @@ use crate::api::{
 };
 use crate::controllers::controller_ref_manager::owner_reference;
 use crate::controllers::daemonset::node_eligibility::Mould;
-use crate::controllers::deployment::replica_math_and_annotations::{
+use crate::controllers::deployment::replica_counts::{
     ANNOTATION_DESIRED_REPLICAS, ANNOTATION_MAX_REPLICAS,
 };
 use crate::controllers::deployment::status::rollout;

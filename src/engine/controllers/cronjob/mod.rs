@@ -23,10 +23,10 @@ use crate::api::time_zone::Unix;
 use crate::api::{CronJob, Job, Kind, ObjectKey, Time};
 use crate::kernel::{SimTime, Span};
 
-use super::adoption_and_pod_results::owner_of;
 use super::config::Config;
 use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::informers::Change;
+use super::pod_control::owner_of;
 
 pub use sync::{SyncState, by_start};
 

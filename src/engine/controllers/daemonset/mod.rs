@@ -30,11 +30,11 @@ use crate::api::{DaemonSet, Kind, Node, ObjectKey, Pod, Resource};
 use crate::client::BackOff;
 use crate::kernel::{OrderedMap, Span};
 
-use super::adoption_and_pod_results::{concerned, matters, owner_of};
 use super::config::Config;
 use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::expectations::Expectations;
 use super::informers::Change;
+use super::pod_control::{concerned, matters, owner_of};
 
 use node_eligibility::Eligibility;
 use sync::Memory;

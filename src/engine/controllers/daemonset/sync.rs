@@ -12,13 +12,13 @@ use crate::client::BackOff;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Part};
 
-use super::super::adoption_and_pod_results::{Claimed, Claiming, creations, deletions};
 use super::super::controller_ref_manager::claim;
 use super::super::controller_revisions::{
     self, History, LABEL_REVISION, Search, Searched, Subject,
 };
 use super::super::controller_trait::{Answer, Next, Plan, View, Voice, is_failure, same_object};
 use super::super::expectations::Expectations;
+use super::super::pod_control::{Claimed, Claiming, creations, deletions};
 use super::super::replicaset::status::available_in;
 use super::node_eligibility::Mould;
 use super::plan_pod_changes::{Changes, Survey, has_failed};

@@ -14,16 +14,16 @@
 //! | `rolling_update` `recreate` | the two strategies |
 //! | `proportional_scaling` | proportional scaling during a rollout |
 //! | `status` | counts, conditions, the progress deadline |
-//! | `revision_numbering_and_cleanup` | revision numbers and cleanup of old ReplicaSets |
-//! | `replica_math_and_annotations` | bounds, sums, orderings |
+//! | `revision_history` | revision numbers and cleanup of old ReplicaSets |
+//! | `replica_counts` | bounds, sums, orderings |
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/deployment/deployment_controller.go.
 
 mod new_replica_set;
 pub mod proportional_scaling;
 pub mod recreate;
-pub mod replica_math_and_annotations;
-pub mod revision_numbering_and_cleanup;
+pub mod replica_counts;
+pub mod revision_history;
 pub mod rolling_update;
 pub mod status;
 mod sync;

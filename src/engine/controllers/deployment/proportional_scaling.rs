@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use crate::api::{Deployment, ReplicaSet, Uid};
 
-use super::replica_math_and_annotations::{
+use super::replica_counts::{
     active, by_creation, by_size_newer, by_size_older, is_rolling_update, max_replicas,
     replica_count, replicas_annotations,
 };

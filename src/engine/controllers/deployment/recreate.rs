@@ -7,7 +7,7 @@ use std::sync::Arc;
 use crate::api::{Pod, ReplicaSet};
 
 use super::proportional_scaling::Resize;
-use super::replica_math_and_annotations::{active, actual_replica_count};
+use super::replica_counts::{active, actual_replica_count};
 
 /// Every old ReplicaSet goes to nothing.
 #[must_use]

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use crate::api::{Deployment, ReplicaSet};
 
 use super::proportional_scaling::Resize;
-use super::replica_math_and_annotations::{
+use super::replica_counts::{
     active, available_replica_count, by_creation, max_unavailable, new_rs_new_replicas,
     replica_count,
 };

@@ -11,7 +11,7 @@ use crate::api::well_known_constants::{AVAILABLE, PROGRESSING, REPLICA_FAILURE};
 use crate::api::{Condition, ConditionStatus, Conditions, Deployment, ReplicaSet, Str, Time};
 use crate::kernel::Span;
 
-use super::replica_math_and_annotations::{
+use super::replica_counts::{
     actual_replica_count, available_replica_count, max_unavailable, ready_replica_count,
     replica_count,
 };

@@ -21,11 +21,11 @@ use super::super::controller_trait::{
     Answer, PendingEvent, Plan, View, answered_object, is_failure,
 };
 use super::proportional_scaling::{self, Resize};
-use super::replica_math_and_annotations::{
+use super::replica_counts::{
     max_replicas, replicas_annotations_need_update, set_replicas_annotations,
 };
 use super::status::{self, reason};
-use super::{recreate, revision_numbering_and_cleanup, rolling_update, template_hash};
+use super::{recreate, revision_history, rolling_update, template_hash};
 
 /// Reason of the Event about a new size.
 const SCALING_REPLICA_SET: Str = arcstr::literal!("ScalingReplicaSet");
@@ -377,10 +377,7 @@ impl SyncState {
             options: DeleteOptions::default(),
         };
         let (_, old) = self.split();
-        revision_numbering_and_cleanup::superfluous(&self.deployment, &old)
-            .iter()
-            .map(delete)
-            .collect()
+        revision_history::superfluous(&self.deployment, &old).iter().map(delete).collect()
     }
 
     fn report(&mut self, view: &View<'_>, rollout: bool) -> Vec<ApiCall> {

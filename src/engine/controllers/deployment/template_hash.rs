@@ -6,7 +6,7 @@ use crate::api::well_known_constants::LABEL_POD_TEMPLATE_HASH;
 use crate::api::{Deployment, PodTemplateSpec, ReplicaSet, Str};
 use crate::kernel::fnv;
 
-use super::replica_math_and_annotations::by_creation;
+use super::replica_counts::by_creation;
 
 /// The characters of a name that was encoded "safely": no vowels, so no words by accident.
 /// Source: k8s.io/apimachinery `pkg/util/rand`.

@@ -11,8 +11,8 @@ use super::super::replicaset::ReplicaSetController;
 use super::super::replicaset::deletion_order::is_active;
 use super::super::test_harness::{Rig, key, make_ready, play_kubelet, set_image, web};
 use super::super::work_queue_runner::Runner;
-use super::replica_math_and_annotations::{max_replicas, max_unavailable, min_available};
-use super::revision_numbering_and_cleanup::{ANNOTATION_REVISION_HISTORY, revision};
+use super::replica_counts::{max_replicas, max_unavailable, min_available};
+use super::revision_history::{ANNOTATION_REVISION_HISTORY, revision};
 use super::*;
 
 fn rig() -> Rig {

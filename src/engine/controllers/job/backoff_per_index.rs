@@ -11,8 +11,8 @@ use crate::kernel::{OrderedMap, OrderedSet, Span};
 
 use super::super::replicaset::deletion_order::is_active;
 use super::completion_indexes::{Indexes, index_of, valid_index};
-use super::failure_and_success_policy::{is_failed, judge};
 use super::pod_failure_backoff::{Failures, finished};
+use super::policy::{is_failed, judge};
 use super::sync_plan::is_tracked;
 
 /// Annotation: how often the index had failed before this pod.

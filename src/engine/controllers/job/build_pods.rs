@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use crate::api::job::CompletionMode;
-use crate::api::pod_env_and_volumes::{EnvVar, EnvVarSource, FieldSelector};
+use crate::api::pod_env::{EnvVar, EnvVarSource, FieldSelector};
 use crate::api::{Container, Job, Kind, ObjectMeta, Pod, PodSpec, Str};
 
 use super::super::controller_ref_manager::owner_reference;

@@ -11,7 +11,7 @@ use crate::api::{Pod, PodPhase, Uid};
 use crate::kernel::OrderedSet;
 
 use super::completion_indexes::{index_of, valid_index};
-use super::failure_and_success_policy::{is_failed, judge};
+use super::policy::{is_failed, judge};
 use super::sync_plan::{SyncPlan, Word, condition, ensure, is_tracked};
 
 /// Most pods whose end one look counts.

@@ -9,7 +9,7 @@
 //! | `sync` | the API calls of one sync |
 //! | `finalizer_tracking` | counting finished pods |
 //! | `build_pods` | building pods |
-//! | `failure_and_success_policy` | pod failure policy; success policy |
+//! | `policy` | pod failure policy; success policy |
 //! | `completion_indexes` `backoff_per_index` | Indexed Jobs; per-index failure counts |
 //! | `pod_failure_backoff` | backoff after failures |
 //! | `ttl_after_finished` | the separate controller that deletes finished Jobs |
@@ -19,9 +19,9 @@
 pub mod backoff_per_index;
 mod build_pods;
 pub mod completion_indexes;
-pub mod failure_and_success_policy;
 mod finalizer_tracking;
 pub mod pod_failure_backoff;
+pub mod policy;
 mod sync;
 pub mod sync_plan;
 #[cfg(test)]
@@ -37,10 +37,10 @@ use crate::api::{Job, Kind, LabelSelector, ObjectKey, Pod, Resource};
 use crate::client::RetryLimit;
 use crate::kernel::Span;
 
-use super::adoption_and_pod_results::{matters, owner_of};
 use super::config::Config;
 use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::informers::Change;
+use super::pod_control::{matters, owner_of};
 
 pub use sync::SyncState;
 use sync::{Memory, free};

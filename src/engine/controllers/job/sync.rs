@@ -7,12 +7,12 @@ use crate::api::{Job, Kind, Object, ObjectKey, Pod, Resource, Uid};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::wire::api::{ApiCall, DeleteOptions, Part, Patch};
 
-use super::super::adoption_and_pod_results::{Claimed, Claiming, creations, deletions};
 use super::super::controller_ref_manager::claim;
 use super::super::controller_trait::{
     Answer, Next, Plan, View, Voice, answered_object, is_failure,
 };
 use super::super::expectations::Expectations;
+use super::super::pod_control::{Claimed, Claiming, creations, deletions};
 use super::build_pods;
 use super::pod_failure_backoff::Failures;
 use super::sync_plan::{FINALIZER, Known, Outcome, SyncPlan, Word, Work, is_tracked};

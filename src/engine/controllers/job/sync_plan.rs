@@ -19,8 +19,8 @@ use crate::kernel::{OrderedMap, OrderedSet, Span};
 use super::super::replicaset::deletion_order::{Ranking, is_active};
 use super::backoff_per_index;
 use super::completion_indexes::{self, Indexes, valid_index};
-use super::failure_and_success_policy::{self, is_failed, judge};
 use super::pod_failure_backoff::{self, Failures};
+use super::policy::{self, is_failed, judge};
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_job_plan::*;
@@ -291,9 +291,7 @@ impl SyncPlan {
             self.failed_indexes = Some(failed);
         }
         let policy = self.job.spec.success_policy.as_ref().filter(|_| self.finished.is_none());
-        if let Some(rule) = policy
-            .and_then(|it| failure_and_success_policy::is_success(it, completions, &self.done))
-        {
+        if let Some(rule) = policy.and_then(|it| policy::is_success(it, completions, &self.done)) {
             let message = format!("Matched rules at index {rule}");
             let met = condition(SUCCESS_CRITERIA_MET, "SuccessPolicy", &message, self.now);
             self.finished = Some(met);
@@ -318,11 +316,7 @@ impl SyncPlan {
         if !remove.is_empty() || spec.suspend {
             return if remove.is_empty() { Work::Nothing } else { Work::Shrink(remove) };
         }
-        let waits = if failure_and_success_policy::replaces_only_failed(&self.job) {
-            self.terminating
-        } else {
-            0
-        };
+        let waits = if policy::replaces_only_failed(&self.job) { self.terminating } else { 0 };
         let missing = usize::try_from(wanted - waits - self.active).unwrap_or(0);
         if missing == 0 {
             return Work::Nothing;
@@ -353,7 +347,7 @@ impl SyncPlan {
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/job/indexed_job_utils.go `firstPendingIndexes`.
     fn pending(&self, count: usize) -> Vec<i32> {
-        let only_failed = failure_and_success_policy::replaces_only_failed(&self.job);
+        let only_failed = policy::replaces_only_failed(&self.job);
         let holds =
             |pod: &&Arc<Pod>| !pod.is_terminal() && (only_failed || !pod.metadata.is_terminating());
         let holders: Vec<Arc<Pod>> = self.pods.iter().filter(holds).cloned().collect();

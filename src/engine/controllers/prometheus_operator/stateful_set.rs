@@ -8,7 +8,7 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::api::prometheus_and_alertmanager_kinds::{ALERTMANAGER, PROMETHEUS};
+use crate::api::prometheus_operator::{ALERTMANAGER, PROMETHEUS};
 use crate::api::{Container, Kind, Object, ObjectKey, Resource as _, StatefulSet, Str};
 use crate::controllers::controller_ref_manager::owner_reference;
 use crate::kernel::Span;

@@ -11,9 +11,9 @@ use std::sync::Arc;
 use crate::api::{Kind, ObjectKey, ObjectMeta, Pod, ReplicaSet, Resource};
 use crate::wire::api::{ApiCall, DeleteOptions, Status, StatusReason};
 
-use super::super::adoption_and_pod_results::{creations, deletions};
 use super::super::controller_ref_manager::owner_reference;
 use super::super::controller_trait::{Answer, Plan, View, Voice};
+use super::super::pod_control::{creations, deletions};
 use super::deletion_order::{Ranking, pods_to_delete};
 use super::{Phase, ReplicaSetController, Replicated, SyncState};
 

@@ -36,7 +36,6 @@ use crate::api::{Kind, Object, ObjectKey, Pod, ReplicaSet, Resource, Str, Time};
 use crate::kernel::Span;
 use crate::wire::api::{ApiCall, Part};
 
-use super::adoption_and_pod_results::owner_of;
 use super::config::Config;
 use super::controller_ref_manager::{Claims, claim};
 use super::controller_trait::{
@@ -44,6 +43,7 @@ use super::controller_trait::{
 };
 use super::expectations::Expectations;
 use super::informers::Change;
+use super::pod_control::owner_of;
 
 use deletion_order::is_active;
 use manage_replicas::Batch;

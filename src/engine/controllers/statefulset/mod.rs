@@ -32,10 +32,10 @@ use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Pod, StatefulSet};
 use crate::kernel::OrderedMap;
 use crate::wire::api::{ApiCall, Spelling};
 
-use super::adoption_and_pod_results::{concerned, matters};
 use super::config::Config;
 use super::controller_trait::{Answer, Controller, Plan, Queue, View};
 use super::informers::Change;
+use super::pod_control::{concerned, matters};
 use settled_pods::SettledPods;
 
 pub use sync::{SyncState, superfluous};

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use crate::api::pod_env_and_volumes::{PersistentVolumeClaimVolumeSource, Volume};
+use crate::api::pod_volumes::{PersistentVolumeClaimVolumeSource, Volume};
 use crate::api::stateful_set::{StatefulSetSpec, UpdateStrategyType};
 use crate::api::{Kind, Object, ObjectMeta, Pod, PodTemplateSpec, StatefulSet, Str};
 

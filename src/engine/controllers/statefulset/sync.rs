@@ -14,10 +14,10 @@ use crate::api::{
 use crate::kernel::{OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Part, Status, StatusReason};
 
-use super::super::adoption_and_pod_results::{Claimed, Claiming};
 use super::super::controller_ref_manager::claim;
 use super::super::controller_revisions::{self, History, Search, Searched, Subject};
 use super::super::controller_trait::{Answer, Next, Plan, View, Voice, is_failure, same_object};
+use super::super::pod_control::{Claimed, Claiming};
 use super::super::replicaset::status::available_in;
 use super::plan_pod_changes::{self, Act, BATCH_SIZE_MAX, Deed, Situation};
 use super::pod_identity::{self, Version, revision_of};

@@ -16,11 +16,12 @@
 //! | `space_quota` | size, quota |
 //! | `snapshot` | snapshots for a member that lags |
 //! | `membership` | cluster membership |
-//! | `compaction_leases_alarms` | compaction, leases, alarms, hash |
+//! | `maintenance` `leases` | compaction, leases, alarms, hash |
 
 mod change_history;
-mod compaction_leases_alarms;
 mod key_index;
+mod leases;
+mod maintenance;
 mod membership;
 mod range_reads;
 mod shared_key_versions;

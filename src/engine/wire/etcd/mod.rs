@@ -11,8 +11,8 @@ use crate::kernel::Digest;
 mod error;
 mod key_range;
 mod kv;
+mod member_messages;
 mod membership;
-mod peer_messages_and_timers;
 mod raft_log_command;
 mod request;
 mod response;
@@ -23,11 +23,11 @@ mod watch;
 pub use error::{Code, EtcdError};
 pub use key_range::{KeyRange, RangeEnd};
 pub use kv::{Key, KeyValue, LeaseId, NO_LEASE, Revision, Sealed, Value};
+pub use member_messages::{EtcdTimer, Image, PeerMessage, StoreImage};
 #[doc(hidden)]
 pub use membership::member_number;
 pub use membership::{MemberChange, MemberInfo, MembersResponse};
 pub(crate) use membership::{admitted_after, member_id};
-pub use peer_messages_and_timers::{EtcdTimer, Image, PeerMessage, StoreImage};
 pub use raft_log_command::{Command, Mutation};
 pub use request::{
     AlarmAction, AlarmRequest, AlarmType, CompactRequest, DeleteRangeRequest, EtcdRequest,
@@ -134,7 +134,7 @@ impl EtcdIn {
                 digest.fold_content(request);
             }
             EtcdIn::Watch(_) => digest.fold(2),
-            EtcdIn::Peer(message) => peer_messages_and_timers::digest(message, digest),
+            EtcdIn::Peer(message) => member_messages::digest(message, digest),
             EtcdIn::Forward { id, .. } => digest.fold(id << 8 | 4),
             EtcdIn::Forwarded { id, result } => {
                 digest.fold(id << 8 | 6 | u64::from(result.is_ok()));

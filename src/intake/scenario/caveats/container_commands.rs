@@ -9,7 +9,7 @@ use super::predict_generated_secrets::is_made;
 use super::{Caveat, Turn};
 use crate::api::job::CompletionMode;
 use crate::api::pod::RestartPolicy;
-use crate::api::pod_env_and_volumes::EnvVar;
+use crate::api::pod_env::EnvVar;
 use crate::api::{Container, Kind, Object, ObjectMeta, PodSpec, Service, Str};
 use crate::kernel::{OrderedSet, Span};
 use crate::programs::Catalog;

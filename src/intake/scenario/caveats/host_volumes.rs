@@ -7,7 +7,7 @@ use super::impossible_mounts::{Scene, impossible};
 use super::object_index::Objects;
 use super::{Caveat, Turn};
 use crate::api::persistent_volume::match_volumes;
-use crate::api::pod_env_and_volumes::Volume;
+use crate::api::pod_volumes::Volume;
 use crate::api::{
     Container, Kind, Object, ObjectKey, PersistentVolume, PersistentVolumeClaim, PodSpec,
     Resource as _, Str,

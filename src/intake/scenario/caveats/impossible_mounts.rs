@@ -11,7 +11,7 @@ use serde_json::Value;
 use super::host_volumes::Bound;
 use super::object_index::Objects;
 use super::predict_generated_secrets::is_made;
-use crate::api::pod_env_and_volumes::{KeyToPath, Volume, VolumeMount};
+use crate::api::pod_volumes::{KeyToPath, Volume, VolumeMount};
 use crate::api::{Container, Kind, Object, ObjectKey, PodSpec, Str};
 use crate::programs::Program;
 

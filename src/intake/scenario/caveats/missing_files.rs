@@ -3,7 +3,7 @@
 
 use super::container_commands::script_file;
 use super::impossible_mounts::{NAMES, Scene, is_below};
-use crate::api::pod_env_and_volumes::VolumeMount;
+use crate::api::pod_volumes::VolumeMount;
 use crate::api::{Container, Str};
 
 /// What stands between the words of a script, of an option and of an address.

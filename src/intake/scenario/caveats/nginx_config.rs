@@ -3,7 +3,7 @@
 use super::object_index::Objects;
 use super::service_target_ports::is_shut_inside;
 use super::{Caveat, Turn};
-use crate::api::pod_env_and_volumes::Volume;
+use crate::api::pod_volumes::Volume;
 use crate::api::{Container, Kind, Object, PodSpec, Str};
 use crate::programs::models::nginx_config_parser::{
     self, Place, beside, ports, unreadable, upstreams, without_comments,

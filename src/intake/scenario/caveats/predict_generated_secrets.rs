@@ -3,7 +3,8 @@
 
 use super::object_index::Objects;
 use super::{may, needs};
-use crate::api::pod_env_and_volumes::{EnvVar, Volume};
+use crate::api::pod_env::EnvVar;
+use crate::api::pod_volumes::Volume;
 use crate::api::rbac::{Caller, Policy, Target};
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::{Kind, Object, Str};

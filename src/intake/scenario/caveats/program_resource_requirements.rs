@@ -2,7 +2,7 @@
 //! memory, disk space and node settings.
 
 use super::{Caveat, Turn};
-use crate::api::pod_env_and_volumes::EmptyDirVolumeSource;
+use crate::api::pod_volumes::EmptyDirVolumeSource;
 use crate::api::{Container, Object, PodSpec, Quantity};
 use crate::programs::Catalog;
 use crate::programs::reference::{is_doubtful, tag};

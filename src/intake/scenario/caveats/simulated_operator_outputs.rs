@@ -6,7 +6,7 @@ use std::cell::LazyCell;
 use super::object_index::Objects;
 use super::{Caveat, Turn, predict_generated_secrets};
 use crate::api::rbac::Policy;
-use crate::api::{DaemonSet, Kind, Object, prometheus_and_alertmanager_kinds};
+use crate::api::{DaemonSet, Kind, Object, prometheus_operator};
 use crate::controllers::longhorn_pod_labels::own_labels;
 use crate::controllers::prometheus_operator::{operator_in, stateful_set, unknown_fields};
 
@@ -21,8 +21,7 @@ const WRITTEN: [Kind; 4] = [Kind::ConfigMap, Kind::Secret, Kind::Service, Kind::
 /// objects makes, and Longhorn's DaemonSet with the labels that its pods give themselves.
 pub(in crate::scenario) fn made(objects: &[&Object]) -> Vec<Object> {
     let operator = objects.iter().find_map(|own| operator_in(own));
-    let owners =
-        objects.iter().filter(|own| prometheus_and_alertmanager_kinds::KINDS.contains(&own.kind()));
+    let owners = objects.iter().filter(|own| prometheus_operator::KINDS.contains(&own.kind()));
     let sets = owners.filter_map(|own| stateful_set(own, operator?)).map(Object::from);
     sets.chain(objects.iter().filter_map(|own| labelled(own))).collect()
 }
@@ -49,8 +48,7 @@ pub(super) fn hindrances(all: &Objects<'_>) -> Vec<Caveat> {
     let mut doubts: Vec<Caveat> = managers
         .filter_map(|own| lacks(own, ("update", Kind::Pod), &own.meta().namespace))
         .collect();
-    let owners =
-        || prometheus_and_alertmanager_kinds::KINDS.into_iter().flat_map(|kind| all.of_kind(kind));
+    let owners = || prometheus_operator::KINDS.into_iter().flat_map(|kind| all.of_kind(kind));
     let operator = all.of_kind(Kind::Deployment).find_map(|own| Some((own, operator_in(own)?)));
     let Some((object, operator)) = operator.filter(|_| owners().next().is_some()) else {
         return doubts;

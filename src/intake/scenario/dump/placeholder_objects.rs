@@ -4,7 +4,7 @@
 use serde_json::{Value as Json, json};
 
 use crate::api::persistent_volume_claim::BIND_COMPLETED;
-use crate::api::pod_env_and_volumes::KeyToPath;
+use crate::api::pod_volumes::KeyToPath;
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::well_known_constants::{NS_DEFAULT, NS_KUBE_NODE_LEASE, NS_KUBE_SYSTEM};
 use crate::api::{Kind, Object, ObjectKey, Pod, PodSpec, Resource as _, Str, Uid};

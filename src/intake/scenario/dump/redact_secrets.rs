@@ -2,7 +2,7 @@
 //! and others keep in annotations. The source text is redacted too while it is read, since it
 //! appears in diagnostics and recordings.
 
-use crate::api::pod_env_and_volumes::UNTOLD;
+use crate::api::pod_env::UNTOLD;
 use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::source::{FileId, Files, Span};

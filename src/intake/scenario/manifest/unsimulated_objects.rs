@@ -3,7 +3,7 @@
 use super::crds_and_apply_order::Definitions;
 use super::document_to_object::Manifest;
 use crate::api::kind_metadata::Effect;
-use crate::api::{Kind, gateway, prometheus_and_alertmanager_kinds};
+use crate::api::{Kind, gateway, prometheus_operator};
 use crate::controllers::prometheus_operator::operator_in;
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
@@ -20,7 +20,7 @@ pub(crate) fn note_stored_only(manifests: &[&Manifest], found: &mut Diagnostics)
     let has_operator = all().any(|item| operator_in(&item.object).is_some());
     let is_only_stored = |kind: Kind| {
         let is_acted_on = gateway::KINDS.contains(&kind)
-            || has_operator && prometheus_and_alertmanager_kinds::KINDS.contains(&kind);
+            || has_operator && prometheus_operator::KINDS.contains(&kind);
         kind.facts().effect == Effect::Stored
             && !AS_IN_LIFE.contains(&kind)
             && !is_acted_on

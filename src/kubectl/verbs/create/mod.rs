@@ -1,33 +1,39 @@
 //! `kubectl create`: from files, and what the generators share.
 
-mod config_map_and_secret;
-mod namespace_quota_pdb_priority;
+mod config_map;
+mod disruption_budget;
+mod ingress;
+mod namespace;
+mod priority_class;
+mod quota;
 mod rbac;
-mod service_and_ingress;
+mod secret;
+mod service;
 mod workload;
 
 use serde_json::{Value, json};
 
 use crate::argument_parser::Arguments;
+use crate::context::Context;
 use crate::error::{Catch, Error, Result, fail};
 use crate::json_field_access::Json;
 use crate::object_selection::Select;
 use crate::output_formats::{self, Printer};
 use crate::resource_discovery;
-use crate::suspend_and_resume::Context;
 use crate::verbs::mutation_helpers::{require_files, with_saved_config};
 use crate::verbs::{FILES, VALIDATE, Verb, WRITE};
 
-pub(super) use config_map_and_secret::{CONFIG_MAP, SECRET_GENERIC, SECRET_REGISTRY, SECRET_TLS};
-pub(super) use namespace_quota_pdb_priority::{
-    DISRUPTION_BUDGET, NAMESPACE, PRIORITY_CLASS, QUOTA, resource_list,
-};
+pub(super) use config_map::CONFIG_MAP;
+pub(super) use disruption_budget::DISRUPTION_BUDGET;
+pub(super) use ingress::INGRESS;
+pub(super) use namespace::NAMESPACE;
+pub(super) use priority_class::PRIORITY_CLASS;
+pub(super) use quota::{QUOTA, resource_list};
 pub(super) use rbac::{
     CLUSTER_ROLE, CLUSTER_ROLE_BINDING, ROLE, ROLE_BINDING, SERVICE_ACCOUNT, TOKEN,
 };
-pub(super) use service_and_ingress::{
-    CLUSTER_IP, EXTERNAL_NAME, INGRESS, LOAD_BALANCER, NODE_PORT, service_named,
-};
+pub(super) use secret::{SECRET_GENERIC, SECRET_REGISTRY, SECRET_TLS};
+pub(super) use service::{CLUSTER_IP, EXTERNAL_NAME, LOAD_BALANCER, NODE_PORT, service_named};
 pub(super) use workload::{CRON_JOB, DEPLOYMENT, JOB};
 
 pub(super) const VERB: Verb = Verb {

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
+use crate::context::Context;
 use crate::error::{Catch, Result, fail};
 use crate::go_formatting::SECOND_NANOS;
 use crate::json_field_access::Json;
 use crate::label_selector_text;
 use crate::output_formats::{self, Format, Printer};
 use crate::resource_discovery;
-use crate::suspend_and_resume::Context;
 use crate::verbs::Verb;
 use crate::verbs::create::{GENERATOR, finish, name, named};
 

@@ -4,13 +4,13 @@ use prova_protocol::kubectl_rules::job;
 use serde_json::{Value, json};
 
 use crate::argument_parser::Arguments;
+use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::or;
 use crate::json_field_access::Json;
 use crate::object_selection::Select;
-use crate::suspend_and_resume::Context;
 use crate::verbs::create::{GENERATOR, finish, named};
-use crate::verbs::{Verb, find_pod_and_container};
+use crate::verbs::{Verb, target_pod};
 
 pub(in crate::verbs) const DEPLOYMENT: Verb = Verb {
     name: "create deployment",
@@ -100,10 +100,7 @@ fn job(cx: &mut Context<'_>) -> Result {
     let selection = cx.select_all(Select::named(&[args.text("from").to_owned()]))?;
     let [item] = &selection.items[..] else { return fail("from must be an existing cronjob") };
     if item.resource.kind != "CronJob" {
-        return fail(format!(
-            "unknown object type {}",
-            find_pod_and_container::go_type(&item.object)
-        ));
+        return fail(format!("unknown object type {}", target_pod::go_type(&item.object)));
     }
     job::fill_from(&mut object, &item.object);
     finish(cx, "jobs", "job:", object)

@@ -2,24 +2,26 @@
 //!
 //! Source: kubernetes/kubectl:pkg/describe/describe.go, for the layout of every description.
 
-mod config_namespaces_quotas;
+mod config_data;
 mod container;
+mod namespace;
 mod network;
 mod node;
 mod output_templates;
 mod pod;
+mod priority_class;
 mod rbac;
 mod storage;
 mod workload;
 
 use serde_json::Value;
 
+use crate::context::Context;
 use crate::error::{Catch, Result, fail};
 use crate::go_formatting::{escape_terminal, or};
 use crate::json_field_access::{Json, go_format};
 use crate::object_selection::{Item, Select};
 use crate::resource_discovery::{self, qualified};
-use crate::suspend_and_resume::Context;
 use crate::tab_writer;
 use crate::verbs::{FILES, Verb, events, get};
 
@@ -46,7 +48,7 @@ const NO_EVENTS: bool = false;
 const DESCRIBERS: &[(&str, Describer, bool)] = &[
     ("ClusterRole.rbac.authorization.k8s.io", rbac::role, NO_EVENTS),
     ("ClusterRoleBinding.rbac.authorization.k8s.io", rbac::binding, NO_EVENTS),
-    ("ConfigMap", config_namespaces_quotas::config_map, EVENTS),
+    ("ConfigMap", config_data::config_map, EVENTS),
     ("CronJob.batch", workload::cron_job, EVENTS),
     ("DaemonSet.apps", workload::daemon_set, EVENTS),
     ("Deployment.apps", workload::deployment, EVENTS),
@@ -56,21 +58,21 @@ const DESCRIBERS: &[(&str, Describer, bool)] = &[
     ("Ingress.networking.k8s.io", network::ingress, EVENTS),
     ("IngressClass.networking.k8s.io", network::ingress_class, EVENTS),
     ("Job.batch", workload::job, EVENTS),
-    ("LimitRange", config_namespaces_quotas::limit_range, NO_EVENTS),
-    ("Namespace", config_namespaces_quotas::namespace, NO_EVENTS),
+    ("LimitRange", namespace::limit_range, NO_EVENTS),
+    ("Namespace", namespace::namespace, NO_EVENTS),
     ("NetworkPolicy.networking.k8s.io", network::policy, NO_EVENTS),
     ("Node", node::node, EVENTS),
     ("PersistentVolume", storage::volume, EVENTS),
     ("PersistentVolumeClaim", storage::claim, EVENTS),
     ("Pod", pod::pod, EVENTS),
     ("PodDisruptionBudget.policy", workload::disruption_budget, EVENTS),
-    ("PriorityClass.scheduling.k8s.io", config_namespaces_quotas::priority_class, EVENTS),
+    ("PriorityClass.scheduling.k8s.io", priority_class::priority_class, EVENTS),
     ("ReplicaSet.apps", workload::replica_set, EVENTS),
     ("ReplicationController", workload::replica_set, EVENTS),
-    ("ResourceQuota", config_namespaces_quotas::quota, NO_EVENTS),
+    ("ResourceQuota", namespace::quota, NO_EVENTS),
     ("Role.rbac.authorization.k8s.io", rbac::role, NO_EVENTS),
     ("RoleBinding.rbac.authorization.k8s.io", rbac::binding, NO_EVENTS),
-    ("Secret", config_namespaces_quotas::secret, NO_EVENTS),
+    ("Secret", config_data::secret, NO_EVENTS),
     ("Service", network::service, EVENTS),
     ("ServiceAccount", rbac::service_account, EVENTS),
     ("StatefulSet.apps", workload::stateful_set, EVENTS),

@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
+use crate::context::Context;
 use crate::error::{Catch, Result};
 use crate::go_formatting::{join, or};
 use crate::json_field_access::Json;
 use crate::label_selector_text;
 use crate::resource_discovery;
-use crate::suspend_and_resume::Context;
 use crate::verbs::describe::output_templates::{HEAD, MARKS, NAME, NAMES, each, fill, section};
 
 fn slices(cx: &mut Context<'_>, namespace: &str, service: &str) -> Result<Vec<Value>> {

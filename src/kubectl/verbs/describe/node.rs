@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
+use crate::context::Context;
 use crate::error::{Catch, Result};
 use crate::go_formatting::{age, join, or};
 use crate::json_field_access::Json;
 use crate::quantity::{Quantity, QuantityExt};
 use crate::resource_discovery;
-use crate::suspend_and_resume::Context;
 use crate::verbs::describe::output_templates::{
     MARKS, NAME, column, each, fill, map_section, section,
 };

@@ -6,8 +6,8 @@ use serde_json::Value;
 use crate::go_formatting::{age, join, or};
 use crate::json_field_access::{Json, go_format};
 use crate::label_selector_text;
-use crate::verbs::find_pod_and_container;
 use crate::verbs::mutation_helpers::LAST_APPLIED;
+use crate::verbs::target_pod;
 
 pub(super) const NAME: &str = "Name:\t{metadata.name}\n";
 pub(super) const NAMES: &str = "Name:\t{metadata.name}\nNamespace:\t{metadata.namespace}\n";
@@ -83,7 +83,7 @@ pub(super) fn column(values: impl IntoIterator<Item = impl AsRef<str>>) -> Strin
 /// `Terminating (lasts 5s)` or the phase.
 pub(super) fn phase(object: &Value, now_nanos: i64) -> String {
     match object.text("metadata.deletionTimestamp") {
-        since if since.is_empty() || find_pod_and_container::is_finished(object) => {
+        since if since.is_empty() || target_pod::is_finished(object) => {
             object.shown("status.phase")
         }
         since => format!("Terminating (lasts {})", age(since, now_nanos)),
@@ -91,7 +91,7 @@ pub(super) fn phase(object: &Value, now_nanos: i64) -> String {
 }
 
 pub(super) fn controlled_by(object: &Value) -> String {
-    find_pod_and_container::controller(object)
+    target_pod::controller(object)
         .map(|owner| fill(owner, "Controlled By:\t{kind}/{name}\n"))
         .unwrap_or_default()
 }

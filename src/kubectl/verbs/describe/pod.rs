@@ -2,10 +2,10 @@
 
 use serde_json::Value;
 
+use crate::context::Context;
 use crate::error::Result;
 use crate::go_formatting::join;
 use crate::json_field_access::Json;
-use crate::suspend_and_resume::Context;
 use crate::verbs::describe::output_templates::{
     MARKS, NAMES, column, controlled_by, each, fill, phase, section,
 };

@@ -2,10 +2,10 @@
 
 use serde_json::Value;
 
+use crate::context::Context;
 use crate::error::{Catch, Result};
 use crate::json_field_access::Json;
 use crate::resource_discovery::{self, qualified};
-use crate::suspend_and_resume::Context;
 use crate::verbs::describe::output_templates::{HEAD, MARKS, NAME, column, each, fill};
 
 pub(super) fn service_account(cx: &mut Context<'_>, account: &Value) -> Result<String> {

@@ -2,11 +2,11 @@
 
 use serde_json::Value;
 
+use crate::context::Context;
 use crate::error::Result;
 use crate::go_formatting::join;
 use crate::json_field_access::Json;
 use crate::resource_discovery;
-use crate::suspend_and_resume::Context;
 use crate::verbs::describe::output_templates::{
     MARKS, NAME, NAMES, column, each, fill, phase, section,
 };

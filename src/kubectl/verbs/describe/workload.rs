@@ -3,17 +3,17 @@
 use prova_protocol::time;
 use serde_json::Value;
 
+use crate::context::Context;
 use crate::error::{Catch, Result};
 use crate::go_formatting::{join, or};
 use crate::json_field_access::Json;
 use crate::label_selector_text;
 use crate::resource_discovery;
-use crate::suspend_and_resume::Context;
 use crate::verbs::describe::output_templates::{
     HEAD, MARKS, NAMES, controlled_by, each, fill, section,
 };
 use crate::verbs::describe::pod::template;
-use crate::verbs::{find_pod_and_container, rollout};
+use crate::verbs::{rollout, target_pod};
 
 const CREATED: &str = "CreationTimestamp:\t{metadata.creationTimestamp:time}\n";
 
@@ -34,7 +34,7 @@ fn owned(
         &label_selector_text::pod_selector(owner),
         "",
     )?;
-    found.retain(|object| find_pod_and_container::is_controlled_by(object, owner));
+    found.retain(|object| target_pod::is_controlled_by(object, owner));
     Ok(found)
 }
 

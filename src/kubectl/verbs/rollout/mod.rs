@@ -1,7 +1,8 @@
 //! `kubectl rollout`: restart, pause and resume, and what all its verbs share.
 
-mod history_and_undo;
+mod history;
 mod status;
+mod undo;
 
 use std::sync::Arc;
 
@@ -9,16 +10,17 @@ pub(super) use prova_protocol::kubectl_rules::rollout::same_template;
 use prova_protocol::kubectl_rules::rollout::{Change, REVISION, changed};
 use prova_protocol::time;
 
+use crate::context::Context;
 use crate::error::{Catch, Result, fail};
 use crate::go_formatting::SECOND_NANOS;
 use crate::object_selection::{Item, Select, Selection};
 use crate::output_formats::{self, Printer};
 use crate::resource_discovery::qualified;
-use crate::suspend_and_resume::Context;
 use crate::verbs::{FILES, Verb, get, mutation_helpers};
 
-pub(super) use history_and_undo::{CHANGE_CAUSE, HISTORY, UNDO};
+pub(super) use history::{CHANGE_CAUSE, HISTORY};
 pub(super) use status::STATUS;
+pub(super) use undo::UNDO;
 
 const USAGE: &str = "(TYPE [NAME...] | TYPE/NAME... | -f FILE)";
 

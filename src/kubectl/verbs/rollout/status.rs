@@ -4,10 +4,10 @@
 
 use serde_json::Value;
 
+use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
-use crate::suspend_and_resume::Context;
 use crate::verbs::rollout::{REVISION, USAGE, group_kind, select};
 use crate::verbs::{FILES, Verb, wait};
 

@@ -2,12 +2,12 @@
 
 use serde_json::{Value, json};
 
+use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
 use crate::object_selection::Select;
 use crate::output_formats;
-use crate::suspend_and_resume::Context;
 use crate::verbs::mutation_helpers::objects_and_changes;
 use crate::verbs::set::{FLAGS, for_containers, update};
 use crate::verbs::{FILES, Verb, WRITE};

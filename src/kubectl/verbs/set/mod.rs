@@ -5,13 +5,13 @@ mod env;
 use prova_protocol::kubectl_rules::pod_template::{for_containers, set_image};
 use serde_json::Value;
 
+use crate::context::Context;
 use crate::error::{Catch, Error, Result, all_of, fail};
 use crate::json_field_access::Json;
 use crate::object_selection::{Item, Select};
 use crate::output_formats::{self, Printer};
-use crate::suspend_and_resume::Context;
 use crate::verbs::mutation_helpers::{self, objects_and_changes, refuse_all_with_selector};
-use crate::verbs::{FILES, Verb, WRITE, create, find_pod_and_container};
+use crate::verbs::{FILES, Verb, WRITE, create, target_pod};
 
 pub(super) use env::ENV;
 
@@ -57,9 +57,8 @@ fn update(
     let printer = Printer::typed(cx)?;
     let selection = cx.select_all(Select::named(operands))?;
     cx.visit(&selection, |cx, item| {
-        let Some(path) = find_pod_and_container::spec_path(&item.resource.kind) else {
-            let (name, go_type) =
-                (item.short_name(), find_pod_and_container::go_type(&item.object));
+        let Some(path) = target_pod::spec_path(&item.resource.kind) else {
+            let (name, go_type) = (item.short_name(), target_pod::go_type(&item.object));
             return fail(format!(
                 "error: {name} the object is not a pod or does not have a pod template: {go_type}"
             ));

@@ -6,7 +6,7 @@
 //! |---|---|
 //! | `match_constraints` | match constraints |
 //! | `cel_variables` | the variables of CEL expressions |
-//! | `policies_and_bindings` | policies with their bindings and parameters |
+//! | `policy` | policies with their bindings and parameters |
 //! | `cel_authorizer` | the CEL variable `authorizer` |
 //! | `webhook` | webhooks and their configured responses |
 //!
@@ -15,7 +15,7 @@
 mod cel_authorizer;
 mod cel_variables;
 mod match_constraints;
-mod policies_and_bindings;
+mod policy;
 mod webhook;
 
 use serde_json::Value;
@@ -30,7 +30,7 @@ use super::super::watchcache::KindCache;
 pub(super) use cel_variables::Input;
 use cel_variables::Seen;
 pub(super) use match_constraints::is_exempt;
-pub(super) use policies_and_bindings::{Binding, Mutation, Policy};
+pub(super) use policy::{Binding, Mutation, Policy};
 pub(super) use webhook::{Answer, Webhook};
 
 /// The kinds that register somebody. The server keeps them in caches of its own from the moment that

@@ -1,0 +1,91 @@
+//! The generator of Ingresses.
+
+use serde_json::{Value, json};
+
+use crate::context::Context;
+use crate::error::{Result, fail};
+use crate::json_field_access::Json;
+use crate::verbs::Verb;
+use crate::verbs::create::{GENERATOR, finish, named};
+
+pub(in crate::verbs) const INGRESS: Verb = Verb {
+    name: "create ingress",
+    aliases: &["ing"],
+    usage: "NAME --rule=HOST/PATH=SERVICE:PORT[,tls[=SECRET]]",
+    summary: "Create an ingress",
+    flags: &[GENERATOR, "rule= class= default-backend= annotation="],
+    run: ingress,
+};
+
+/// Parses `SERVICE:PORT`.
+fn backend(text: &str) -> Option<Value> {
+    let (name, port) =
+        text.split_once(':').filter(|(name, port)| !name.is_empty() && !port.is_empty())?;
+    let port =
+        port.parse::<i32>().map_or(json!({"name": port}), |number| json!({"number": number}));
+    Some(json!({"service": {"name": name, "port": port}}))
+}
+
+fn ingress(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    let mut object = named(args, "networking.k8s.io/v1", "Ingress")?;
+    if args.get("rule").or(args.get("default-backend")).is_none() {
+        return fail(
+            "not enough information provided: every ingress has to either specify a \
+             default-backend (which catches all traffic) or a list of rules (which catch specific \
+             paths)",
+        );
+    }
+    let (mut rules, mut tls) = (Vec::<Value>::new(), Vec::<Value>::new());
+    for rule in args.every("rule") {
+        let invalid = || {
+            format!(
+                "rule {rule} is invalid and should be in format \
+                 host/path=svcname:svcport[,tls[=secret]]"
+            )
+        };
+        let (route, option) = rule.split_once(',').unwrap_or((rule, ""));
+        let (place, target) = route.split_once('=').ok_or_else(invalid)?;
+        let (host, path) = place.split_at(place.find('/').ok_or_else(invalid)?);
+        let (path, path_type) =
+            path.strip_suffix('*').map_or((path, "Exact"), |prefix| (prefix, "Prefix"));
+        let path = json!({"path": path, "pathType": path_type, "backend": backend(target).ok_or_else(invalid)?});
+        append(&mut rules, ("host", host), "http.paths", path);
+        if let Some(secret) = option.strip_prefix("tls") {
+            append(&mut tls, ("secretName", secret.trim_start_matches('=')), "hosts", host.into());
+        } else if !option.is_empty() {
+            return fail(invalid());
+        }
+    }
+    for pair in args.every("annotation") {
+        let (key, value) = pair
+            .split_once('=')
+            .ok_or(format!("annotation {pair} is invalid and should be in format key=[value]"))?;
+        object.insert("metadata.annotations", key, value);
+    }
+    if let Some(text) = args.get("default-backend") {
+        object.set(
+            "spec.defaultBackend",
+            backend(text)
+                .ok_or("default-backend should be in format servicename:serviceport".to_owned())?,
+        );
+    }
+    object.set_unless_empty("spec.ingressClassName", args.text("class"));
+    object.set_unless_empty("spec.rules", rules);
+    object.set_unless_empty("spec.tls", tls);
+    object.set("status.loadBalancer", json!({}));
+    finish(cx, "ingresses", "ingress:", object)
+}
+
+/// Adds `item` to the list at `path` of the group whose field `key.0` is `key.1`.
+fn append(groups: &mut Vec<Value>, key: (&str, &str), path: &str, item: Value) {
+    let index = groups.iter().position(|group| group.text(key.0) == key.1).unwrap_or_else(|| {
+        groups.push(json!({}));
+        groups.len() - 1
+    });
+    let group = &mut groups[index];
+    group.set_unless_empty(key.0, key.1);
+    if item != "" && !group.list(path).contains(&item) {
+        group.set(path, [group.list(path), &[item]].concat());
+    }
+}

@@ -1,0 +1,44 @@
+//! The generator of ResourceQuotas.
+
+use serde_json::{Value, json};
+
+use crate::context::Context;
+use crate::error::Result;
+use crate::json_field_access::Json;
+use crate::quantity::{Quantity, QuantityError, QuantityExt};
+use crate::verbs::Verb;
+use crate::verbs::create::{GENERATOR, finish, named};
+
+pub(in crate::verbs) const QUOTA: Verb = Verb {
+    name: "create quota",
+    aliases: &["resourcequota"],
+    usage: "NAME [--hard=RESOURCE=QUANTITY,...] [--scopes=SCOPE,...]",
+    summary: "Create a resource quota",
+    flags: &[GENERATOR, "hard= scopes="],
+    run: quota,
+};
+
+/// Parses `cpu=1,memory=2Gi`.
+pub(in crate::verbs) fn resource_list(text: &str) -> Result<Value> {
+    let mut list = json!({});
+    for pair in text.split_terminator(',') {
+        let (name, amount) = pair
+            .split_once('=')
+            .ok_or(format!("Invalid argument syntax {pair}, expected <resource>=<value>"))?;
+        list.insert(
+            "",
+            name,
+            Quantity::parse(amount).ok_or(QuantityError.to_string())?.to_string(),
+        );
+    }
+    Ok(list)
+}
+
+fn quota(cx: &mut Context<'_>) -> Result {
+    let mut object = named(cx.args, "v1", "ResourceQuota")?;
+    object.set("spec", json!({}));
+    object.set("status", json!({}));
+    object.set_unless_empty("spec.hard", resource_list(cx.args.text("hard"))?);
+    object.set_unless_empty("spec.scopes", cx.args.list("scopes"));
+    finish(cx, "resourcequotas", "quota:", object)
+}

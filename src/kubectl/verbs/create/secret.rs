@@ -1,0 +1,107 @@
+//! The generators of Secrets.
+
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD;
+use serde_json::{Value, json};
+
+use crate::context::Context;
+use crate::error::{Catch, Result, fail};
+use crate::json_field_access::{Json, go_json};
+use crate::verbs::Verb;
+use crate::verbs::create::{GENERATOR, finish, named};
+
+use super::config_map::{CONFIG_MAP, Data, SOURCES, data};
+
+pub(in crate::verbs) const SECRET_GENERIC: Verb = Verb {
+    name: "create secret generic",
+    aliases: &[],
+    summary: "Create a secret from files or literal values",
+    flags: &[GENERATOR, SOURCES, "type="],
+    run: |cx| {
+        let object = named(cx.args, "v1", "Secret")?;
+        let data = data(cx, &object)?;
+        secret(cx, object, cx.args.text("type"), data)
+    },
+    ..CONFIG_MAP
+};
+
+pub(in crate::verbs) const SECRET_TLS: Verb = Verb {
+    name: "create secret tls",
+    aliases: &[],
+    usage: "NAME --cert=FILE --key=FILE",
+    summary: "Create a TLS secret",
+    flags: &[GENERATOR, "cert= key= !append-hash"],
+    run: tls,
+};
+
+pub(in crate::verbs) const SECRET_REGISTRY: Verb = Verb {
+    name: "create secret docker-registry",
+    aliases: &[],
+    usage: "NAME --docker-username=USER --docker-password=PASSWORD [--docker-server=SERVER]",
+    summary: "Create a secret for use with a Docker registry",
+    flags: &[
+        GENERATOR,
+        "docker-username= docker-password= docker-email= docker-server= !from-file= !append-hash",
+    ],
+    run: registry,
+};
+
+fn secret(cx: &mut Context<'_>, mut object: Value, secret_type: &str, data: Data) -> Result {
+    object.set_unless_empty("type", secret_type);
+    for (key, value) in data {
+        object.insert("data", &key, BASE64_STANDARD.encode(value));
+    }
+    finish(cx, "secrets", "secret", object)
+}
+
+/// Simplified: kubectl also checks that the key belongs to the certificate.
+fn tls(cx: &mut Context<'_>) -> Result {
+    let (args, mut data) = (cx.args, Data::new());
+    let object = named(args, "v1", "Secret")?;
+    if args.text("cert").is_empty() || args.text("key").is_empty() {
+        return fail("key and cert must be specified");
+    }
+    for (key, flag, what) in [("tls.crt", "cert", "certificate"), ("tls.key", "key", "key")] {
+        let path = args.text(flag);
+        let bytes = cx.file(path).or_say(|error| format!("Cannot read file {path}, {error}"))?;
+        if !String::from_utf8_lossy(&bytes).contains("-----BEGIN ") {
+            return fail(format!("tls: failed to find any PEM data in {what} input"));
+        }
+        data.insert(key.to_owned(), bytes);
+    }
+    secret(cx, object, "kubernetes.io/tls", data)
+}
+
+fn registry(cx: &mut Context<'_>) -> Result {
+    let args = cx.args;
+    let object = named(args, "v1", "Secret")?;
+    let (user, password) = (args.text("docker-username"), args.text("docker-password"));
+    if user.is_empty() || password.is_empty() {
+        return fail(
+            "either --from-file or the combination of --docker-username, --docker-password and \
+             --docker-server is required",
+        );
+    }
+    let auth = BASE64_STANDARD.encode(format!("{user}:{password}"));
+    // The order of the fields is that of Go's type, so the text is put together here.
+    let fields = [
+        ("username", user),
+        ("password", password),
+        ("email", args.text("docker-email")),
+        ("auth", &auth),
+    ];
+    let fields = fields.iter().filter(|(_, value)| !value.is_empty());
+    let fields = crate::go_formatting::join(
+        fields.map(|(key, value)| format!("\"{key}\":{}", go_json(&json!(value)))),
+        ",",
+    );
+    let server =
+        go_json(&json!(args.get("docker-server").unwrap_or("https://index.docker.io/v1/")));
+    let config = format!("{{\"auths\":{{{server}:{{{fields}}}}}}}");
+    secret(
+        cx,
+        object,
+        "kubernetes.io/dockerconfigjson",
+        Data::from([(".dockerconfigjson".to_owned(), config.into())]),
+    )
+}

@@ -1,0 +1,42 @@
+//! The descriptions of ConfigMaps and Secrets.
+
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD;
+use serde_json::Value;
+
+use crate::context::Context;
+use crate::error::Result;
+use crate::json_field_access::Json;
+use crate::verbs::describe::output_templates::{HEAD, fill};
+
+fn decoded(text: &str) -> Vec<u8> {
+    BASE64_STANDARD.decode(text).unwrap_or_default()
+}
+
+pub(super) fn config_map(_: &mut Context<'_>, object: &Value) -> Result<String> {
+    let data: String = object
+        .pairs("data")
+        .iter()
+        .map(|(key, value)| format!("{key}:\n----\n{value}\n\n"))
+        .collect();
+    let binary = object
+        .pairs("binaryData")
+        .into_iter()
+        .map(|(key, value)| format!("{key}: {} bytes\n", decoded(value).len()));
+    Ok(format!(
+        "{}\nData\n====\n{data}\nBinaryData\n====\n{}\n",
+        fill(object, HEAD),
+        binary.collect::<String>()
+    ))
+}
+
+pub(super) fn secret(_: &mut Context<'_>, secret: &Value) -> Result<String> {
+    let entry = |(key, value): (&str, &str)| match (key, secret.text("type")) {
+        ("token", "kubernetes.io/service-account-token") => {
+            format!("{key}:\t{}\n", String::from_utf8_lossy(&decoded(value)))
+        }
+        _ => format!("{key}:\t{} bytes\n", decoded(value).len()),
+    };
+    let data: String = secret.pairs("data").into_iter().map(entry).collect();
+    Ok(fill(secret, &[HEAD, "\nType:\t{type}\n\nData\n====\n"].concat()) + &data)
+}

@@ -1,0 +1,101 @@
+//! The descriptions of a Namespace and of its quotas and limit ranges.
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+
+use crate::context::Context;
+use crate::error::Result;
+use crate::go_formatting::or;
+use crate::json_field_access::Json;
+use crate::resource_discovery;
+use crate::verbs::describe::output_templates::{MARKS, NAME, NAMES, fill, section};
+
+pub(super) fn namespace(cx: &mut Context<'_>, namespace: &Value) -> Result<String> {
+    let quotas =
+        cx.list(&resource_discovery::path("v1", "resourcequotas", namespace.name(), ""), "", "")?;
+    let ranges =
+        cx.list(&resource_discovery::path("v1", "limitranges", namespace.name(), ""), "", "")?;
+    let mut text = fill(namespace, &[NAME, MARKS, "Status:\t{status.phase}\n"].concat());
+    text += &section(
+        namespace,
+        "status.conditions",
+        "Conditions:\n  Type\tStatus\tLastTransitionTime\tReason\tMessage\n  \
+         ----\t------\t------------------\t------\t-------\n",
+        "  {type}\t{status}\t{lastTransitionTime:time}\t{reason}\t{message}\n",
+    );
+    text += if quotas.is_empty() { "\nNo resource quota.\n" } else { "\nResource Quotas\n" };
+    for quota in &quotas {
+        text += &format!("  Name:\t{}\n{}", quota.name(), quota_body(quota, "  ", "---"));
+    }
+    if ranges.is_empty() {
+        return Ok(text + "\nNo LimitRange resource.\n");
+    }
+    Ok(format!("{text}\nResource Limits\n{}", limits(&ranges, " ")))
+}
+
+pub(super) fn quota(_: &mut Context<'_>, quota: &Value) -> Result<String> {
+    Ok(fill(quota, NAMES) + &quota_body(quota, "", "----"))
+}
+
+fn quota_body(quota: &Value, indent: &str, rule: &str) -> String {
+    let mut scopes = quota.texts("spec.scopes");
+    scopes.sort_unstable();
+    let mut text = if scopes.is_empty() {
+        String::new()
+    } else {
+        format!("{indent}Scopes:\t{}\n", scopes.join(", "))
+    };
+    for scope in scopes {
+        let pods = match scope {
+            "Terminating" => {
+                "have an active deadline. These pods have a limited lifespan on a node before \
+                 being actively terminated by the system"
+            }
+            "NotTerminating" => {
+                "do not have an active deadline. These pods usually include long running pods \
+                 whose container command is not expected to terminate"
+            }
+            "BestEffort" => {
+                "do not have resource requirements set. These pods have a best effort quality of \
+                 service"
+            }
+            "NotBestEffort" => {
+                "have at least one resource requirement set. These pods have a burstable or \
+                 guaranteed quality of service"
+            }
+            _ => continue,
+        };
+        text += &format!("{}* Matches all pods that {pods}.\n", or(indent, " "));
+    }
+    text += &format!("{indent}Resource\tUsed\tHard\n{indent}--------\t{rule}\t{rule}\n");
+    for (resource, hard) in quota.pairs("status.hard") {
+        text += &format!(
+            "{indent}{resource}\t{}\t{hard}\n",
+            or(quota.at("status.used")[resource].text(""), "0")
+        );
+    }
+    text
+}
+
+pub(super) fn limit_range(_: &mut Context<'_>, range: &Value) -> Result<String> {
+    Ok(fill(range, NAMES) + &limits(std::slice::from_ref(range), ""))
+}
+
+fn limits(ranges: &[Value], indent: &str) -> String {
+    let mut text = format!(
+        "{indent}Type\tResource\tMin\tMax\tDefault Request\tDefault Limit\tMax Limit/Request \
+         Ratio\n{indent}----\t--------\t---\t---\t---------------\t-------------\
+         \t-----------------------\n"
+    );
+    let columns = ["min", "max", "defaultRequest", "default", "maxLimitRequestRatio"];
+    for limit in ranges.iter().flat_map(|range| range.list("spec.limits")) {
+        let resources: BTreeSet<&str> =
+            columns.iter().flat_map(|key| limit.pairs(key)).map(|(name, _)| name).collect();
+        for resource in resources {
+            let cells = columns.map(|key| or(limit[key][resource].text(""), "-"));
+            text += &format!("{indent}{}\t{resource}\t{}\n", limit.text("type"), cells.join("\t"));
+        }
+    }
+    text
+}

@@ -1,0 +1,90 @@
+//! `kubectl rollout history`.
+
+use std::collections::BTreeMap;
+
+use prova_protocol::kubectl_rules::rollout::{self, template_of};
+use serde_json::Value;
+
+use crate::context::Context;
+use crate::error::{Result, fail};
+use crate::go_formatting::quote;
+use crate::json_field_access::Json;
+use crate::label_selector_text;
+use crate::object_selection::Item;
+use crate::output_formats::{self, Format, Printer};
+use crate::resource_discovery;
+use crate::tab_writer;
+use crate::verbs::describe::template_text;
+use crate::verbs::rollout::{USAGE, group_kind, select};
+use crate::verbs::{FILES, Verb};
+
+pub(in crate::verbs) const CHANGE_CAUSE: &str = "kubernetes.io/change-cause";
+
+pub(in crate::verbs) const HISTORY: Verb = Verb {
+    name: "rollout history",
+    aliases: &[],
+    usage: USAGE,
+    summary: "View the revisions of a workload",
+    flags: &[FILES, output_formats::FLAGS, "l/selector= revision=int"],
+    run: history,
+};
+
+/// The ReplicaSets or ControllerRevisions of a workload, by revision. `tool` names what fails without them.
+pub(super) fn revisions(
+    cx: &mut Context<'_>,
+    item: &Item,
+    tool: &str,
+) -> Result<BTreeMap<i64, Value>> {
+    let plural = match group_kind(item).as_str() {
+        "Deployment.apps" => "replicasets",
+        "DaemonSet.apps" | "StatefulSet.apps" => "controllerrevisions",
+        other => return fail(format!("no {tool} has been implemented for {}", quote(other))),
+    };
+    let path = resource_discovery::path("apps/v1", plural, &item.namespace, "");
+    let found = cx.list(&path, &label_selector_text::pod_selector(&item.object), "")?;
+    Ok(rollout::revisions(&item.object, found))
+}
+
+fn history(cx: &mut Context<'_>) -> Result {
+    let printer = Printer::typed(cx)?;
+    let wanted = cx.args.int("revision").unwrap_or(0);
+    let selection = select(cx)?;
+    cx.visit(&selection, |cx, item| {
+        let mut revisions = revisions(cx, item, "history viewer")?;
+        let is_empty = revisions.is_empty();
+        revisions.retain(|number, _| wanted == 0 || *number == wanted);
+        if revisions.is_empty() && !is_empty {
+            return fail("unable to find the specified revision");
+        }
+        if printer.format != Format::Report {
+            for (index, revision) in revisions.values().enumerate() {
+                let mut object = if revision.has("data") { &item.object } else { revision }.clone();
+                object.set("spec.template", template_of(revision));
+                printer.print_next(cx, &object, "", index == 0)?;
+            }
+            return Ok(());
+        }
+        let text = match revisions.get(&wanted).filter(|_| wanted > 0) {
+            _ if is_empty => "\nNo rollout history found.".to_owned(),
+            Some(revision) => {
+                let mut template = template_of(revision);
+                if let Some(cause) =
+                    revision.annotation(CHANGE_CAUSE).filter(|_| !revision.has("data"))
+                {
+                    template.insert("metadata.annotations", CHANGE_CAUSE, cause);
+                }
+                format!("with revision #{wanted}\n{}", template_text(&template))
+            }
+            None => {
+                let row = |(number, revision): (&i64, &Value)| {
+                    format!("{number}\t{}\n", revision.annotation(CHANGE_CAUSE).unwrap_or("<none>"))
+                };
+                tab_writer::description(&format!(
+                    "\nREVISION\tCHANGE-CAUSE\n{}",
+                    revisions.iter().map(row).collect::<String>()
+                ))
+            }
+        };
+        printer.print(cx, &item.object, &text)
+    })
+}

@@ -1,0 +1,62 @@
+//! `kubectl rollout undo`.
+
+use prova_protocol::kubectl_rules::rollout::{self, template_of};
+use serde_json::json;
+
+use crate::api_client::{JSON_PATCH, STRATEGIC_PATCH};
+use crate::context::Context;
+use crate::error::{Catch, Result};
+use crate::object_selection::Item;
+use crate::output_formats::{self, Printer};
+use crate::verbs::describe::template_text;
+use crate::verbs::rollout::{USAGE, select};
+use crate::verbs::{FILES, Verb};
+
+use super::history::revisions;
+
+pub(in crate::verbs) const UNDO: Verb = Verb {
+    name: "rollout undo",
+    aliases: &[],
+    usage: USAGE,
+    summary: "Roll back to a previous revision",
+    flags: &[FILES, output_formats::FLAGS, "l/selector= to-revision=int dry-run=?unchanged"],
+    run: undo,
+};
+
+fn undo(cx: &mut Context<'_>) -> Result {
+    let printer = Printer::typed(cx)?;
+    let selection = select(cx)?;
+    cx.visit(&selection, |cx, item| {
+        let operation = roll_back(cx, &printer, item)?;
+        printer.print(cx, &item.object, &operation)
+    })
+}
+
+/// Returns the report.
+fn roll_back(cx: &mut Context<'_>, printer: &Printer, item: &Item) -> Result<String> {
+    let (wanted, is_deployment) =
+        (cx.args.int("to-revision").unwrap_or(0), item.resource.kind == "Deployment");
+    let revisions = revisions(cx, item, "rollbacker")?;
+    let revision = rollout::undo_target(&item.object, &revisions, wanted)?;
+    if printer.is_client_dry_run() {
+        return Ok(format!(
+            "{}{}",
+            if is_deployment { "" } else { "will roll back to " },
+            template_text(&template_of(revision))
+        ));
+    } else if let Some(report) = rollout::skipped_undo(&item.object, revision, wanted)? {
+        return Ok(report);
+    }
+    let result = if is_deployment {
+        let (template, annotations) = rollout::rolled_back(&item.object, revision);
+        let patch = json!([
+            {"op": "replace", "path": "/spec/template", "value": template},
+            {"op": "replace", "path": "/metadata/annotations", "value": annotations},
+        ]);
+        cx.patch(&item.path(), "", JSON_PATCH, &patch)
+    } else {
+        cx.patch(&item.path(), "", STRATEGIC_PATCH, &revision["data"])
+    };
+    result.or_say(|error| format!("failed restoring revision {wanted}: {error}"))?;
+    Ok("rolled back".to_owned())
+}

@@ -1,0 +1,135 @@
+//! Finding the pod and the container that `logs` and `exec` mean.
+
+use std::cmp::Reverse;
+
+pub(super) use prova_protocol::kubectl_rules::{controller, is_controlled_by, is_finished};
+use serde_json::Value;
+
+use crate::context::Context;
+use crate::error::{Result, fail};
+use crate::go_formatting::{SECOND_NANOS, join, quote};
+use crate::json_field_access::Json;
+use crate::label_selector_text;
+use crate::resource_discovery;
+
+const DEFAULT_CONTAINER: &str = "kubectl.kubernetes.io/default-container";
+
+/// The path of the pod spec in an object of this kind.
+pub(super) fn spec_path(kind: &str) -> Option<&'static str> {
+    match kind {
+        "Pod" => Some("spec"),
+        "CronJob" => Some("spec.jobTemplate.spec.template.spec"),
+        "Deployment"
+        | "ReplicaSet"
+        | "StatefulSet"
+        | "DaemonSet"
+        | "Job"
+        | "ReplicationController" => Some("spec.template.spec"),
+        _ => None,
+    }
+}
+
+/// The name of the object's type in Go, which some of kubectl's errors show.
+pub(super) fn go_type(object: &Value) -> String {
+    format!(
+        "*{}.{}",
+        object.text("apiVersion").rsplit('/').next().unwrap_or_default(),
+        object.text("kind")
+    )
+}
+
+/// `POD` or `TYPE/NAME` as an operand of a selection.
+pub(super) fn operand(word: &str) -> [String; 1] {
+    [if word.contains('/') { word.to_owned() } else { format!("pods/{word}") }]
+}
+
+/// The pods of a workload or a Service, the most useful first. Waits for the first one.
+///
+/// Source: kubernetes/kubectl:pkg/util/podutils/podutils.go `ByLogging`.
+pub(super) fn of(
+    cx: &mut Context<'_>,
+    object: &Value,
+    action: &str,
+    timeout_seconds: i64,
+) -> Result<Vec<Value>> {
+    let (kind, go_type) = (object.text("kind"), go_type(object));
+    let selector = label_selector_text::pod_selector(object);
+    if kind == "Service" && selector.is_empty() {
+        let name = object.name();
+        return fail(format!(
+            "cannot {action} {go_type}: invalid service '{name}': Service is defined without a \
+             selector"
+        ));
+    } else if kind != "Service" && spec_path(kind) != Some("spec.template.spec") {
+        return fail(format!("cannot {action} {go_type}: selector for {go_type} not implemented"));
+    }
+    let timeout =
+        cx.args.duration_nanos("pod-running-timeout").unwrap_or(timeout_seconds * SECOND_NANOS);
+    let deadline = cx.now_nanos.saturating_add(timeout);
+    let path = resource_discovery::path("v1", "pods", object.namespace(), "");
+    let mut pods = cx.repeat((), |cx, ()| match cx.list(&path, &selector, "")? {
+        pods if !pods.is_empty() => Ok(Some(pods)),
+        _ if cx.now_nanos >= deadline => fail(super::wait::TIMED_OUT),
+        _ => cx.sleep(1000).map(|()| None),
+    })?;
+    pods.sort_by_cached_key(|pod| {
+        let phase = ["Running", "Unknown", "Pending"]
+            .iter()
+            .position(|phase| *phase == pod.text("status.phase"));
+        let is_ready = |c: &&Value| c["type"] == "Ready" && c["status"] == "True";
+        let ready_since = pod
+            .list("status.conditions")
+            .iter()
+            .find(is_ready)
+            .map(|c| c.shown("lastTransitionTime"));
+        let restarts =
+            pod.list("status.containerStatuses").iter().map(|c| c.int("restartCount")).max();
+        let created = pod.shown("metadata.creationTimestamp");
+        (
+            !pod.has("spec.nodeName"),
+            phase.unwrap_or(0),
+            ready_since.is_none(),
+            ready_since,
+            Reverse(restarts),
+            created,
+        )
+    });
+    Ok(pods)
+}
+
+/// The names of all containers, in the order in which they start.
+pub(super) fn container_names(pod: &Value) -> Vec<&str> {
+    let lists = ["initContainers", "containers", "ephemeralContainers"].into_iter();
+    lists.flat_map(|list| pod["spec"].list(list)).map(|container| container.text("name")).collect()
+}
+
+/// The container to use when none is named.
+pub(super) fn default_container<'a>(
+    cx: &mut Context<'_>,
+    pod: &'a Value,
+    is_quiet: bool,
+) -> &'a str {
+    let names = container_names(pod);
+    match pod.annotation(DEFAULT_CONTAINER) {
+        Some(name) if names.contains(&name) => return name,
+        Some(name) => cx.note(format!(
+            "Default container name {} not found in pod {}",
+            quote(name),
+            pod.name()
+        )),
+        None => {}
+    }
+    let first = pod.at("spec.containers")[0].text("name");
+    if names.len() > 1 && !is_quiet {
+        let lists = [
+            ("containers", ""),
+            ("ephemeralContainers", " (ephem)"),
+            ("initContainers", " (init)"),
+        ];
+        let all = lists.iter().flat_map(|(list, note)| {
+            pod["spec"].list(list).iter().map(move |c| format!("{}{note}", c.text("name")))
+        });
+        cx.note(format!("Defaulted container {} out of: {}", quote(first), join(all, ", ")));
+    }
+    first
+}

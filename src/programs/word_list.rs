@@ -1,0 +1,30 @@
+//! The word lists of catalogue entries.
+
+use serde::Deserialize;
+
+use crate::api::Str;
+use crate::reference::is_in;
+
+/// A long list of names, written as one string with white space between them.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(transparent)]
+pub(crate) struct Words(Str);
+
+impl Words {
+    pub(crate) fn has(&self, name: &str) -> bool {
+        is_in(&self.0, name)
+    }
+
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &str> {
+        self.0.split_ascii_whitespace()
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.iter().next().is_none()
+    }
+}
+
+/// Membership in a short list of names.
+pub(crate) trait Names {
+    fn has(&self, name: &str) -> bool;
+}

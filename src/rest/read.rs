@@ -1,0 +1,117 @@
+//! The verbs get and list.
+//!
+//! Source: kubernetes.io/docs/reference/using-api/api-concepts, "Semantics for get and list".
+
+use prova_engine::api::Object;
+use prova_engine::wire::etcd::{KeyValue, Revision};
+use prova_protocol::message::{Request, Response};
+use serde_json::{Value, json};
+
+use crate::etcd_reads::{self, Storage};
+use crate::list_options::{self, Continue, ListOptions};
+use crate::render_response::Format;
+use crate::resource_routing::Route;
+use crate::selectors::Selectors;
+use crate::{Env, Handled, api_server_reachability, status_responses};
+
+/// Reads one object, or one of its subresources.
+pub(crate) fn get(env: Env<'_>, route: &Route, request: &Request) -> Result<Handled, Response> {
+    let format = Format::negotiate(request, &route.query, false)?;
+    let storage = Storage::of(env);
+    match list_options::resource_version(&route.query)? {
+        None if !api_server_reachability::has_quorum(env) => return Ok(Handled::Hangs),
+        Some(wanted) if wanted > storage.revision => {
+            return Err(status_responses::too_large_version(wanted, storage.revision));
+        }
+        None | Some(_) => {}
+    }
+    let object = storage.get(route.resource.kind, &route.key());
+    let object = object.ok_or_else(|| {
+        status_responses::not_found(&route.resource.qualified_name(), &route.name)
+    })?;
+    let body = match route.subresource.as_str() {
+        "scale" => format.scale(env, &route.resource, &object)?,
+        _ => format.object(env, &route.resource, &object),
+    };
+    Ok(Handled::Response(Response::json(200, &body)))
+}
+
+/// Reads one page of a collection.
+pub(crate) fn list(env: Env<'_>, route: &Route, request: &Request) -> Result<Handled, Response> {
+    let format = Format::negotiate(request, &route.query, true)?;
+    let options = ListOptions::parse(&route.query, false)?;
+    let selectors = Selectors::parse(&route.resource, &route.query)?;
+    let is_cached = options.resource_version.is_some() && !options.is_exact;
+    if !is_cached && !api_server_reachability::has_quorum(env) {
+        return Ok(Handled::Hangs);
+    }
+    let storage = Storage::of(env);
+    let revision = revision(storage, &options)?;
+    let prefix = etcd_reads::prefix(route);
+    let start = options.next_page.as_ref().map_or("", |page| &page.start);
+    let range = etcd_reads::range_from(&prefix, start);
+    let mut selected = storage.range(&range, revision).filter(|pair| is_selected(pair, &selectors));
+    let page = selected.by_ref().take(options.limit).filter_map(etcd_reads::object_of);
+    let objects: Vec<Object> = page.collect();
+    let mut metadata = json!({"resourceVersion": revision.to_string()});
+    if let Some(next) = selected.next() {
+        let start = next.key.strip_prefix(&prefix).unwrap_or_default().to_owned();
+        metadata["continue"] = Continue { revision, start }.encode().into();
+        if selectors.is_empty() {
+            metadata["remainingItemCount"] = (1 + selected.count()).into();
+        }
+    }
+    Ok(Handled::Response(format.list(env, &route.resource, metadata, &objects)))
+}
+
+/// The objects of a collection that the route's selectors select, now.
+///
+/// Errors: 400 for a selector.
+pub(crate) fn select(env: Env<'_>, route: &Route) -> Result<Vec<Object>, Response> {
+    let selectors = Selectors::parse(&route.resource, &route.query)?;
+    let (storage, range) =
+        (Storage::of(env), etcd_reads::range_from(&etcd_reads::prefix(route), ""));
+    let pairs = storage.range(&range, storage.revision);
+    Ok(pairs
+        .filter(|pair| is_selected(pair, &selectors))
+        .filter_map(etcd_reads::object_of)
+        .collect())
+}
+
+/// Whether a pair holds an object that the selectors select.
+pub(crate) fn is_selected(pair: &KeyValue, selectors: &Selectors) -> bool {
+    pair.value.as_object().is_some_and(|object| selectors.matches(object))
+}
+
+/// The revision that a list is read at.
+fn revision(storage: Storage<'_>, options: &ListOptions) -> Result<Revision, Response> {
+    match (&options.next_page, options.resource_version) {
+        (Some(Continue { revision: 0, .. }), _) => Ok(storage.revision),
+        // A token from the future is one from before a rewind.
+        (Some(page), _) if (storage.compacted..=storage.revision).contains(&page.revision) => {
+            Ok(page.revision)
+        }
+        (Some(page), _) => Err(expired_token(page)),
+        (None, Some(wanted)) if wanted > storage.revision => {
+            Err(status_responses::too_large_version(wanted, storage.revision))
+        }
+        (None, Some(wanted)) if options.is_exact && wanted < storage.compacted => {
+            let message = "The resourceVersion for the provided list is too old.";
+            Err(Response::failure(410, "Expired", message))
+        }
+        (None, Some(wanted)) if options.is_exact => Ok(wanted),
+        (None, Some(_) | None) => Ok(storage.revision),
+    }
+}
+
+/// 410, with a token that continues at the newest revision.
+///
+/// Source: kubernetes/apiserver:pkg/storage/etcd3/errors.go `handleCompactedErrorForPaging`.
+fn expired_token(page: &Continue) -> Response {
+    let message = "The provided continue parameter is too old to display a consistent list result. \
+        You can start a new list without the continue parameter, or use the continue token in this \
+        response to retrieve the remainder of the results.";
+    let mut body = status_responses::body(410, "Expired", message, Value::Null);
+    body["metadata"]["continue"] = Continue { revision: 0, ..page.clone() }.encode().into();
+    Response::json(410, &body)
+}

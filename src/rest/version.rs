@@ -1,0 +1,29 @@
+//! The endpoint `/version`.
+
+use prova_protocol::message::Response;
+use serde_json::json;
+
+use crate::{Env, served_resources};
+
+/// The value of `gitVersion`, which is also the kubelets' version.
+pub(crate) fn git_version(env: Env<'_>) -> String {
+    format!("v{}.0", env.plan.cluster.kubernetes)
+}
+
+/// Typed clients require every field, also those that describe the build of a Go program.
+///
+/// Source: kubernetes/apimachinery:pkg/version/types.go `Info`.
+pub(crate) fn version(env: Env<'_>) -> Response {
+    let info = json!({
+        "major": "1",
+        "minor": served_resources::minor_version(env).to_string(),
+        "gitVersion": git_version(env),
+        "gitCommit": "prova",
+        "gitTreeState": "clean",
+        "buildDate": "2026-01-01T00:00:00Z",
+        "goVersion": "none",
+        "compiler": "rustc",
+        "platform": "linux/amd64",
+    });
+    Response::json(200, &info)
+}
