@@ -11,9 +11,8 @@ use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::dashboard::prompts_and_notices::Say;
 use crate::texts::terminal_and_shell_escaping::printable;
 
-use super::app::Focus;
 use super::lesson_card::{LessonCard, Place};
-use super::screen_model::Screen;
+use super::screen_model::{Focus, Screen};
 use super::screen_reader::{Spoken, spoken};
 use super::selectable_lines::Stop;
 

@@ -14,10 +14,23 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::Label;
 
-use super::app::Focus;
 use super::page_model::{Page, Text, Tier};
 use super::picture::Headline;
 use super::selectable_lines::Stop;
+
+/// The panels.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Focus {
+    /// The view.
+    #[default]
+    Main,
+    /// The lesson.
+    Lesson,
+    /// The causes.
+    Why,
+    /// The task of an exercise.
+    Task,
+}
 
 /// A screen.
 #[derive(Clone, Debug)]

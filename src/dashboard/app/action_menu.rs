@@ -1,32 +1,30 @@
 //! The action menu of the selected item, to which each step contributes its own entries.
 
-use crate::api::Node;
-use crate::api::Resource as _;
-use crate::api::{Deployment, Kind, ObjectKey, Pod};
+use crate::api::{Deployment, Kind, Node, ObjectKey, Pod, Resource as _};
 use crate::cluster::Role as Seat;
 use crate::dashboard::page_model::{Role, Target, Text};
+use crate::dashboard::screen_model::Focus;
 use crate::kernel::Slot;
 use crate::scenario::action_now;
 use crate::scenario::steps::{Action, Chosen, Offer};
 use crate::tell::fact_sentence;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::{Key as _, Lang};
 
 use super::App;
 use super::menu_kubectl_equivalents::kubectl_line;
-use super::open_scenario_state::{Focus, Stage};
+use super::open_scenario_state::Stage;
 use super::prompt_actions::Doing;
 use super::prompt_overlay::{Ask, Item};
 
 impl App {
     /// The list of what can be done to what is chosen.
     pub(super) fn ask_menu(&mut self) {
-        let lang = self.look.lang;
+        let lang = self.ui.look.lang;
         // From the text beside it one acts on what the view stands on.
         let chosen = self.chosen_in_view();
-        let Some(stage) = &mut self.stage else { return };
+        let Some(stage) = &mut self.ui.stage else { return };
         let chosen = chosen.or_else(|| stage.pane_of(Focus::Main).inside.last().cloned());
         let name = chosen.as_ref().map(|target| name_of(stage, target)).unwrap_or_default();
         let offers = chosen.as_ref().map(|target| offers(stage, target)).unwrap_or_default();
@@ -51,9 +49,9 @@ impl App {
         } else {
             Say::MenuOf.fill(lang, &[("name", name)])
         };
-        self.ask_titled(Ask::Menu, &title, None, items);
-        self.explain(if nothing { Say::MenuNothing } else { Say::MenuHow });
-        if let Some(overlay) = self.overlay.as_mut().filter(|_| !nothing) {
+        self.ui.ask_titled(Ask::Menu, &title, None, items);
+        self.ui.explain(if nothing { Say::MenuNothing } else { Say::MenuHow });
+        if let Some(overlay) = self.ui.overlay.as_mut().filter(|_| !nothing) {
             overlay.text.push(Text::new(Role::Faint, Kubectl::MenuLines.text(lang)));
         }
     }

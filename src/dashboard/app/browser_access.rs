@@ -1,16 +1,13 @@
 //! What a host with buttons and links needs of the dashboard besides keys.
 
-use crate::course::Progress;
-use crate::course::lesson_progress::LessonProgress;
-use crate::course::lesson_steps::Step;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::views::VIEWS;
 use crate::lab::{Goal, Moment, Timeline};
 use crate::texts::Key as _;
 use crate::texts::dashboard::prompts_and_notices::Say;
 
-use super::guided_path::Way;
-use super::header_tabs_timeline::pace_words;
+use super::lessons::Lessons;
+use super::screen_frame::pace_words;
 use super::{App, DisplayOptions};
 
 /// The branch that the reader stands on.
@@ -31,18 +28,18 @@ pub struct CurrentBranch<'a> {
 impl App {
     /// From now on, what needs a terminal says that it needs the installed program.
     pub fn set_in_browser(&mut self) {
-        self.is_in_browser = true;
+        self.ui.is_in_browser = true;
     }
 
     /// The display options, to be changed.
     pub fn look_mut(&mut self) -> &mut DisplayOptions {
-        &mut self.look
+        &mut self.ui.look
     }
 
     /// The branch that the reader stands on.
     #[must_use]
     pub fn current_branch(&self) -> Option<CurrentBranch<'_>> {
-        let stage = self.stage.as_ref()?;
+        let stage = self.ui.stage.as_ref()?;
         let branch = stage.branches.get(stage.current)?;
         Some(CurrentBranch {
             name: &stage.name,
@@ -52,22 +49,10 @@ impl App {
         })
     }
 
-    /// The id of the open exercise.
-    #[must_use]
-    pub fn open_exercise(&self) -> Option<&str> {
-        self.sitting.as_ref().map(|sitting| sitting.exercise.id.as_str())
-    }
-
-    /// The id of the chapter that the guided path is in.
-    #[must_use]
-    pub fn open_chapter_id(&self) -> Option<&str> {
-        self.guide.as_ref().map(|guide| guide.lesson.head.id.as_str())
-    }
-
     /// The speed of playback, in words.
     #[must_use]
     pub fn pace_in_words(&self) -> Option<String> {
-        let (lang, hundredths) = (self.look.lang, self.stage.as_ref()?.pace.hundredths());
+        let (lang, hundredths) = (self.ui.look.lang, self.ui.stage.as_ref()?.pace.hundredths());
         let facts = || Say::PaceFacts.text(lang).to_owned();
         Some(hundredths.map_or_else(facts, |hundredths| pace_words(hundredths, lang)))
     }
@@ -75,20 +60,20 @@ impl App {
     /// Whether letters go into a line of input.
     #[must_use]
     pub fn is_typing(&self) -> bool {
-        self.is_in_kubectl() || self.input().is_some_and(|(how, _)| how.is_typed())
+        self.kubectl.is_in_kubectl(&self.ui) || self.lessons.expects_text(&self.ui, &self.exercises)
     }
 
     /// Whether the kubectl prompt has the keys.
     #[must_use]
     pub fn is_at_prompt(&self) -> bool {
-        self.is_in_kubectl()
+        self.kubectl.is_in_kubectl(&self.ui)
     }
 
     /// Carries out the command of a button, which works whatever has the keys.
     pub fn push_button(&mut self, command: Command) {
-        (self.notice, self.overlay) = (None, None);
-        let closes = command == Command::Kubectl && self.is_in_kubectl();
-        if closes || command == Command::Why && !self.is_sealed() {
+        (self.ui.notice, self.ui.overlay) = (None, None);
+        let closes = command == Command::Kubectl && self.kubectl.is_in_kubectl(&self.ui);
+        if closes || command == Command::Why && !self.exercises.is_sealed() {
             self.kubectl.close();
         }
         if !closes {
@@ -96,28 +81,28 @@ impl App {
         }
         self.tell_where_it_stands();
         self.poll_kubectl();
-        self.follow_path();
+        self.with_lessons(Lessons::follow_path);
     }
 
     /// Runs a command line at the kubectl prompt; false if no run is open.
     pub fn run_at_prompt(&mut self, line: &str) -> bool {
-        self.overlay = None;
+        self.ui.overlay = None;
         self.command(Command::Kubectl);
-        if self.is_in_kubectl() {
+        if self.kubectl.is_in_kubectl(&self.ui) {
             self.run_kubectl(line);
         }
-        self.is_in_kubectl()
+        self.kubectl.is_in_kubectl(&self.ui)
     }
 
     /// Closes everything and shows the course overview.
     pub fn go_home(&mut self) {
-        self.notice = None;
-        self.leave_path();
+        self.ui.notice = None;
+        self.with_lessons(Lessons::leave_path);
     }
 
     /// Sets out to a state of the run; without a step, to everything that is due by then.
     pub fn seek(&mut self, at: crate::kernel::SimTime, step: Option<u64>) {
-        let Some(stage) = &mut self.stage else { return };
+        let Some(stage) = &mut self.ui.stage else { return };
         let at = at.min(stage.timeline().end());
         stage.stop();
         stage.set_out_to(step.map_or(Goal::Time(at), |step| Goal::Back(Moment { step, at })));
@@ -132,49 +117,25 @@ impl App {
 
     /// Ends a seek where it is.
     pub fn stop_seeking(&mut self) {
-        self.leave_way();
+        self.ui.leave_way();
     }
 
     /// The most simulation steps that setting out to a moment plays.
     #[must_use]
     pub fn steps_at_once(&self) -> u64 {
-        self.stage.as_ref().map_or(0, |stage| stage.first_bite())
+        self.ui.stage.as_ref().map_or(0, |stage| stage.first_bite())
     }
 
     /// The most simulation steps that one tick of a seek plays.
     #[must_use]
     pub fn steps_per_tick(&self) -> u64 {
-        self.stage.as_ref().map_or(0, |stage| stage.bite())
+        self.ui.stage.as_ref().map_or(0, |stage| stage.bite())
     }
 
     /// The open run is not played ahead beyond so many steps; the reader may still go there.
     pub fn limit_playing_ahead(&mut self, steps: Option<u64>) {
-        if let Some(stage) = &mut self.stage {
+        if let Some(stage) = &mut self.ui.stage {
             stage.ahead_max = steps;
         }
-    }
-
-    /// Opens a chapter at the first question of its quiz. Looking alone records nothing.
-    pub fn open_quiz(&mut self, chapter: &str) {
-        let before = (self.unsaved, self.lessons.clone());
-        self.open_chapter(chapter);
-        let is_question = |step: &Step| matches!(step, Step::Question(_));
-        let first = self.guide.as_ref().and_then(|it| it.lesson.steps.iter().position(is_question));
-        if let Some(step) = first {
-            self.go_to_step(step, Way::Forward);
-        }
-        (self.unsaved, self.lessons) = before;
-    }
-
-    /// Takes in whatever is better in a progress from elsewhere.
-    pub fn take_progress(&mut self, other: &Progress) {
-        self.progress.take_all_better(other);
-        self.cache = super::build_screen::Cache::default();
-    }
-
-    /// The progress in the lessons.
-    #[must_use]
-    pub fn lessons(&self) -> &LessonProgress {
-        &self.lessons
     }
 }

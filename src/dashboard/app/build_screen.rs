@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::dashboard::lesson_panel::notes_page;
 use crate::dashboard::page_model::{Block, Page, Role, Target, Text, Tier};
 use crate::dashboard::picture::Headline;
-use crate::dashboard::screen_model::{Over, Panel, Screen, page_tier, tier};
+use crate::dashboard::screen_model::{Focus, Over, Panel, Screen, page_tier, tier};
 use crate::dashboard::selectable_lines::Stop;
 use crate::dashboard::view_context::{Filter, Scene};
 use crate::dashboard::views::{VIEWS, ballot, compare_page, election, known_beside, why};
@@ -18,9 +18,10 @@ use crate::texts::dashboard::prompts_and_notices::Say;
 use crate::texts::dashboard::views;
 
 use super::App;
-use super::header_tabs_timeline::strip;
-use super::open_scenario_state::{Focus, Other, Stage};
+use super::open_scenario_state::{Other, Stage};
 use super::prompt_overlay::Overlay;
+use super::screen_frame::strip;
+use super::ui_state::UiState;
 
 /// Pages that were made for this version of the state.
 #[derive(Debug, Default)]
@@ -53,29 +54,55 @@ struct PageKey {
     look: (crate::texts::Lang, bool, (u16, u16)),
 }
 
+impl UiState {
+    /// What the pages of a panel are made from.
+    pub(super) fn scene<'s>(&self, stage: &'s Stage, focus: Focus) -> Scene<'s> {
+        let lang = self.look.lang;
+        let pane = stage.pane_of(focus);
+        let chosen = selected(stage, focus);
+        let run = stage.timeline().run();
+        let seen = stage.seen();
+        Scene {
+            run,
+            seen,
+            known: stage.timeline().known().seen().unwrap_or(seen),
+            lang,
+            ascii: self.look.ascii,
+            tier: page_tier(self.look.size),
+            chosen,
+            inside: pane.inside.last(),
+            raw: pane.raw.is_some(),
+            filter: &pane.filter,
+            asks: stage.asks,
+        }
+    }
+}
+
 impl App {
     /// The screen as it is now.
     pub fn screen(&mut self) -> Screen {
-        self.follow();
-        self.translate_lesson();
-        if let Some(stage) = &mut self.stage {
+        self.ui.follow();
+        self.ui.translate_lesson();
+        if let Some(stage) = &mut self.ui.stage {
             stage.look();
         }
-        let look = self.look;
+        let look = self.ui.look;
         let mut panels = self.panels();
         self.hide_forecasts(&mut panels);
-        self.fill(&mut panels);
+        self.ui.fill(&mut panels);
         if let (Some(stage), Some(panel)) =
-            (&mut self.stage, panels.iter().find(|panel| panel.focus == Focus::Main))
+            (&mut self.ui.stage, panels.iter().find(|panel| panel.focus == Focus::Main))
         {
             stage.watch(&panel.page);
         }
         let headline = self.headline(&mut panels);
-        let seen = self.stage.as_deref().map(Stage::seen);
+        let seen = self.ui.stage.as_deref().map(Stage::seen);
         let requests = seen.map(|seen| seen.flow.seconds().collect()).unwrap_or_default();
-        let overlay = self.overlay.as_ref().map(|overlay| self.over(overlay));
-        let console = self.console();
-        let status = self.confirming().filter(|_| overlay.is_none() && console.is_none());
+        let overlay = self.ui.overlay.as_ref().map(|overlay| self.over(overlay));
+        let console =
+            self.kubectl.console(&self.ui, self.output_rows(), self.lessons.placeholder(&self.ui));
+        let status =
+            self.exercises.confirming(&self.ui).filter(|_| overlay.is_none() && console.is_none());
         Screen {
             lang: look.lang,
             ascii: look.ascii,
@@ -85,26 +112,26 @@ impl App {
             headline,
             requests,
             title: self.title(),
-            motion: self.motion(),
+            motion: self.ui.motion(),
             tabs: self.tabs(),
             panels,
-            strip: self.stage.as_ref().filter(|_| !self.is_sealed()).map(|stage| {
+            strip: self.ui.stage.as_ref().filter(|_| !self.exercises.is_sealed()).map(|stage| {
                 let mut strip = strip(stage, look.lang);
-                strip.marks.extend(self.violations());
+                strip.marks.extend(self.exercises.violations(&self.ui));
                 strip.marks.sort_by_key(|mark| mark.at);
                 strip
             }),
             bar: self.bar(),
             more: self.more(),
             overlay,
-            notice: self.notice.clone().or(status),
+            notice: self.ui.notice.clone().or(status),
             console,
-            lesson: self.lesson_card(),
+            lesson: self.lessons.lesson_card(&self.ui, &self.kubectl, &self.exercises),
         }
     }
 
     fn over(&self, overlay: &Overlay) -> Over {
-        let empty = Say::NothingFits.fill(self.look.lang, &[("word", overlay.typed.as_str())]);
+        let empty = Say::NothingFits.fill(self.ui.look.lang, &[("word", overlay.typed.as_str())]);
         let (page, chosen) = overlay.page(&empty);
         let input = overlay.label.clone().map(|label| (label, overlay.typed.clone()));
         Over { title: overlay.title.clone(), input, page, chosen, low: overlay.is_low() }
@@ -112,21 +139,22 @@ impl App {
 
     /// The page that the keys go to.
     pub(super) fn focused_page(&mut self) -> Arc<Page> {
-        let alone = if self.sitting.is_some() { Focus::Task } else { Focus::Main };
-        let focus = self.stage.as_ref().map_or(alone, |stage| stage.focus);
+        let alone = if self.exercises.is_open() { Focus::Task } else { Focus::Main };
+        let focus = self.ui.stage.as_ref().map_or(alone, |stage| stage.focus);
         self.page(focus)
     }
 
     /// What the view stands on, wherever the keys go.
     pub(super) fn chosen_in_view(&mut self) -> Option<Target> {
         let page = self.page(Focus::Main);
-        let stage = self.stage.as_ref()?;
+        let stage = self.ui.stage.as_ref()?;
         stage.pane_of(Focus::Main).stop(&page)?.target().cloned()
     }
 
     fn panels(&mut self) -> Vec<Panel> {
-        let focus = self.stage.as_ref().map(|stage| stage.focus).filter(|_| !self.is_sealed());
-        let working = self.sitting.is_some();
+        let focus =
+            self.ui.stage.as_ref().map(|stage| stage.focus).filter(|_| !self.exercises.is_sealed());
+        let working = self.exercises.is_open();
         let Some(focus) = focus else {
             let alone = if working { Focus::Task } else { Focus::Main };
             return vec![self.panel(alone)];
@@ -136,20 +164,24 @@ impl App {
 
     /// Which panels are seen, from left to right; none stands there empty.
     fn shown(&mut self, focus: Focus, working: bool) -> Vec<Focus> {
-        let comparing = self.stage.as_ref().is_some_and(|stage| stage.other.is_some());
-        let tier = tier(self.look.size);
+        let comparing = self.ui.stage.as_ref().is_some_and(|stage| stage.other.is_some());
+        let tier = tier(self.ui.look.size);
         // Two values and a reason want the whole width.
-        if comparing && focus == Focus::Main || tier < Tier::Wide || self.look.projector.is_some() {
+        if comparing && focus == Focus::Main
+            || tier < Tier::Wide
+            || self.ui.look.projector.is_some()
+        {
             return vec![focus];
         }
         let main = self.page(Focus::Main);
-        let chosen = self.stage.as_deref().and_then(|stage| stage.pane_of(Focus::Main).stop(&main));
+        let chosen =
+            self.ui.stage.as_deref().and_then(|stage| stage.pane_of(Focus::Main).stop(&main));
         let object = chosen.as_ref().and_then(Stop::target).and_then(Stage::object_of).is_some();
         let is_fact = matches!(chosen.as_ref().and_then(Stop::target), Some(Target::Fact(_)));
-        let causes = (object || is_fact && !self.stage.as_deref().is_some_and(Stage::is_large))
+        let causes = (object || is_fact && !self.ui.stage.as_deref().is_some_and(Stage::is_large))
             && main.picture().is_none()
             && self.has_causes();
-        let Some(stage) = self.stage.as_deref() else { return vec![focus] };
+        let Some(stage) = self.ui.stage.as_deref() else { return vec![focus] };
         let picture = main.picture();
         // Who stands still sees at once why something is in trouble, and whoever goes through a list
         // of objects what became of each.
@@ -192,33 +224,33 @@ impl App {
 
     /// The panel to which the key leads; none where there is only one.
     pub(super) fn next_panel(&self) -> Option<Focus> {
-        let stage = self.stage.as_deref()?;
+        let stage = self.ui.stage.as_deref()?;
         let tells = self.has_room_beside(stage);
-        let next = stage.panel_after(self.sitting.is_some(), tells);
+        let next = stage.panel_after(self.exercises.is_open(), tells);
         (next != stage.focus).then_some(next)
     }
 
     /// The keys go to another panel.
     pub(super) fn look_into(&mut self, panel: Focus) {
-        if let Some(stage) = &mut self.stage {
+        if let Some(stage) = &mut self.ui.stage {
             stage.focus = panel;
         }
     }
 
     /// Whether the causes have a column of their own, with room for all that is known.
     fn has_room_beside(&self, stage: &Stage) -> bool {
-        tier(self.look.size) == Tier::Huge && self.sitting.is_none() && !stage.has_notes()
+        tier(self.ui.look.size) == Tier::Huge && !self.exercises.is_open() && !stage.has_notes()
     }
 
     fn panel(&mut self, focus: Focus) -> Panel {
-        let lang = self.look.lang;
+        let lang = self.ui.look.lang;
         let page = self.page(focus);
-        let (name, pane, active) = match &self.stage {
+        let (name, pane, active) = match &self.ui.stage {
             None if focus == Focus::Task => {
-                let pane = self.sitting.as_ref().map_or(&self.home, |sitting| &sitting.pane);
+                let pane = self.exercises.task_pane().unwrap_or(&self.ui.home);
                 (Exercise::Name.text(lang), pane, true)
             }
-            None => (Say::HomePanel.text(lang), &self.home, true),
+            None => (Say::HomePanel.text(lang), &self.ui.home, true),
             Some(stage) => {
                 let (name, pane) = match focus {
                     Focus::Main if stage.other.is_some() => {
@@ -238,7 +270,7 @@ impl App {
             }
         };
         let mut title = Text::new(Role::Title, name);
-        if (self.stage.is_some() || focus == Focus::Task) && !page.title.letters().is_empty() {
+        if (self.ui.stage.is_some() || focus == Focus::Task) && !page.title.letters().is_empty() {
             title = title.and(Role::Faint, "  ");
             title.0.extend(page.title.0.iter().cloned());
         }
@@ -254,25 +286,27 @@ impl App {
     pub(super) fn page(&mut self, focus: Focus) -> Arc<Page> {
         // What the task says is told by the host; it is never long.
         if focus == Focus::Task {
-            return Arc::new(self.task_page());
+            return Arc::new(self.exercises.task_page(&self.ui));
         }
-        if focus == Focus::Why && tier(self.look.size) >= Tier::Wide {
+        if focus == Focus::Why && tier(self.ui.look.size) >= Tier::Wide {
             // Its question is taken from the main page.
             self.page(Focus::Main);
         }
-        let Some(key) = self.page_key(focus) else { return Arc::new(self.home_page()) };
-        let known = self.cache.pages.iter().find(|(of, old, _)| *of == focus && *old == key);
+        let Some(key) = self.page_key(focus) else {
+            return Arc::new(self.lessons.home_page(&self.ui, &self.exercises));
+        };
+        let known = self.ui.cache.pages.iter().find(|(of, old, _)| *of == focus && *old == key);
         if let Some((_, _, page)) = known {
             return page.clone();
         }
         let page = Arc::new(self.build(focus));
-        self.cache.pages.retain(|(of, _, _)| *of != focus);
-        self.cache.pages.push((focus, key, page.clone()));
+        self.ui.cache.pages.retain(|(of, _, _)| *of != focus);
+        self.ui.cache.pages.push((focus, key, page.clone()));
         page
     }
 
     fn page_key(&self, focus: Focus) -> Option<PageKey> {
-        let stage = self.stage.as_deref()?;
+        let stage = self.ui.stage.as_deref()?;
         let pane = stage.pane_of(focus);
         let cursor = stage.timeline().cursor();
         let why = match focus {
@@ -309,37 +343,17 @@ impl App {
                 (Some(Other::Moment(name, _)), Focus::Main) => Some((name.clone(), 0)),
                 (Some(_), Focus::Lesson | Focus::Why | Focus::Task) | (None, _) => None,
             },
-            look: (self.look.lang, self.look.ascii, self.look.size),
+            look: (self.ui.look.lang, self.ui.look.ascii, self.ui.look.size),
         })
     }
 
-    /// What the pages of a panel are made from.
-    pub(super) fn scene<'s>(&self, stage: &'s Stage, focus: Focus) -> Scene<'s> {
-        let lang = self.look.lang;
-        let pane = stage.pane_of(focus);
-        let chosen = selected(stage, focus);
-        let run = stage.timeline().run();
-        let seen = stage.seen();
-        Scene {
-            run,
-            seen,
-            known: stage.timeline().known().seen().unwrap_or(seen),
-            lang,
-            ascii: self.look.ascii,
-            tier: page_tier(self.look.size),
-            chosen,
-            inside: pane.inside.last(),
-            raw: pane.raw.is_some(),
-            filter: &pane.filter,
-            asks: stage.asks,
-        }
-    }
-
     fn build(&self, focus: Focus) -> Page {
-        let Some(stage) = self.stage.as_deref() else { return self.home_page() };
-        let scene = self.scene(stage, focus);
+        let Some(stage) = self.ui.stage.as_deref() else {
+            return self.lessons.home_page(&self.ui, &self.exercises);
+        };
+        let scene = self.ui.scene(stage, focus);
         match focus {
-            Focus::Task => self.task_page(),
+            Focus::Task => self.exercises.task_page(&self.ui),
             Focus::Main => match &stage.other {
                 Some(other) => self.differences(stage, other, &scene),
                 None => {
@@ -374,7 +388,7 @@ impl App {
     /// What the causes are asked of; where their panel is always seen, of what a key would ask about.
     fn asked(&self, stage: &Stage) -> Option<Target> {
         let chosen = || {
-            let (_, _, page) = self.cache.pages.iter().find(|(of, ..)| *of == Focus::Main)?;
+            let (_, _, page) = self.ui.cache.pages.iter().find(|(of, ..)| *of == Focus::Main)?;
             let pane = stage.pane_of(Focus::Main);
             // On a calm picture nothing is asked about before the reader moves.
             let calm = page.picture().is_some_and(|picture| picture.focus().is_none());
@@ -383,14 +397,14 @@ impl App {
             }
             pane.stop(page)?.target().cloned()
         };
-        let always = tier(self.look.size) >= Tier::Wide;
+        let always = tier(self.ui.look.size) >= Tier::Wide;
         stage.why.clone().or_else(|| if always { chosen() } else { None })
     }
 
     fn differences(&self, stage: &Stage, other: &Other, scene: &Scene<'_>) -> Page {
-        let here = number_format::moment(self.look.lang, stage.now());
+        let here = number_format::moment(self.ui.look.lang, stage.now());
         if let Some(other) = stage.outcome() {
-            return self.outcomes(stage, other);
+            return self.ui.outcomes(stage, other);
         }
         match other {
             Other::Moment(name, then) => {
@@ -400,7 +414,8 @@ impl App {
             Other::Branch(number) => {
                 let theirs = stage.branches.get(*number).and_then(|one| one.timeline.run().seen());
                 let found = theirs.map(|theirs| compare(theirs, scene.seen)).unwrap_or_default();
-                let (left, right) = (self.branch_name(*number), self.branch_name(stage.current));
+                let (left, right) =
+                    (self.ui.branch_name(*number), self.ui.branch_name(stage.current));
                 compare_page(scene, (&left, &right), &found)
             }
         }

@@ -3,49 +3,63 @@
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::Role;
 use crate::dashboard::theme::Theme;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::dashboard::exercise_panel::Task;
 use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::{Key as _, Lang};
 
+use super::lessons::Lessons;
 use super::{App, Effect};
 
 impl App {
     /// Does what a command says.
     pub fn command(&mut self, command: Command) {
-        if self.refuses_in_incident(command) {
+        if self.exercises.refuses_in_incident(&mut self.ui, command) {
             return;
         }
         match command {
-            Command::Quit => self.effects.push(Effect::Quit),
-            Command::Help => self.ask_help(),
-            Command::Palette => self.ask_palette(),
+            Command::Quit => self.ui.effects.push(Effect::Quit),
+            Command::Help => self.ui.ask_help(),
+            Command::Palette => self.ui.ask_palette(),
             Command::Theme => self.next_theme(),
-            Command::Ascii => self.look.ascii = !self.look.ascii,
+            Command::Ascii => self.ui.look.ascii = !self.ui.look.ascii,
             Command::Motion => self.turn_motion(),
             Command::Projector => self.turn_projector(),
             Command::Language => self.switch_language(),
-            Command::Skip if self.guide.is_some() => self.skip_step(),
-            Command::Lessons if self.guide.is_some() => self.leave_path(),
-            Command::Up if self.is_in_kubectl() => self.scroll_kubectl(1),
-            Command::Down if self.is_in_kubectl() => self.scroll_kubectl(-1),
+            Command::Skip if self.lessons.is_active() => self.with_lessons(Lessons::skip_step),
+            Command::Lessons if self.lessons.is_active() => self.with_lessons(Lessons::leave_path),
+            Command::Up if self.kubectl.is_in_kubectl(&self.ui) => self.kubectl.scroll_kubectl(1),
+            Command::Down if self.kubectl.is_in_kubectl(&self.ui) => {
+                self.kubectl.scroll_kubectl(-1)
+            }
             Command::StopServing => self.ask_to_stop_serving(),
             Command::Up => self.step_lines(-1),
             Command::Down => self.step_lines(1),
             Command::In | Command::Details => self.go_in(),
-            Command::Hint if self.sitting.is_some() => self.next_hint(),
+            Command::Hint if self.exercises.is_open() => self.exercises.next_hint(&mut self.ui),
             Command::Hint => self.hint(),
-            Command::Exercises => self.ask_exercises(),
-            Command::Edit => self.edit(),
-            Command::Again => self.ask_again(),
-            Command::Solution => self.show_solution(),
-            Command::Skip => self.skip(),
-            Command::Goto if self.is_in_task() && self.means_a_moment() => drop(self.go_to_meant()),
-            Command::Why if self.is_in_task() && self.has_failed() => self.why_meant(),
-            Command::Compare if self.is_in_task() && self.may_pass_elsewhere() => {
-                self.compare_with_passing();
+            Command::Exercises => self.exercises.ask_exercises(&mut self.ui),
+            Command::Edit => self.exercises.edit(&mut self.ui, &mut self.kubectl),
+            Command::Again => self.exercises.ask_again(&mut self.ui),
+            Command::Solution => self.exercises.show_solution(&mut self.ui),
+            Command::Skip => self.exercises.skip(&mut self.ui, &mut self.kubectl),
+            Command::Goto
+                if self.exercises.is_in_task(&self.ui)
+                    && self.exercises.means_a_moment(&self.ui) =>
+            {
+                drop(self.exercises.go_to_meant(&mut self.ui))
             }
-            Command::Out if self.is_in_task() => self.leave_task(),
+            Command::Why
+                if self.exercises.is_in_task(&self.ui) && self.exercises.has_failed(&self.ui) =>
+            {
+                self.exercises.why_meant(&mut self.ui)
+            }
+            Command::Compare
+                if self.exercises.is_in_task(&self.ui)
+                    && self.exercises.may_pass_elsewhere(&self.ui) =>
+            {
+                self.exercises.compare_with_passing(&mut self.ui);
+            }
+            Command::Out if self.exercises.is_in_task(&self.ui) => self.leave_task(),
             Command::Play
             | Command::Forward
             | Command::Back
@@ -84,58 +98,57 @@ impl App {
     }
 
     fn switch_language(&mut self) {
-        self.look.lang = match self.look.lang {
+        self.ui.look.lang = match self.ui.look.lang {
             Lang::Tr => Lang::En,
             Lang::En => Lang::Tr,
         };
-        self.unsaved.language = true;
-        self.translate_path();
-        self.translate_exercise();
+        self.with_lessons(Lessons::translate_path);
+        self.exercises.translate_exercise(&mut self.ui, &mut self.kubectl);
     }
 
     fn next_theme(&mut self) {
-        let lang = self.look.lang;
-        self.look.theme = self.look.theme.next();
-        let name = self.look.theme.name.template(lang);
+        let lang = self.ui.look.lang;
+        self.ui.look.theme = self.ui.look.theme.next();
+        let name = self.ui.look.theme.name.template(lang);
         self.tell(Role::Accent, Say::ThemeIs.fill(lang, &[("name", name)]));
     }
 
     /// Keeps the picture still, or lets it move again.
     fn turn_motion(&mut self) {
-        self.look.still = !self.look.still;
-        let say = if self.look.still { Say::MotionOff } else { Say::MotionOn };
-        self.tell(Role::Accent, say.text(self.look.lang));
+        self.ui.look.still = !self.ui.look.still;
+        let say = if self.ui.look.still { Say::MotionOff } else { Say::MotionOn };
+        self.tell(Role::Accent, say.text(self.ui.look.lang));
     }
 
     /// For a room full of people, and back.
     fn turn_projector(&mut self) {
-        let say = if let Some(usual) = self.look.projector.take() {
-            self.look.theme = usual;
+        let say = if let Some(usual) = self.ui.look.projector.take() {
+            self.ui.look.theme = usual;
             Say::ProjectorOff
         } else {
-            self.look.projector = Some(self.look.theme);
-            if self.look.theme.has_colours() {
-                self.look.theme = Theme::projected();
+            self.ui.look.projector = Some(self.ui.look.theme);
+            if self.ui.look.theme.has_colours() {
+                self.ui.look.theme = Theme::projected();
             }
-            if let Some(stage) = self.stage.as_mut().filter(|stage| stage.view != 0) {
+            if let Some(stage) = self.ui.stage.as_mut().filter(|stage| stage.view != 0) {
                 stage.show(0);
             }
             Say::ProjectorOn
         };
-        self.tell(Role::Accent, say.text(self.look.lang));
+        self.tell(Role::Accent, say.text(self.ui.look.lang));
     }
 
     /// What needs an open scenario.
     fn stage_command(&mut self, command: Command) {
-        let lang = self.look.lang;
-        let working = self.sitting.is_some();
-        let Some(stage) = &mut self.stage else {
+        let lang = self.ui.look.lang;
+        let working = self.exercises.is_open();
+        let Some(stage) = &mut self.ui.stage else {
             let none = if working { Task::NoRunNow.text(lang) } else { Say::OpenFirst.text(lang) };
             self.tell(Role::Unknown, none);
             return;
         };
         match command {
-            Command::Play => self.play(),
+            Command::Play => self.ui.play(),
             Command::Forward => stage.forward(),
             Command::Back => stage.back(),
             Command::NextFact => stage.next_fact(),
@@ -153,25 +166,27 @@ impl App {
                     self.tell(Role::Unknown, Say::NoList.text(lang));
                 }
             }
-            Command::Layer => self.next_layer(),
+            Command::Layer => self.ui.next_layer(),
             Command::Panel => self.next_panel().into_iter().for_each(|next| self.look_into(next)),
-            Command::NextMatch => self.match_on(true),
-            Command::PreviousMatch => self.match_on(false),
+            Command::NextMatch => self.ui.match_on(true),
+            Command::PreviousMatch => self.ui.match_on(false),
             Command::Out => self.go_out(),
             Command::Lessons => self.close(),
             Command::Why => self.why(),
             Command::Raw => self.raw(),
-            Command::Goto => self.ask_goto(),
-            Command::Filter => self.ask_filter(),
-            Command::Mark => self.ask_mark(),
-            Command::Marks => self.ask_marks(),
-            Command::Compare => self.ask_compare(),
-            Command::Fork => self.ask_fork(),
-            Command::Branches => self.ask_branches(),
+            Command::Goto => self.ui.ask_goto(),
+            Command::Filter => self.ui.ask_filter(),
+            Command::Mark => self.ui.ask_mark(),
+            Command::Marks => self.ui.ask_marks(),
+            Command::Compare => self.ui.ask_compare(),
+            Command::Fork => self.ui.ask_fork(),
+            Command::Branches => self.ui.ask_branches(),
             Command::Menu => self.ask_menu(),
-            Command::Seeds => self.ask_seeds(),
-            Command::Save => self.ask_save(),
-            Command::Kubectl => self.open_kubectl(),
+            Command::Seeds => self.ui.ask_seeds(),
+            Command::Save => self.ui.ask_save(),
+            Command::Kubectl => {
+                self.kubectl.open_kubectl(&self.ui, self.exercises.prompt_greeting())
+            }
             Command::Serve => self.ask_to_serve(),
             Command::Quit
             | Command::Help

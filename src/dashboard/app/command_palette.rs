@@ -1,37 +1,17 @@
 //! The command palette and the help, which lists the key bindings, including the user's own.
 
 use crate::dashboard::default_key_bindings::{BINDINGS, Command};
-use crate::dashboard::effective_keymap::{Keymap, Words};
+use crate::dashboard::effective_keymap::Words;
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::views::{VIEWS, view_named};
-use crate::texts::Lang;
 use crate::texts::dashboard::prompts_and_notices::Say;
-use crate::texts::fold;
+use crate::texts::{Lang, fold};
 
-use super::App;
-use super::build_screen::Cache;
 use super::prompt_actions::Doing;
 use super::prompt_overlay::{Ask, Item};
+use super::ui_state::UiState;
 
-impl App {
-    /// Which key does what.
-    #[must_use]
-    pub fn keys(&self) -> &Keymap {
-        &self.keys
-    }
-
-    /// The keys are others from now on.
-    pub fn set_keys(&mut self, keys: Keymap) {
-        self.keys = keys;
-        self.cache = Cache::default();
-    }
-
-    /// The reader's language and keys, for texts that name a key.
-    #[must_use]
-    pub fn words(&self) -> Words<'_> {
-        Words { lang: self.look.lang, keys: &self.keys }
-    }
-
+impl UiState {
     pub(super) fn ask_palette(&mut self) {
         let items = commands(self.words(), |name, other, keys| {
             // The name in the other language is found, too.

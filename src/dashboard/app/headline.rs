@@ -5,24 +5,24 @@ use std::sync::Arc;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::{Block, Role, Text};
 use crate::dashboard::picture::{Headline, Picture};
-use crate::dashboard::screen_model::Panel;
+use crate::dashboard::screen_model::{Focus, Panel};
 use crate::dashboard::views::{VIEWS, headline};
 use crate::texts::dashboard::views::headlines::Frame;
 
 use super::App;
-use super::open_scenario_state::Focus;
 
 impl App {
     /// A text that stands in place of every view's headline, because that would answer what the
     /// reader is being asked. Each reason is one entry; the first that gives a text wins.
     fn replacement(&self) -> Option<Headline> {
-        let reasons = [Self::unanswered_exercise, Self::unsought_cause, Self::open_prediction];
-        reasons.into_iter().find_map(|reason| reason(self))
+        self.unanswered_exercise()
+            .or_else(|| self.exercises.unsought_cause(&self.ui))
+            .or_else(|| self.ui.open_prediction())
     }
 
     /// While an exercise's questions fill the screen, the headline must not answer one beside them.
     fn unanswered_exercise(&self) -> Option<Headline> {
-        let stage = self.stage.as_deref()?;
+        let stage = self.ui.stage.as_deref()?;
         let says = self.words().text(Frame::Asks);
         (stage.asks && stage.focus == Focus::Task).then(|| Headline { says, ..Headline::default() })
     }
@@ -47,19 +47,19 @@ impl App {
     }
 
     fn headline_of_view(&mut self, panels: &[Panel]) -> Headline {
-        let Some(focus) = self.stage.as_ref().map(|stage| stage.focus) else {
+        let Some(focus) = self.ui.stage.as_ref().map(|stage| stage.focus) else {
             return Headline::default();
         };
         let has_picture = panels.iter().any(|panel| panel.page.picture().is_some());
         let focus = if focus == Focus::Why && !has_picture { Focus::Why } else { Focus::Main };
         let page = self.page(focus);
         if let Some((_, known)) =
-            self.cache.headline.as_ref().filter(|it| Arc::ptr_eq(&it.0, &page))
+            self.ui.cache.headline.as_ref().filter(|it| Arc::ptr_eq(&it.0, &page))
         {
             return known.clone();
         }
-        let Some(stage) = self.stage.as_deref() else { return Headline::default() };
-        let scene = self.scene(stage, focus);
+        let Some(stage) = self.ui.stage.as_deref() else { return Headline::default() };
+        let scene = self.ui.scene(stage, focus);
         let mut made = match (focus, &stage.other) {
             (Focus::Why, _) => headline::of_causes(&scene, &page),
             (_, Some(_)) => headline::of_page(&page),
@@ -67,7 +67,7 @@ impl App {
         };
         // A view does not know the reader's own keys.
         made.more = made.more.replace("{key_list}", &self.words().key(Command::List));
-        self.cache.headline = Some((page, made.clone()));
+        self.ui.cache.headline = Some((page, made.clone()));
         made
     }
 }

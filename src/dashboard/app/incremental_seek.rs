@@ -8,15 +8,15 @@ use crate::dashboard::page_model::{Role, Target};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Found, Goal, Mark, Moment, RunsBySeed, Scout, Search, SeedLine};
 use crate::observe::Observation;
-use crate::texts::Lang;
 use crate::texts::dashboard::prompts_and_notices::Say;
-use crate::texts::fold;
+use crate::texts::{Lang, fold};
 
 use super::App;
 use super::goto_parser::{self, Place};
 use super::open_scenario_state::{Other, Stage};
 use super::playback_controls::BITE;
 use super::seek_to_fact::{Before, Match};
+use super::ui_state::UiState;
 
 /// Steps that a key may take at once in a small cluster: more than lies between two checkpoints of a
 /// run of a million steps, and less than anybody waits for.
@@ -269,27 +269,7 @@ impl Stage {
     }
 }
 
-impl App {
-    /// Goes where a person's words lead.
-    ///
-    /// Errors: a sentence about what is wrong with the words.
-    pub(super) fn go_to_words(&mut self, words: &str) -> Result<(), String> {
-        let lang = self.look.lang;
-        let chosen = self.chosen();
-        let Some(stage) = &mut self.stage else { return Ok(()) };
-        let marks = stage.marks();
-        let place = goto_parser::place(words, &marks, chosen.as_ref(), lang);
-        let chase = if stage.awaits(words, &marks, place.is_err()) {
-            let (words, home) = (words.to_owned(), stage.timeline().cursor());
-            Chase::Bookmark(Box::new(Ahead { words, chosen, lang, home }))
-        } else {
-            stage.way_to(place?)
-        };
-        stage.stop();
-        let told = stage.set_out(chase);
-        self.hear_or_fail(told)
-    }
-
+impl UiState {
     /// A search for words of the command line is finished: whoever begins there wants to know when
     /// there is no such moment.
     ///
@@ -368,5 +348,27 @@ impl App {
             stage.play();
             self.look_at_run();
         }
+    }
+}
+
+impl App {
+    /// Goes where a person's words lead.
+    ///
+    /// Errors: a sentence about what is wrong with the words.
+    pub(super) fn go_to_words(&mut self, words: &str) -> Result<(), String> {
+        let lang = self.ui.look.lang;
+        let chosen = self.chosen();
+        let Some(stage) = &mut self.ui.stage else { return Ok(()) };
+        let marks = stage.marks();
+        let place = goto_parser::place(words, &marks, chosen.as_ref(), lang);
+        let chase = if stage.awaits(words, &marks, place.is_err()) {
+            let (words, home) = (words.to_owned(), stage.timeline().cursor());
+            Chase::Bookmark(Box::new(Ahead { words, chosen, lang, home }))
+        } else {
+            stage.way_to(place?)
+        };
+        stage.stop();
+        let told = stage.set_out(chase);
+        self.ui.hear_or_fail(told)
     }
 }

@@ -2,8 +2,8 @@
 
 use crate::lab::{Moment, Timeline};
 
-use super::App;
 use super::open_scenario_state::{Branch, Stage};
+use super::ui_state::UiState;
 
 /// Where a client last saw the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,7 +21,7 @@ pub(super) struct Lent {
     pub(super) has_branched: bool,
 }
 
-impl App {
+impl UiState {
     /// The position of the cursor. None during a seek, whose intermediate states no client may see.
     pub(super) fn position(&self) -> Option<Position> {
         let stage = self.stage.as_ref().filter(|stage| stage.chase.is_none())?;

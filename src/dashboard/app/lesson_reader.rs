@@ -6,11 +6,10 @@ use std::sync::Arc;
 use crate::course::chapter_front_matter_passages::Moment;
 use crate::course::embedded_assets;
 use crate::dashboard::effective_keymap::Words;
-use crate::dashboard::key_press::{Key, Press};
 use crate::dashboard::lesson_panel::{Reading, notes_page};
 use crate::dashboard::page_model::{Block, Page, Role, Text, Tier};
 use crate::dashboard::picture::{Cluster, Headline, Picture};
-use crate::dashboard::screen_model::{Panel, tier};
+use crate::dashboard::screen_model::{Focus, Panel, tier};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Mark, MarkKind};
 use crate::scenario::scalar_types::Duration;
@@ -18,8 +17,9 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::prompts_and_notices::Say;
 
 use super::App;
-use super::open_scenario_state::{Focus, Stage, lesson_for, short_name};
-use super::prompt_overlay::{Ask, Overlay};
+use super::open_scenario_state::{Stage, lesson_for, short_name};
+use super::prompt_overlay::Ask;
+use super::ui_state::UiState;
 
 /// A lesson begins so long before the first thing that it tells.
 const BEFORE: Span = Span::secs(8);
@@ -120,7 +120,7 @@ impl Stage {
     }
 }
 
-impl App {
+impl UiState {
     /// A chapter was opened: its text comes first, and one key begins it.
     pub(super) fn begin_reading(&mut self) {
         let Some(stage) = &mut self.stage else { return };
@@ -139,28 +139,6 @@ impl App {
         let (id, plan) = (stage.lesson_source.0.as_deref(), stage.timeline().run().plan());
         stage.lesson = lesson_for(id, lang, short_name(&stage.name), plan);
         stage.lesson_source.1 = lang;
-    }
-
-    /// While a prediction is asked, the picture does not say how long anything will take.
-    pub(super) fn hide_forecasts(&mut self, panels: &mut [Panel]) {
-        let is_asked = self.overlay.as_ref().is_some_and(|it| matches!(it.ask, Ask::Bet(_)));
-        let is_read = panels.iter().any(|panel| panel.focus == Focus::Lesson);
-        let is_guessing = is_asked || is_read && self.bet_due().is_some();
-        let mut says = Say::BetHead.text(self.look.lang).to_owned();
-        for panel in panels.iter_mut().filter(|it| is_guessing && it.page.picture().is_some()) {
-            let page = Arc::make_mut(&mut panel.page);
-            if let Some(Block::Picture(Picture::Cluster(cluster))) = page.blocks.first_mut() {
-                remove_forecasts(cluster);
-                // What has happened may be said, unless it comes with a figure.
-                let is_figure = |word: &str| word.starts_with(|it: char| it.is_ascii_digit());
-                if !cluster.head.says.split_whitespace().any(is_figure) {
-                    says.clone_from(&cluster.head.says);
-                }
-            }
-        }
-        if let Some(stage) = &mut self.stage {
-            stage.guessing = is_guessing.then_some(says);
-        }
     }
 
     /// The headline that does not answer the open prediction.
@@ -184,35 +162,6 @@ impl App {
         }
     }
 
-    /// The run has come to stand: what is to be predicted is asked before it happens, and on a narrow
-    /// screen the beginning of what the chapter says stands under the picture. True when something
-    /// was said.
-    pub(super) fn tell_where_it_stands(&mut self) -> bool {
-        let working = self.sitting.is_some();
-        let Some(stage) = &mut self.stage else { return false };
-        if stage.playing || stage.is_chasing() || stage.then == Then::Nothing {
-            return false;
-        }
-        stage.look();
-        let then = std::mem::take(&mut stage.then);
-        // Who reads the lesson sees there what it asks and says.
-        let reads = stage.focus == Focus::Lesson;
-        if working || reads || self.overlay.is_some() || self.is_in_kubectl() || self.is_served() {
-            return false;
-        }
-        let unasked = self.bet_due().filter(|name| {
-            let stage = self.stage.as_mut();
-            stage.is_some_and(|stage| stage.asked.insert(name.clone()))
-        });
-        match unasked {
-            Some(name) => {
-                self.ask_bet(&name);
-                true
-            }
-            None => then == Then::Tell && self.tell_passage(),
-        }
-    }
-
     fn tell_passage(&mut self) -> bool {
         let (words, narrow) = (self.words(), self.is_narrow());
         let stage = self.stage.as_ref().filter(|_| narrow);
@@ -226,12 +175,6 @@ impl App {
         let text = words.fill(Say::LessonMore, &[("text", text)]);
         self.tell(Role::Mark, text);
         true
-    }
-
-    /// The question that waits for a prediction at the cursor.
-    pub(super) fn bet_due(&self) -> Option<String> {
-        let stage = self.stage.as_ref().filter(|_| self.sitting.is_none())?;
-        stage.read(self.words(), |reading| reading.question())?.map(|question| question.name)
     }
 
     pub(super) fn ask_bet(&mut self, name: &str) {
@@ -254,26 +197,6 @@ impl App {
         }
     }
 
-    /// A key that writes no time leaves the question and does what it always does; false where it
-    /// belongs to the question.
-    pub(super) fn passes_bet(&mut self, press: Press) -> bool {
-        let asks =
-            |overlay: &Overlay| matches!(overlay.ask, Ask::Bet(_)) && overlay.typed.is_empty();
-        let writes = press.typed().is_some_and(|letter| letter.is_ascii_digit());
-        let leaves = matches!(press.key, Key::Esc | Key::Backspace);
-        if writes || leaves || !self.overlay.as_ref().is_some_and(asks) {
-            return false;
-        }
-        self.overlay = None;
-        // An empty answer is none: the run goes on.
-        if press.key == Key::Enter {
-            self.play()
-        } else {
-            self.press(press)
-        }
-        true
-    }
-
     /// A prediction was written: now it is played.
     ///
     /// Errors: it is no time.
@@ -287,6 +210,70 @@ impl App {
         }
         self.look_at_run();
         Ok(())
+    }
+}
+
+impl App {
+    /// While a prediction is asked, the picture does not say how long anything will take.
+    pub(super) fn hide_forecasts(&mut self, panels: &mut [Panel]) {
+        let is_asked = self.ui.overlay.as_ref().is_some_and(|it| matches!(it.ask, Ask::Bet(_)));
+        let is_read = panels.iter().any(|panel| panel.focus == Focus::Lesson);
+        let is_guessing = is_asked || is_read && self.bet_due().is_some();
+        let mut says = Say::BetHead.text(self.ui.look.lang).to_owned();
+        for panel in panels.iter_mut().filter(|it| is_guessing && it.page.picture().is_some()) {
+            let page = Arc::make_mut(&mut panel.page);
+            if let Some(Block::Picture(Picture::Cluster(cluster))) = page.blocks.first_mut() {
+                remove_forecasts(cluster);
+                // What has happened may be said, unless it comes with a figure.
+                let is_figure = |word: &str| word.starts_with(|it: char| it.is_ascii_digit());
+                if !cluster.head.says.split_whitespace().any(is_figure) {
+                    says.clone_from(&cluster.head.says);
+                }
+            }
+        }
+        if let Some(stage) = &mut self.ui.stage {
+            stage.guessing = is_guessing.then_some(says);
+        }
+    }
+
+    /// The run has come to stand: what is to be predicted is asked before it happens, and on a narrow
+    /// screen the beginning of what the chapter says stands under the picture. True when something
+    /// was said.
+    pub(super) fn tell_where_it_stands(&mut self) -> bool {
+        let working = self.exercises.is_open();
+        let Some(stage) = &mut self.ui.stage else { return false };
+        if stage.playing || stage.is_chasing() || stage.then == Then::Nothing {
+            return false;
+        }
+        stage.look();
+        let then = std::mem::take(&mut stage.then);
+        // Who reads the lesson sees there what it asks and says.
+        let reads = stage.focus == Focus::Lesson;
+        if working
+            || reads
+            || self.ui.overlay.is_some()
+            || self.kubectl.is_in_kubectl(&self.ui)
+            || self.is_served()
+        {
+            return false;
+        }
+        let unasked = self.bet_due().filter(|name| {
+            let stage = self.ui.stage.as_mut();
+            stage.is_some_and(|stage| stage.asked.insert(name.clone()))
+        });
+        match unasked {
+            Some(name) => {
+                self.ui.ask_bet(&name);
+                true
+            }
+            None => then == Then::Tell && self.ui.tell_passage(),
+        }
+    }
+
+    /// The question that waits for a prediction at the cursor.
+    pub(super) fn bet_due(&self) -> Option<String> {
+        let stage = self.ui.stage.as_ref().filter(|_| !self.exercises.is_open())?;
+        stage.read(self.words(), |reading| reading.question())?.map(|question| question.name)
     }
 }
 

@@ -2,14 +2,14 @@
 
 use crate::dashboard::page_model::Role;
 use crate::dashboard::picture::{Picture, Topic};
+use crate::dashboard::screen_model::Focus;
 use crate::dashboard::views::VIEWS;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::LayerLabel as W;
 
-use super::App;
-use super::open_scenario_state::Focus;
+use super::ui_state::UiState;
 
-impl App {
+impl UiState {
     /// Shows the layer after the one on the map. It is opened like anything else in a view, so closing
     /// it gives the choice back to the map.
     pub(super) fn next_layer(&mut self) {

@@ -4,20 +4,23 @@ use std::sync::Arc;
 
 use crate::api::Kind;
 use crate::cluster::BuildError;
-use crate::course::Chapter;
 use crate::course::chapter_front_matter_passages::chapter_in;
-use crate::course::embedded_assets;
+use crate::course::embedded_assets::Shelf;
 use crate::course::exercise_attempt::FIRST_SEED;
+use crate::course::scenario_translations::Texts;
+use crate::course::{Chapter, embedded_assets};
 use crate::dashboard::lesson_panel::retold;
 use crate::dashboard::page_model::Target;
+use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::Stop;
 use crate::dashboard::views::{VIEWS, is_about_scaling, view_named};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::lab::{Options, Timeline};
 use crate::observe::{FactId, Observation};
-use crate::scenario::Plan;
 use crate::scenario::check::Now;
+use crate::scenario::diagnostic::Severity;
 use crate::scenario::insert_source_entry::{moved, reads};
+use crate::scenario::{Overrides, Plan, load, render_diagnostics};
 use crate::texts::Lang;
 
 use super::election_playback::Votes;
@@ -38,20 +41,6 @@ pub struct Opened {
     pub plan: Arc<Plan>,
     /// The lesson to read beside it; none finds one that plays this scenario.
     pub lesson: Option<String>,
-}
-
-/// The panels.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Focus {
-    /// The view.
-    #[default]
-    Main,
-    /// The lesson.
-    Lesson,
-    /// The causes.
-    Why,
-    /// The task of an exercise.
-    Task,
 }
 
 /// A future with its name.
@@ -459,4 +448,20 @@ impl Stage {
             | Target::Named(_) => None,
         }
     }
+}
+
+/// A scenario that travels with the program.
+///
+/// Errors: what is wrong with it, in words.
+pub(super) fn from_shelf(scenario: &str, lang: Lang) -> Result<Opened, String> {
+    let name = format!("scenarios/{scenario}.ron");
+    let loaded = load(&[&name], &Overrides::default(), &Shelf);
+    let Some(mut plan) = loaded.value else {
+        let errors = loaded.diagnostics.iter().filter(|one| one.severity == Severity::Error);
+        let all: Vec<_> = errors.cloned().collect();
+        return Err(render_diagnostics::all_to_text(&all, &loaded.files, lang));
+    };
+    Texts::of(lang).put_into(&mut plan);
+    let text = embedded_assets::text(&name).map(str::to_owned);
+    Ok(Opened { name, text, plan: Arc::new(plan), lesson: None })
 }

@@ -11,13 +11,13 @@ use crate::kernel::SimTime;
 use crate::lab::MarkKind;
 use crate::tell::fact_sentence::target_words;
 use crate::tell::number_format;
-use crate::texts::Key as _;
 use crate::texts::dashboard::prompts_and_notices::Say;
-use crate::texts::fold;
+use crate::texts::{Key as _, fold};
 
 use super::App;
 use super::goto_parser::mark_name;
 use super::prompt_actions::Doing;
+use super::ui_state::UiState;
 
 /// What is asked.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -218,7 +218,7 @@ fn target(number: usize) -> Target {
     Target::Named(format!("item/{number}"))
 }
 
-impl App {
+impl UiState {
     /// Opens an overlay with a list.
     pub(super) fn ask(&mut self, ask: Ask, title: Say, label: Option<Say>, items: Vec<Item>) {
         let lang = self.look.lang;
@@ -254,94 +254,11 @@ impl App {
         }
     }
 
-    pub(super) fn press_in_overlay(&mut self, press: Press) {
-        if self.passes_bet(press) {
-            return;
-        }
-        let Some(overlay) = &mut self.overlay else { return };
-        let count =
-            if overlay.ask.is_text() { overlay.text.len() } else { overlay.fitting().len() };
-        match press.key {
-            Key::Esc => self.leave(),
-            Key::Enter => self.take(),
-            Key::Up | Key::Down if count > 0 => {
-                let here = overlay.chosen;
-                overlay.chosen = Some(match (press.key == Key::Down, here) {
-                    (true, None) if overlay.ask.takes_text() && !overlay.only_names() => 0,
-                    (true, None) => 1.min(count - 1),
-                    (true, Some(place)) => (place + 1).min(count - 1),
-                    (false, None) => 0,
-                    (false, Some(place)) => place.saturating_sub(1),
-                });
-            }
-            Key::PageDown | Key::PageUp | Key::Home | Key::End if count > 0 => {
-                let here = overlay.chosen.unwrap_or(0);
-                overlay.chosen = Some(if press.key == Key::PageDown {
-                    (here + PAGE).min(count - 1)
-                } else if press.key == Key::PageUp {
-                    here.saturating_sub(PAGE)
-                } else if press.key == Key::End {
-                    count - 1
-                } else {
-                    0
-                });
-            }
-            Key::Backspace => {
-                overlay.typed.pop();
-                overlay.chosen = None;
-                self.filter_lives();
-            }
-            Key::Letter(_)
-            | Key::Tab
-            | Key::Delete
-            | Key::Up
-            | Key::Down
-            | Key::Left
-            | Key::Right
-            | Key::PageUp
-            | Key::PageDown
-            | Key::Home
-            | Key::End => self.type_into(press),
-        }
-    }
-
     /// Leaves the question; a filter is as it was before.
     fn leave(&mut self) {
         let Some(overlay) = self.overlay.take() else { return };
         if let (Ask::Filter, Some(stage)) = (&overlay.ask, &mut self.stage) {
             stage.pane().filter.text = overlay.before;
-        }
-    }
-
-    fn type_into(&mut self, press: Press) {
-        let Some(overlay) = &mut self.overlay else { return };
-        let (typed, labelled) = (press.typed(), overlay.label.is_some());
-        if let Some(letter) = typed.filter(|_| labelled) {
-            overlay.typed.push(letter);
-            overlay.chosen = None;
-            self.filter_lives();
-            return;
-        }
-        if labelled && press.plain() == Press::ctrl('u') {
-            (overlay.typed, overlay.chosen) = (String::new(), None);
-            return self.filter_lives();
-        }
-        let (hints, empty) = (overlay.ask == Ask::Hint, overlay.items.is_empty());
-        // What is not typed is read with the keys of every list.
-        match self.keys.command_of(press) {
-            Some(Command::Down) if press.key != Key::Down => {
-                self.press_in_overlay(Press::of(Key::Down));
-            }
-            Some(Command::Up) if press.key != Key::Up => {
-                self.press_in_overlay(Press::of(Key::Up));
-            }
-            // One rung more, without closing the last one first.
-            Some(Command::Hint) if hints => self.next_hint(),
-            Some(Command::In) => self.take(),
-            Some(Command::Out) => self.leave(),
-            Some(Command::Quit) if !labelled => self.leave(),
-            Some(_) | None if typed.is_some() && empty => self.overlay = None,
-            Some(_) | None => {}
         }
     }
 
@@ -352,19 +269,6 @@ impl App {
             let text = overlay.typed.clone();
             if let Some(stage) = &mut self.stage {
                 stage.pane().filter.text = text;
-            }
-        }
-    }
-
-    pub(super) fn point_in_overlay(&mut self, stop: &Stop) {
-        let Some(overlay) = &mut self.overlay else { return };
-        let place =
-            overlay.fitting().iter().position(|(number, _)| Stop::On(target(*number)) == *stop);
-        if let Some(place) = place {
-            let again = overlay.chosen == Some(place);
-            overlay.chosen = Some(place);
-            if again {
-                self.take();
             }
         }
     }
@@ -474,5 +378,108 @@ impl App {
     pub(super) fn now_words(&self) -> String {
         let now = self.stage.as_ref().map_or(SimTime::ZERO, |stage| stage.now());
         number_format::moment(self.look.lang, now)
+    }
+
+    /// A hint must not lie over the reasons of what is solved, nor over an error in the file.
+    pub(super) fn close_hint(&mut self, covers: bool) {
+        self.overlay = self.overlay.take().filter(|overlay| !covers || overlay.ask != Ask::Hint);
+    }
+}
+
+impl App {
+    pub(super) fn press_in_overlay(&mut self, press: Press) {
+        if self.passes_bet(press) {
+            return;
+        }
+        let Some(overlay) = &mut self.ui.overlay else { return };
+        let count =
+            if overlay.ask.is_text() { overlay.text.len() } else { overlay.fitting().len() };
+        match press.key {
+            Key::Esc => self.ui.leave(),
+            Key::Enter => self.take(),
+            Key::Up | Key::Down if count > 0 => {
+                let here = overlay.chosen;
+                overlay.chosen = Some(match (press.key == Key::Down, here) {
+                    (true, None) if overlay.ask.takes_text() && !overlay.only_names() => 0,
+                    (true, None) => 1.min(count - 1),
+                    (true, Some(place)) => (place + 1).min(count - 1),
+                    (false, None) => 0,
+                    (false, Some(place)) => place.saturating_sub(1),
+                });
+            }
+            Key::PageDown | Key::PageUp | Key::Home | Key::End if count > 0 => {
+                let here = overlay.chosen.unwrap_or(0);
+                overlay.chosen = Some(if press.key == Key::PageDown {
+                    (here + PAGE).min(count - 1)
+                } else if press.key == Key::PageUp {
+                    here.saturating_sub(PAGE)
+                } else if press.key == Key::End {
+                    count - 1
+                } else {
+                    0
+                });
+            }
+            Key::Backspace => {
+                overlay.typed.pop();
+                overlay.chosen = None;
+                self.ui.filter_lives();
+            }
+            Key::Letter(_)
+            | Key::Tab
+            | Key::Delete
+            | Key::Up
+            | Key::Down
+            | Key::Left
+            | Key::Right
+            | Key::PageUp
+            | Key::PageDown
+            | Key::Home
+            | Key::End => self.type_into(press),
+        }
+    }
+
+    fn type_into(&mut self, press: Press) {
+        let Some(overlay) = &mut self.ui.overlay else { return };
+        let (typed, labelled) = (press.typed(), overlay.label.is_some());
+        if let Some(letter) = typed.filter(|_| labelled) {
+            overlay.typed.push(letter);
+            overlay.chosen = None;
+            self.ui.filter_lives();
+            return;
+        }
+        if labelled && press.plain() == Press::ctrl('u') {
+            (overlay.typed, overlay.chosen) = (String::new(), None);
+            return self.ui.filter_lives();
+        }
+        let (hints, empty) = (overlay.ask == Ask::Hint, overlay.items.is_empty());
+        // What is not typed is read with the keys of every list.
+        match self.ui.keys.command_of(press) {
+            Some(Command::Down) if press.key != Key::Down => {
+                self.press_in_overlay(Press::of(Key::Down));
+            }
+            Some(Command::Up) if press.key != Key::Up => {
+                self.press_in_overlay(Press::of(Key::Up));
+            }
+            // One rung more, without closing the last one first.
+            Some(Command::Hint) if hints => self.exercises.next_hint(&mut self.ui),
+            Some(Command::In) => self.take(),
+            Some(Command::Out) => self.ui.leave(),
+            Some(Command::Quit) if !labelled => self.ui.leave(),
+            Some(_) | None if typed.is_some() && empty => self.ui.overlay = None,
+            Some(_) | None => {}
+        }
+    }
+
+    pub(super) fn point_in_overlay(&mut self, stop: &Stop) {
+        let Some(overlay) = &mut self.ui.overlay else { return };
+        let place =
+            overlay.fitting().iter().position(|(number, _)| Stop::On(target(*number)) == *stop);
+        if let Some(place) = place {
+            let again = overlay.chosen == Some(place);
+            overlay.chosen = Some(place);
+            if again {
+                self.take();
+            }
+        }
     }
 }

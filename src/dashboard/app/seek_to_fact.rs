@@ -5,16 +5,15 @@ use crate::dashboard::page_model::{Role, Target};
 use crate::dashboard::selectable_lines::Stop;
 use crate::dashboard::view_context::Filter;
 use crate::lab::{Goal, Moment};
-use crate::observe::Observation;
-use crate::observe::{FactId, tell};
+use crate::observe::{FactId, Observation, tell};
 use crate::tell::fact_sentence::one_sentence;
 use crate::texts::Lang;
 use crate::texts::dashboard::prompts_and_notices::Say;
 
-use super::App;
 use super::incremental_seek::{Bite, Chase, Said};
 use super::open_scenario_state::Stage;
 use super::playback_controls::count;
+use super::ui_state::UiState;
 
 /// What it costs to tell a fact, in steps.
 const TELLING: u64 = 5;
@@ -194,7 +193,7 @@ impl Stage {
     }
 }
 
-impl App {
+impl UiState {
     /// The next or previous fact whose sentence the filter lets through.
     pub(super) fn match_on(&mut self, on: bool) {
         let lang = self.look.lang;

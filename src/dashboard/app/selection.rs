@@ -2,14 +2,16 @@
 
 use crate::dashboard::cells::paging;
 use crate::dashboard::page_model::{Page, Role, Target};
+use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::{Stop, first_stop, stops};
 use crate::dashboard::view_context::Filter;
 use crate::dashboard::views::VIEWS;
+use crate::kernel::SimTime;
 use crate::texts::Key as _;
 use crate::texts::dashboard::prompts_and_notices::Say;
 
 use super::App;
-use super::open_scenario_state::{Focus, Stage};
+use super::open_scenario_state::{Opened, Stage, from_shelf};
 use super::prompt_overlay::Ask;
 
 /// Where the reader is in a panel.
@@ -85,10 +87,9 @@ impl App {
     pub(super) fn step_lines(&mut self, by: i64) {
         let page = self.focused_page();
         let all = stops(&page);
-        let pane = match (&mut self.stage, &mut self.sitting) {
-            (Some(stage), _) => stage.pane(),
-            (None, Some(sitting)) => &mut sitting.pane,
-            (None, None) => &mut self.home,
+        let pane = match &mut self.ui.stage {
+            Some(stage) => stage.pane(),
+            None => self.lone_pane(),
         };
         if pane.chosen.is_none() && page.picture().is_some() {
             // Nothing is marked on a picture before the reader moves: the first move marks it.
@@ -104,8 +105,8 @@ impl App {
 
     /// Most of a screen down or up in the task.
     pub(super) fn turn_task(&mut self, is_down: bool) {
-        let (page, size) = (self.task_page(), self.look.size);
-        let pane = match &mut self.stage {
+        let (page, size) = (self.exercises.task_page(&self.ui), self.ui.look.size);
+        let pane = match &mut self.ui.stage {
             Some(stage) => stage.pane(),
             None => self.lone_pane(),
         };
@@ -115,22 +116,13 @@ impl App {
 
     /// The pane of the only panel while no run is open.
     pub(super) fn lone_pane(&mut self) -> &mut Pane {
-        match &mut self.sitting {
-            Some(sitting) => &mut sitting.pane,
-            None => &mut self.home,
-        }
-    }
-
-    /// The keys go to the task of an exercise.
-    pub(super) fn is_in_task(&self) -> bool {
-        let focus = self.stage.as_ref().map(|stage| stage.focus);
-        self.sitting.is_some() && focus.is_none_or(|focus| focus == Focus::Task)
+        self.exercises.task_pane_mut().unwrap_or(&mut self.ui.home)
     }
 
     /// What the reader stands on.
     pub(super) fn chosen(&mut self) -> Option<Target> {
         let page = self.focused_page();
-        let stop = match &mut self.stage {
+        let stop = match &mut self.ui.stage {
             Some(stage) => stage.pane().stop(&page),
             None => self.lone_pane().stop(&page),
         };
@@ -140,19 +132,19 @@ impl App {
     pub(super) fn go_in(&mut self) {
         let outcome =
             |stage: &&mut Box<Stage>| stage.focus == Focus::Main && stage.outcome().is_some();
-        if let Some(stage) = self.stage.as_mut().filter(outcome) {
+        if let Some(stage) = self.ui.stage.as_mut().filter(outcome) {
             // Behind what came out stand the objects and their fields.
             stage.fields = true;
             return;
         }
-        if self.is_in_task() {
-            return self.go_in_task();
+        if self.exercises.is_in_task(&self.ui) {
+            return self.exercises.go_in_task(&mut self.ui, &mut self.kubectl);
         }
         let Some(target) = self.chosen() else {
-            self.tell(Role::Unknown, Say::NothingChosen.text(self.look.lang));
+            self.tell(Role::Unknown, Say::NothingChosen.text(self.ui.look.lang));
             return;
         };
-        let Some(stage) = &mut self.stage else {
+        let Some(stage) = &mut self.ui.stage else {
             self.open_named(&target);
             return;
         };
@@ -160,12 +152,12 @@ impl App {
             (Focus::Lesson, Target::Moment(at)) if at == stage.now() => {
                 // The passage is read; what it asks is answered.
                 if let Some(name) = self.bet_due() {
-                    self.ask_bet(&name);
+                    self.ui.ask_bet(&name);
                 }
             }
             (_, Target::Moment(at)) => stage.go(at),
             (Focus::Lesson, Target::Named(name)) => match name.strip_prefix("bet/") {
-                Some(name) => self.ask_bet(name),
+                Some(name) => self.ui.ask_bet(name),
                 None => self.open_passage(&name),
             },
             (Focus::Why, Target::Fact(id)) => stage.go_fact(id),
@@ -186,11 +178,11 @@ impl App {
 
     /// Out of an exercise: to the list, after a second press.
     pub(super) fn leave_task(&mut self) {
-        if self.leave_way() {
+        if self.ui.leave_way() {
             return;
         }
-        let lang = self.look.lang;
-        match &mut self.stage {
+        let lang = self.ui.look.lang;
+        match &mut self.ui.stage {
             Some(stage) if !stage.leaving => {
                 stage.leaving = true;
                 self.tell(Role::Unknown, Say::LeaveHow.text(lang));
@@ -207,11 +199,11 @@ impl App {
                 && stage.focus == Focus::Main
                 && !stage.has_opened()
         };
-        let home = self.sitting.is_some() && self.stage.as_deref().is_some_and(plays);
-        if self.leave_way() && !home {
+        let home = self.exercises.is_open() && self.ui.stage.as_deref().is_some_and(plays);
+        if self.ui.leave_way() && !home {
             return;
         }
-        let Some(stage) = &mut self.stage else { return };
+        let Some(stage) = &mut self.ui.stage else { return };
         if stage.focus == Focus::Main && stage.leave_fields() {
             return;
         }
@@ -229,14 +221,14 @@ impl App {
                 }
                 if !pane.filter.text.is_empty() {
                     pane.filter = Filter::default();
-                } else if self.sitting.is_some() {
+                } else if self.exercises.is_open() {
                     stage.focus = Focus::Task;
                 } else if stage.leaving {
                     self.close();
                 } else {
                     // The place in time would be lost by one key too many.
                     stage.leaving = true;
-                    self.tell(Role::Unknown, Say::LeaveHow.text(self.look.lang));
+                    self.tell(Role::Unknown, Say::LeaveHow.text(self.ui.look.lang));
                 }
             }
         }
@@ -244,11 +236,11 @@ impl App {
 
     /// Asks for the causes of what is chosen; from a task or a lesson, of what the view beside it stands on.
     pub(super) fn why(&mut self) {
-        let reads =
-            self.is_in_task() || self.stage.as_ref().is_some_and(|own| own.focus == Focus::Lesson);
+        let reads = self.exercises.is_in_task(&self.ui)
+            || self.ui.stage.as_ref().is_some_and(|own| own.focus == Focus::Lesson);
         let target = if reads { self.chosen_in_view() } else { self.chosen() };
-        let lang = self.look.lang;
-        let Some(stage) = &mut self.stage else { return };
+        let lang = self.ui.look.lang;
+        let Some(stage) = &mut self.ui.stage else { return };
         // On the inside of something, the thing itself is asked about when no line is.
         let target = target.or_else(|| stage.pane().inside.last().cloned());
         match target {
@@ -265,8 +257,8 @@ impl App {
     /// another.
     pub(super) fn raw(&mut self) {
         let chosen = self.chosen();
-        let lang = self.look.lang;
-        let Some(stage) = &mut self.stage else { return };
+        let lang = self.ui.look.lang;
+        let Some(stage) = &mut self.ui.stage else { return };
         let is_object = |target: &Target| Stage::object_of(target).is_some();
         let pane = stage.pane();
         let inside = pane.inside.last().cloned().filter(is_object);
@@ -283,8 +275,8 @@ impl App {
 
     /// What this screen shows, and what to try.
     pub(super) fn hint(&mut self) {
-        let lang = self.look.lang;
-        let hint = match &self.stage {
+        let lang = self.ui.look.lang;
+        let hint = match &self.ui.stage {
             None => Say::HintHome.pair(),
             Some(stage) if stage.outcome().is_some() => Say::HintOutcome.pair(),
             Some(stage) if stage.other.is_some() => Say::HintCompare.pair(),
@@ -294,6 +286,55 @@ impl App {
                 Focus::Main => VIEWS[stage.view].hint,
             },
         };
-        self.show_text(Ask::Text, Say::HintTitle.text(lang), &self.words().of(hint));
+        self.ui.show_text(Ask::Text, Say::HintTitle.text(lang), &self.words().of(hint));
+    }
+
+    /// Opens what a line of the list names.
+    pub(super) fn open_named(&mut self, target: &Target) {
+        let Target::Named(name) = target else { return };
+        if let Some(id) = name.strip_prefix("lesson/") {
+            self.with_lessons(|lessons, cx| lessons.open_chapter(cx, id));
+        } else if let Some(scenario) = name.strip_prefix("scenario/") {
+            self.open_shelf(scenario, None);
+        }
+    }
+
+    /// Opens a scenario that travels with the program.
+    fn open_shelf(&mut self, scenario: &str, lesson: Option<&str>) {
+        let (opened, lesson) = (from_shelf(scenario, self.ui.look.lang), lesson.map(str::to_owned));
+        if let Err(why) = opened.and_then(|opened| self.open(Opened { lesson, ..opened })) {
+            self.tell(Role::Bad, why);
+        }
+    }
+
+    /// Opens the scenario of a passage that speaks of another one, at its moment.
+    pub(super) fn open_passage(&mut self, name: &str) {
+        let Some((scenario, bookmark)) =
+            name.strip_prefix("passage/").and_then(|rest| rest.split_once('/'))
+        else {
+            return;
+        };
+        let lesson = self.ui.stage.as_ref().and_then(|stage| stage.lesson.as_ref());
+        let lesson = lesson.map(|lesson| lesson.head.id.clone());
+        if self.ui.warned() {
+            return;
+        }
+        self.open_shelf(scenario, lesson.as_deref());
+        if let Some(stage) = &mut self.ui.stage {
+            stage.focus = Focus::Lesson;
+            // A bookmark that waits for something to be true is known once it was played.
+            let marks = stage.marks();
+            let known = marks.iter().find(|mark| mark.is_called(bookmark)).map(|mark| mark.at);
+            match known {
+                Some(at) => stage.go(at),
+                None => {
+                    stage.timeline_mut().explore_all();
+                    let marks = stage.marks();
+                    let at = marks.iter().find(|mark| mark.is_called(bookmark));
+                    let at = at.map_or(SimTime::ZERO, |mark| mark.at);
+                    stage.go(at);
+                }
+            }
+        }
     }
 }

@@ -16,6 +16,7 @@ use super::lend_timeline_to_clients::Position;
 use super::open_scenario_state::Stage;
 use super::playback_controls::Pace;
 use super::prompt_overlay::Ask;
+use super::ui_state::UiState;
 use super::{App, Effect};
 
 /// A served run gets a later end when it is this near to its end, so that a write can be answered.
@@ -37,54 +38,71 @@ pub(super) struct Served {
     position: Option<Position>,
 }
 
+impl UiState {
+    pub(super) fn is_served(&self) -> bool {
+        self.served.is_some()
+    }
+
+    pub(super) fn set_speed(&mut self, factor: u32) {
+        if let Some(stage) = &mut self.stage {
+            (stage.pace, stage.glide, stage.waited) = (Pace::times(factor), None, Span::ZERO);
+        }
+    }
+
+    pub(super) fn set_playing(&mut self, is_playing: bool) {
+        let Some(stage) = &mut self.stage else { return };
+        if !is_playing {
+            stage.stop();
+        } else if stage.now() < stage.timeline().end() {
+            stage.play();
+        }
+    }
+}
+
 impl App {
     /// The name of the open scenario, and the current timeline.
     #[must_use]
     pub fn timeline(&self) -> Option<(&str, &Timeline)> {
-        self.stage.as_ref().map(|stage| (stage.name.as_str(), stage.timeline()))
-    }
-
-    /// Whether the host serves the timeline.
-    #[must_use]
-    pub fn is_served(&self) -> bool {
-        self.served.is_some()
+        self.ui.stage.as_ref().map(|stage| (stage.name.as_str(), stage.timeline()))
     }
 
     /// The host has started a server, as [`Effect::Serve`] asks. Clients expect real time.
     pub fn serving_began(&mut self, server: &str, file: &str, lines: Vec<String>) {
         let (server, file) = (server.to_owned(), file.to_owned());
-        self.served = Some(Served { server, file, lines, position: None });
+        self.ui.served = Some(Served { server, file, lines, position: None });
         self.set_speed(1);
         self.show_server();
     }
 
     /// The host has closed the server.
     pub fn serving_ended(&mut self) {
-        self.served = None;
-        if let Some(stage) = &mut self.stage {
+        self.ui.served = None;
+        if let Some(stage) = &mut self.ui.stage {
             (stage.is_served, stage.copy) = (false, None);
         }
-        self.tell(Role::Mark, Kubectl::ServeEnded.text(self.look.lang));
+        self.tell(Role::Mark, Kubectl::ServeEnded.text(self.ui.look.lang));
     }
 
     /// Lends the timeline to the server, and tells it whether time went back or the branch changed
     /// since the last call. Nothing is lent during a seek. True when the screen changed.
     pub fn serve(&mut self, pump: impl FnOnce(&mut Timeline, bool)) -> bool {
         if self.is_served() {
-            self.leave_the_past();
+            self.exercises.leave_the_past(&mut self.ui);
         }
-        let (Some(served), Some(before)) = (&self.served, self.position()) else { return false };
-        let is_rewound = served.position.is_some_and(|last| self.is_rewound_since(last));
-        let name = Kubectl::ClientsBranch.text(self.look.lang);
-        let Some(stage) = &mut self.stage else { return false };
+        let (Some(served), Some(before)) = (&self.ui.served, self.ui.position()) else {
+            return false;
+        };
+        let is_rewound = served.position.is_some_and(|last| self.ui.is_rewound_since(last));
+        let name = Kubectl::ClientsBranch.text(self.ui.look.lang);
+        let Some(stage) = &mut self.ui.stage else { return false };
         stage.is_served = true;
         let is_extended = stage.extend(name);
         let lent = stage.lend(name, |timeline| {
             pump(timeline, is_rewound);
             None
         });
-        let position = self.position();
-        if let Some(served) = &mut self.served {
+        let position = self.ui.position();
+        if let Some(served) = &mut self.ui.served {
             served.position = position;
         }
         if lent.has_written {
@@ -96,35 +114,18 @@ impl App {
     /// The pace as a multiple of real time; 1 for every slower pace.
     #[must_use]
     pub fn speed(&self) -> u32 {
-        let hundredths = self.stage.as_ref().and_then(|stage| stage.pace.hundredths());
+        let hundredths = self.ui.stage.as_ref().and_then(|stage| stage.pace.hundredths());
         u32::try_from(hundredths.unwrap_or(0) / 100).unwrap_or(u32::MAX).max(1)
-    }
-
-    /// Sets the pace to a multiple of real time, at most to the fastest pace.
-    pub fn set_speed(&mut self, factor: u32) {
-        if let Some(stage) = &mut self.stage {
-            (stage.pace, stage.glide, stage.waited) = (Pace::times(factor), None, Span::ZERO);
-        }
-    }
-
-    /// Plays or pauses.
-    pub fn set_playing(&mut self, is_playing: bool) {
-        let Some(stage) = &mut self.stage else { return };
-        if !is_playing {
-            stage.stop();
-        } else if stage.now() < stage.timeline().end() {
-            stage.play();
-        }
     }
 
     /// Starts the server, or shows again how to reach it.
     pub(super) fn ask_to_serve(&mut self) {
-        if self.is_served() { self.show_server() } else { self.effects.push(Effect::Serve) }
+        if self.is_served() { self.show_server() } else { self.ui.effects.push(Effect::Serve) }
     }
 
     pub(super) fn ask_to_stop_serving(&mut self) {
         if self.is_served() {
-            self.effects.push(Effect::StopServing);
+            self.ui.effects.push(Effect::StopServing);
         } else {
             self.tell(Role::Unknown, self.words().text(Kubectl::NotServing));
         }
@@ -132,21 +133,22 @@ impl App {
 
     /// `serving 127.0.0.1:40123`, while that is so.
     pub(super) fn serving_words(&self) -> Option<String> {
-        let address = self.served.as_ref()?.server.trim_start_matches("https://");
-        Some(Kubectl::Serving.fill(self.look.lang, &[("address", address)]))
+        let address = self.ui.served.as_ref()?.server.trim_start_matches("https://");
+        Some(Kubectl::Serving.fill(self.ui.look.lang, &[("address", address)]))
     }
 
     fn show_server(&mut self) {
-        let (lang, Some(served)) = (self.look.lang, &self.served) else { return };
+        let (lang, Some(served)) = (self.ui.look.lang, &self.ui.served) else { return };
         let ready = Serve::Ready.fill(lang, &[("server", &served.server)]);
         let how = self.words().fill(Kubectl::ServeHow, &[("file", &served.file)]);
         let text = format!("{ready}\n\n{}\n\n{how}", served.lines.join("\n"));
-        self.show_text(Ask::Text, Kubectl::ServeTitle.text(lang), &text);
+        self.ui.show_text(Ask::Text, Kubectl::ServeTitle.text(lang), &text);
     }
 
     fn tell_last_action(&mut self) {
-        let lang = self.look.lang;
-        let last = self.stage.as_ref().and_then(|stage| stage.timeline().actions().iter().last());
+        let lang = self.ui.look.lang;
+        let last =
+            self.ui.stage.as_ref().and_then(|stage| stage.timeline().actions().iter().last());
         let Some((_, last)) = last else { return };
         let what = format!("{} {}", name_of(last.action.word(), lang), last.action.whom());
         self.tell(Role::Act, Kubectl::ClientDid.fill(lang, &[("what", what)]));

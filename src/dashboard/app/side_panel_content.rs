@@ -3,16 +3,16 @@
 use std::sync::Arc;
 
 use crate::dashboard::page_model::{Block, Page, Role, Target, Text, Tier};
-use crate::dashboard::screen_model::{Panel, tier};
+use crate::dashboard::screen_model::{Focus, Panel, tier};
 use crate::dashboard::view_context::{Filter, Scene};
 use crate::dashboard::views::{VIEWS, last_events, last_happened};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::why::WhyWords;
 
-use super::App;
-use super::open_scenario_state::{Focus, Stage};
+use super::open_scenario_state::Stage;
+use super::ui_state::UiState;
 
-impl App {
+impl UiState {
     /// Gives each panel the pages for the room that it may leave. In a large cluster a key has no time for
     /// a second page.
     pub(super) fn fill(&self, panels: &mut [Panel]) {

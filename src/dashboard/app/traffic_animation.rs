@@ -10,8 +10,8 @@ use crate::dashboard::picture::Picture;
 use crate::dashboard::screen_model::Motion;
 use crate::kernel::{OrderedMap, SimTime, Span};
 
-use super::App;
 use super::open_scenario_state::Stage;
+use super::ui_state::UiState;
 
 /// How long a frame of motion is.
 const FRAME: Span = Span::millis(80);
@@ -84,7 +84,7 @@ impl Stage {
     }
 }
 
-impl App {
+impl UiState {
     /// What moves at present.
     pub(super) fn motion(&self) -> Motion {
         let Some(stage) = &self.stage else { return Motion::default() };

@@ -6,8 +6,8 @@ use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::screen_model::{Console, console_rows};
 
 use super::Brush;
-use super::bars_and_overlays::tail;
 use super::picture::Footer;
+use super::screen_chrome::tail;
 use super::styled_line::{Line, width};
 
 const LABEL: &str = "kubectl❯ ";

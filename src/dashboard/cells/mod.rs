@@ -9,7 +9,7 @@
 //! | `styled_line` | lines of styled spans; wrapping and truncation |
 //! | `page_to_lines` `table_layout` `cluster_map` `space_time_diagram` `flow_diagram` | blocks as lines |
 //! | `picture` | the cluster, or an election, as a picture |
-//! | `timeline_strip` `bars_and_overlays` | the timeline; all elements around and over the panels |
+//! | `timeline_strip` `screen_chrome` | the timeline; all elements around and over the panels |
 //! | `console` | the kubectl prompt |
 //! | `lesson_pages` | the guided path: pages of text, the step indicator |
 //! | `side_panel_layout` | layout of the space that a page leaves |
@@ -17,7 +17,6 @@
 //! | `ascii_fallback` | conversion to ASCII |
 
 mod ascii_fallback;
-mod bars_and_overlays;
 mod cluster_map;
 mod console;
 mod flow_diagram;
@@ -25,6 +24,7 @@ pub(super) mod lesson_pages;
 mod page_to_lines;
 pub(super) mod paging;
 mod picture;
+mod screen_chrome;
 mod side_panel_layout;
 mod space_time_diagram;
 mod styled_line;
@@ -40,10 +40,9 @@ use ratatui::widgets::{Block as Frame, BorderType, Clear, Widget as _};
 
 use crate::texts::terminal_and_shell_escaping::is_unprintable;
 
-use super::app::Focus;
 use super::page_model::{Block, Page, Role, Text, Tier};
 use super::picture::Picture;
-use super::screen_model::{Panel, Screen, of_width, tier};
+use super::screen_model::{Focus, Panel, Screen, of_width, tier};
 use super::selectable_lines::Stop;
 use super::theme::Theme;
 

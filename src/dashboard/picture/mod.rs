@@ -14,7 +14,7 @@
 //! | `process_model` | processes and their last messages; etcd's keys |
 //! | `zone_model` | groups of machines at fixed positions |
 //! | `layer_model` | the layers: components, Services, configuration and volumes |
-//! | `countdown_and_route_model` | waits whose end is known, and the routes of requests |
+//! | `countdown_model` `route_model` | waits whose end is known, and the routes of requests |
 //! | `text_description` `layer_description` | the picture described in sentences |
 //! | `control_plane_model` | etcd's members, and what impairs the control plane |
 
@@ -22,12 +22,13 @@ mod administrator_model;
 mod branch_comparison_model;
 mod chart_model;
 mod control_plane_model;
-mod countdown_and_route_model;
+mod countdown_model;
 mod layer_description;
 mod layer_model;
 mod pod_model;
 mod process_model;
 mod raft_election_model;
+mod route_model;
 pub mod text_description;
 mod zone_model;
 
@@ -47,7 +48,7 @@ pub use branch_comparison_model::{Futures, Gain, Gap, Row, Side};
 pub use chart_model::{Chart, Choice, Curve, Formula, Plot, Subject, Term, Unit};
 pub use control_plane_model::{Member, Office, Shut, Standing, Strain};
 #[doc(hidden)]
-pub use countdown_and_route_model::{Countdown, Route, Timeout};
+pub use countdown_model::{Countdown, Timeout};
 #[doc(hidden)]
 pub use layer_model::{
     Birth, BirthStep, Card, Chain, Chains, Components, Layer, Link, State, Tile, Topic,
@@ -55,6 +56,7 @@ pub use layer_model::{
 pub use pod_model::{Ailing, Held, Lack, Pod, PodLook, Rollout, Scaler, Short, Waiting};
 pub(crate) use process_model::{Process, StoredKey};
 pub use raft_election_model::{Ballot, Seat, Ticket, Word};
+pub use route_model::Route;
 pub use zone_model::Zone;
 
 /// A picture.

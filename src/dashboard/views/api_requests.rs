@@ -164,7 +164,7 @@ pub(super) fn one(scene: &Scene<'_>, id: EventId) -> Page {
     let note = &call.note;
     let way = Diagram { target: Some(Target::Call(id)), ..api_call_diagram::diagram(scene, note) };
     let mut blocks = vec![Block::Diagram(way), Block::Pairs(pairs(scene, call))];
-    blocks.extend(super::request_and_dns_details::change(scene, note));
+    blocks.extend(super::request_details::change(scene, note));
     blocks.extend([heading(W::Stages), stages(scene, note)]);
     if !note.admitted.is_empty() {
         blocks.extend([heading(W::Plugins), plugins(scene, note)]);

@@ -12,8 +12,8 @@
 //! | `process_detail` | a process as a cell, and its page |
 //! | `objects` | Nesne: kinds, and the objects of a kind |
 //! | `system_objects` | which objects of the cluster itself are folded away |
-//! | `kubectl_columns` | kubectl's columns of each kind |
-//! | `object_detail` `object_yaml` | one object |
+//! | `object_table` | the layout and styling of object tables |
+//! | `object_detail` | one object |
 //! | `events` | Olay: the log, and one fact |
 //! | `messages` | İleti: messages between lanes, and one message |
 //! | `object_story` | what the components told each other about one object |
@@ -23,7 +23,7 @@
 //! | `traffic_state` | whether each client's requests arrive, and where they fail |
 //! | `api_requests` | İstek: calls, and the stages of one |
 //! | `api_call_diagram` `client_request_diagram` `work_queue_diagram` | the diagrams of a call, of a client's request, of a controller |
-//! | `request_and_dns_details` | a client's request paths; DNS records; an object before and after a call |
+//! | `request_details` | a client's request paths; DNS records; an object before and after a call |
 //! | `etcd` | etcd: its keys as a tree, and values as stored on disk |
 //! | `controllers` | Denetleyici: each controller with its queue |
 //! | `verdict` | Sonuç: the verdict with its reasons and assumptions |
@@ -51,19 +51,18 @@ mod events;
 pub(crate) mod figure_models;
 mod format_fact_fields;
 pub(super) mod headline;
-mod kubectl_columns;
 mod map;
 mod messages;
 mod metrics;
 mod net;
 mod object_detail;
 mod object_story;
-mod object_yaml;
+mod object_table;
 mod objects;
 mod process_detail;
 mod raft_election;
 mod raft_tables;
-mod request_and_dns_details;
+mod request_details;
 mod resource_request_bars;
 mod scheduler;
 mod shared_helpers;

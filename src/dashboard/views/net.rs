@@ -46,12 +46,12 @@ pub(super) const VIEW: View = View::new("net", Some('7'), (words::NAME, words::H
 /// One Service with its endpoints, rules and records, or the way of a client's requests.
 fn inside(scene: &Scene<'_>, target: &Target) -> Option<Page> {
     if let Target::Named(client) = target {
-        return super::request_and_dns_details::client(scene, client);
+        return super::request_details::client(scene, client);
     }
     let Target::Object(Kind::Service, key) = target else { return None };
     let mut blocks = vec![services(scene, Some(key))];
     blocks.extend(one(scene, key));
-    blocks.extend(super::request_and_dns_details::records(scene, key));
+    blocks.extend(super::request_details::records(scene, key));
     let title = Text::new(Role::Strong, format!("service/{}", shown(key)));
     Some(Page { title, blocks })
 }
@@ -65,7 +65,7 @@ fn page(scene: &Scene<'_>) -> Page {
         .map(|service| service.metadata.key())
         .collect();
     let mut blocks: Vec<Block> =
-        super::request_and_dns_details::of_moment(scene).map(Block::Diagram).into_iter().collect();
+        super::request_details::of_moment(scene).map(Block::Diagram).into_iter().collect();
     if scene.run.sim().world().assumes_dns() {
         blocks.push(Block::Prose(vec![Text::new(
             Role::Warning,

@@ -16,8 +16,7 @@ use crate::tell::object_state;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::objects::ObjectWords as W;
 
-use super::kubectl_columns;
-use super::object_yaml;
+use super::object_table;
 use super::objects::ROWS_MAX;
 use super::shared_helpers::{age, column, pod_state, row};
 
@@ -112,12 +111,12 @@ fn owned(scene: &Scene<'_>, kind: Kind, object: &Object) -> Vec<Block> {
         model.in_namespace(below, &object.meta().namespace).collect()
     };
     let rows = near.into_iter().filter(is_mine).take(ROWS_MAX);
-    let rows: Vec<_> = rows.map(|other| kubectl_columns::row_of(scene, other)).collect();
+    let rows: Vec<_> = rows.map(|other| object_table::row_of(scene, other)).collect();
     if rows.is_empty() {
         return Vec::new();
     }
     let title = format!("{}: {}", W::Owned.text(scene.lang), below.name());
-    let columns = kubectl_columns::columns(scene, below);
+    let columns = object_table::columns(scene, below);
     let table = Table { columns, rows, empty: String::new() };
     vec![Block::Heading(Text::new(Role::Title, title)), Block::Table(table)]
 }
@@ -225,19 +224,19 @@ fn events(scene: &Scene<'_>, kind: Kind, key: &ObjectKey) -> Vec<Block> {
     let about = about(scene, kind, key);
     let rows: Vec<_> = about
         .into_iter()
-        .map(|event| kubectl_columns::row_of(scene, &Object::Event(event.clone().into())))
+        .map(|event| object_table::row_of(scene, &Object::Event(event.clone().into())))
         .collect();
     if kind == Kind::Event {
         return Vec::new();
     }
     let empty = W::NoEvents.text(scene.lang).to_owned();
-    let table = Table { columns: kubectl_columns::columns(scene, Kind::Event), rows, empty };
+    let table = Table { columns: object_table::columns(scene, Kind::Event), rows, empty };
     vec![Block::Heading(Text::new(Role::Title, W::Events.text(scene.lang))), Block::Table(table)]
 }
 
 /// The object as YAML, a paragraph a line.
 fn raw(scene: &Scene<'_>, object: &Object) -> Vec<Block> {
-    let lines = object_yaml::lines(&object.to_json()).into_iter();
-    let lines = lines.map(|line| Text::new(Role::Plain, line)).collect();
+    let yaml = prova_protocol::yaml::to_string(&object.to_json());
+    let lines = yaml.lines().map(|line| Text::new(Role::Plain, line)).collect();
     vec![Block::Heading(Text::new(Role::Title, W::Raw.text(scene.lang))), Block::Prose(lines)]
 }

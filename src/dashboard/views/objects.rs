@@ -23,7 +23,7 @@ use crate::texts::dashboard::views::objects::ObjectWords;
 use crate::texts::fold;
 
 use super::View;
-use super::kubectl_columns;
+use super::object_table;
 use super::shared_helpers::{States, all_states, column, node_state, numbers, row};
 use super::system_objects::{self, Fold, UNFOLDED};
 
@@ -127,20 +127,20 @@ fn list(scene: &Scene<'_>, kind: Kind) -> Page {
     let pods = (kind == Kind::Pod).then(|| model.in_namespace(kind, &system));
     let roles = has_roles.then(|| model.all(kind).filter(is_usual));
     let rows = own.chain(pods.into_iter().flatten()).chain(roles.into_iter().flatten());
-    let rows = rows.map(|object| kubectl_columns::row_of(scene, object));
+    let rows = rows.map(|object| object_table::row_of(scene, object));
     let sifts = !scene.filter.is_empty() && model.count(kind) > READ_MAX;
     let (rows, all) = if scene.filter.is_empty() {
         (rows.take(ROWS_MAX).collect(), model.count(kind))
     } else if sifts {
         let likely = likely(scene, kind).into_iter().filter_map(|key| model.get(kind, key));
-        filtered(scene, likely.map(|object| kubectl_columns::row_of(scene, object)))
+        filtered(scene, likely.map(|object| object_table::row_of(scene, object)))
     } else {
         filtered(scene, rows)
     };
     let empty = ObjectWords::Empty.text(scene.lang).to_owned();
     let count = if sifts { format!(" ({all}+)") } else { format!(" ({all})") };
     let title = Text::new(Role::Strong, kind.name()).and(Role::Faint, count);
-    let table = Table { columns: kubectl_columns::columns(scene, kind), rows, empty };
+    let table = Table { columns: object_table::columns(scene, kind), rows, empty };
     let mut blocks = vec![Block::Table(table)];
     if sifts {
         let args = [("count", number_format::count(scene.lang, LIKELY_MAX as u64))];

@@ -60,8 +60,7 @@ fn of_view(scene: &Scene<'_>, target: &Target) -> Option<Page> {
     match target {
         Target::Call(id) => super::api_requests::why(scene, *id),
         Target::Named(name) => {
-            let asked =
-                [super::etcd::why, super::controllers::why, super::request_and_dns_details::why];
+            let asked = [super::etcd::why, super::controllers::why, super::request_details::why];
             asked.iter().find_map(|why| why(scene, name))
         }
         Target::Object(kind, key) => super::map::why_by_hand(scene, *kind, key),

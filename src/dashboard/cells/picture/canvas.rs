@@ -4,12 +4,11 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 
-use crate::dashboard::app::Focus;
 use crate::dashboard::cells::styled_line::width;
 use crate::dashboard::cells::{Hit, What};
 use crate::dashboard::color_palette::{Inks, Tint};
 use crate::dashboard::page_model::Target;
-use crate::dashboard::screen_model::Motion;
+use crate::dashboard::screen_model::{Focus, Motion};
 use crate::dashboard::selectable_lines::Stop;
 use crate::texts::Lang;
 

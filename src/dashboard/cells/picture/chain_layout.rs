@@ -8,12 +8,12 @@ use crate::texts::dashboard::views::cluster_picture::Label;
 
 use super::NAMED_MAX;
 use super::canvas::Canvas;
-use super::cards_and_wires::{Edge, absent, card, tile, tint_of, trunk, wire};
-use super::headline_and_footer::Frame;
+use super::layer_shapes::{Edge, absent, card, tile, tint_of, trunk, wire};
 use super::machine_with_pods::Place;
 use super::reported_node_status::{countdown, node};
 use super::request_routes::{client_rows, clients};
 use super::small_cluster_layout::{columns, lid};
+use super::view_frame::Frame;
 
 /// The heights of a card, from the least.
 const HEIGHTS: [usize; 4] = [1, 3, 5, 7];

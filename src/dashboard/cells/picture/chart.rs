@@ -9,7 +9,7 @@ use crate::texts::dashboard::views::chart::ChartWords as W;
 
 use super::canvas::Canvas;
 use super::chart_plot::{self, TimeScale};
-use super::headline_and_footer::Frame;
+use super::view_frame::Frame;
 
 /// The columns before the value axis: for its labels.
 const GUTTER: usize = 14;

@@ -13,13 +13,13 @@ use crate::texts::dashboard::views::map_layers::LayerLabel as W;
 use super::NAMED_MAX;
 use super::api_server_connections::{mark, way};
 use super::canvas::Canvas;
-use super::cards_and_wires::{Edge, card, outline, tint_of};
-use super::headline_and_footer::Frame;
+use super::layer_shapes::{Edge, card, outline, tint_of};
 use super::machine_with_pods::{Place, machine};
 use super::medium_cluster_layout::summary;
 use super::reported_node_status::{countdown, etcd, node};
 use super::request_routes::{client_rows, clients};
 use super::small_cluster_layout::{columns, lid};
+use super::view_frame::Frame;
 
 /// The fewest rows that the layout needs.
 pub(super) const ROWS_MIN: usize = 9;

@@ -9,11 +9,11 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 
 use super::canvas::Canvas;
-use super::headline_and_footer::Frame;
 use super::medium_cluster_layout::queue;
 use super::reported_node_status::etcd;
 use super::request_routes::{client_rows, clients};
 use super::small_cluster_layout::lid;
+use super::view_frame::Frame;
 
 pub(super) fn many(canvas: &mut Canvas<'_>, frame: Frame, cluster: &Cluster) {
     let zones = &cluster.zones;

@@ -13,10 +13,10 @@ use crate::texts::dashboard::views::cluster_picture::Label;
 use super::administrator_knowledge;
 use super::api_server_connections::mark;
 use super::canvas::Canvas;
-use super::headline_and_footer::Frame;
 use super::reported_node_status::{band, fuse};
 use super::request_routes::{client_rows, clients};
 use super::small_cluster_layout::lid;
+use super::view_frame::Frame;
 
 /// The least left edge of the cards: zones have their names before it.
 const LEFT: usize = 6;

@@ -3,7 +3,7 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `canvas` | characters with a meaning and a background; cut connections |
-//! | `headline_and_footer` | the frame of all views: headline, timeline and tabs |
+//! | `view_frame` | the frame of all views: headline, timeline and tabs |
 //! | `time_axis` | the time axis with answered and lost requests |
 //! | `small_cluster_layout` `medium_cluster_layout` `large_cluster_layout` `small_screen_fallback` | layouts by the number of machines and the size of the screen |
 //! | `reported_node_status` | the node status that Kubernetes reports |
@@ -13,7 +13,7 @@
 //! | `machine_with_pods` `node_cpu_requests` | machines with their pods, by name or by resource requests |
 //! | `chart` `chart_plot` | plots over one time axis, with an autoscaler's formula; one plot |
 //! | `moving_requests` `request_routes` | requests; each client's route through its Services |
-//! | `component_layout` `chain_layout` `cards_and_wires` | the layers: components; Services, configuration and volumes; their parts |
+//! | `component_layout` `chain_layout` `layer_shapes` | the layers: components; Services, configuration and volumes; their parts |
 //! | `raft_election` | an election |
 //! | `branch_timelines` `branch_result_numbers` | the outcomes of two branches; the same in numbers |
 
@@ -22,14 +22,13 @@ mod api_server_connections;
 mod branch_result_numbers;
 mod branch_timelines;
 mod canvas;
-mod cards_and_wires;
 mod chain_layout;
 mod chart;
 mod chart_plot;
 mod component_layout;
-mod headline_and_footer;
 mod large_cluster_layout;
 mod large_font;
+mod layer_shapes;
 mod machine_with_pods;
 mod medium_cluster_layout;
 mod moving_requests;
@@ -40,12 +39,13 @@ mod request_routes;
 mod small_cluster_layout;
 mod small_screen_fallback;
 mod time_axis;
+mod view_frame;
 
 use crate::dashboard::picture::{Layer, Picture};
 use crate::dashboard::screen_model::Screen;
 
 pub(super) use canvas::Canvas;
-pub(super) use headline_and_footer::{Footer, frame};
+pub(super) use view_frame::{Footer, frame};
 
 /// Up to so many machines have pods with names.
 const NAMED_MAX: usize = 6;
@@ -58,7 +58,7 @@ const LEAST: (usize, usize) = (72, 21);
 pub(super) fn draw(canvas: &mut Canvas<'_>, screen: &Screen, picture: &Picture) {
     match picture {
         Picture::Cluster(cluster) => {
-            let frame = headline_and_footer::between(canvas, screen, &cluster.log);
+            let frame = view_frame::between(canvas, screen, &cluster.log);
             let has_room = canvas.width() >= LAYER_WIDTH_MIN
                 && frame.bottom + 1 >= frame.top + component_layout::ROWS_MIN;
             match &cluster.layer {
@@ -88,12 +88,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, screen: &Screen, picture: &Picture) 
             }
         }
         Picture::Ballot(ballot) => {
-            let frame = headline_and_footer::between(canvas, screen, &ballot.events);
+            let frame = view_frame::between(canvas, screen, &ballot.events);
             raft_election::ballot(canvas, frame, ballot);
         }
         Picture::Chart(own) => {
             let bottom = canvas.height().saturating_sub(usize::from(Footer::Tabs.rows()));
-            let frame = headline_and_footer::Frame { top: 2, bottom };
+            let frame = view_frame::Frame { top: 2, bottom };
             chart::chart(canvas, frame, own, screen.strip.as_ref());
         }
         Picture::Futures(both) => {

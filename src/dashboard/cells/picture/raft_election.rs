@@ -7,7 +7,7 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 
 use super::canvas::Canvas;
-use super::headline_and_footer::Frame;
+use super::view_frame::Frame;
 
 /// The rows of a member.
 const HIGH: usize = 14;

@@ -10,7 +10,7 @@ use crate::texts::dashboard::views::cluster_picture::Label;
 use crate::texts::dashboard::views::map_layers::LayerLabel;
 
 use super::canvas::Canvas;
-use super::headline_and_footer::customers;
+use super::view_frame::customers;
 
 /// With more routes than this, one row sums them up.
 const ROUTES_MAX: usize = 3;

@@ -8,11 +8,11 @@ use crate::texts::dashboard::views::cluster_picture::Label;
 use super::administrator_knowledge;
 use super::api_server_connections::ways;
 use super::canvas::Canvas;
-use super::headline_and_footer::Frame;
 use super::machine_with_pods::{Place, machine};
 use super::moving_requests::rain;
 use super::reported_node_status::{band, countdown, node, sign};
 use super::request_routes::{client_rows, clients};
+use super::view_frame::Frame;
 
 /// The rows of the layers.
 #[derive(Clone, Copy, Debug)]

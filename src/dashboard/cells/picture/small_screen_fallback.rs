@@ -7,9 +7,9 @@ use crate::texts::Key as _;
 
 use super::administrator_knowledge;
 use super::canvas::Canvas;
-use super::headline_and_footer::Frame;
 use super::reported_node_status::{countdown, node};
 use super::request_routes::{client_rows, clients};
+use super::view_frame::Frame;
 
 /// The least width of a node.
 const LEAST: usize = 24;

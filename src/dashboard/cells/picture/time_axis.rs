@@ -10,7 +10,7 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 
 use super::canvas::Canvas;
-use super::headline_and_footer::Footer;
+use super::view_frame::Footer;
 
 /// The axis in rows of its own: answered, time, lost, names of what happened.
 pub(super) const ROWS: usize = 4;

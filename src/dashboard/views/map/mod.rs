@@ -5,8 +5,8 @@
 //! | file | what lives there |
 //! |---|---|
 //! | `node_states` | the reported and the actual state of every machine |
-//! | `running_and_pending_pods` | running and pending pods |
-//! | `rollout_and_autoscaler_state` | Deployment rollouts and the autoscaler |
+//! | `pod_states` | running and pending pods |
+//! | `workload_state` | Deployment rollouts and the autoscaler |
 //! | `missing_pods` | pods whose creation is rejected, and blocked drains |
 //! | `etcd_member_state` | the members, and whether writes are possible |
 //! | `control_plane_degradation` | degradation of the control plane |
@@ -28,12 +28,12 @@ mod layers;
 mod message_sentences;
 mod missing_pods;
 mod node_states;
+mod pod_states;
 pub(super) mod recent_events;
 mod request_routes;
-mod rollout_and_autoscaler_state;
-mod running_and_pending_pods;
 mod tables_without_kubernetes;
 mod without_kubernetes;
+mod workload_state;
 
 use crate::api::Kind;
 use crate::api::ObjectKey;
@@ -90,19 +90,18 @@ pub(super) fn model(scene: &Scene<'_>, subject: Option<Topic>) -> Option<Cluster
 
 /// Everything that the picture shows.
 fn cluster(scene: &Scene<'_>, subject: Option<Topic>) -> Cluster {
-    let sets =
-        rollout_and_autoscaler_state::sets(scene, scene.run.plan().cluster.nodes.len() > CARDS_MAX);
-    let versions = rollout_and_autoscaler_state::versions(&sets);
+    let sets = workload_state::sets(scene, scene.run.plan().cluster.nodes.len() > CARDS_MAX);
+    let versions = workload_state::versions(&sets);
     let etcd = etcd_member_state::members(scene);
     let shut = etcd_member_state::shut(scene, &etcd);
-    let (queue, waiting) = running_and_pending_pods::waiting(scene);
+    let (queue, waiting) = pod_states::waiting(scene);
     let mut cluster = Cluster {
         zones: node_states::zones(scene, &versions),
         waiting,
         queue,
         short: missing_pods::short(scene),
         held: missing_pods::held(scene),
-        rollout: rollout_and_autoscaler_state::rollout(scene, &sets, &versions),
+        rollout: workload_state::rollout(scene, &sets, &versions),
         customers: customers(scene),
         seconds: scene.seen.flow.seconds().collect(),
         log: recent_events::entries(scene),
@@ -110,13 +109,13 @@ fn cluster(scene: &Scene<'_>, subject: Option<Topic>) -> Cluster {
         shut,
         ..Cluster::default()
     };
-    cluster.ailing = running_and_pending_pods::ailing(scene, cluster.is_crowded());
+    cluster.ailing = pod_states::ailing(scene, cluster.is_crowded());
     // Pods that wait for a node say already that not all work.
     if cluster.queue == 0 || !cluster.is_crowded() {
         cluster.missing = missing_pods::missing(scene);
     }
     let full = overloaded(&cluster);
-    cluster.scaler = rollout_and_autoscaler_state::scaler(scene, full.as_deref());
+    cluster.scaler = workload_state::scaler(scene, full.as_deref());
     // Who cannot write cannot keep a Lease: that is no trouble of its own.
     if cluster.shut.is_none() {
         cluster.idle = idle(scene);

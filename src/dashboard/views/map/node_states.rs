@@ -21,7 +21,7 @@ use crate::runtime::Runtime;
 use crate::scenario::plan::NodePlan;
 use crate::wire::Note;
 
-use super::running_and_pending_pods::{self, Versions};
+use super::pod_states::{self, Versions};
 
 /// What is read once for all machines.
 struct Common {
@@ -160,7 +160,7 @@ fn unregistered(
         (node.belief, node.fault) = (Belief::Deleted, fault);
         node.answers = common.answers.get(name).copied().unwrap_or_default();
         if !common.crowded {
-            node.pods = running_and_pending_pods::aboard(scene, &node.name, fault, versions);
+            node.pods = pod_states::aboard(scene, &node.name, fault, versions);
         }
     }
     Some(node)
@@ -199,11 +199,8 @@ fn node(
         Some(ConditionStatus::Unknown) => Belief::Unknown,
     };
     let fault = fault(scene, name, common);
-    let pods = if common.crowded {
-        Vec::new()
-    } else {
-        running_and_pending_pods::aboard(scene, name, fault, versions)
-    };
+    let pods =
+        if common.crowded { Vec::new() } else { pod_states::aboard(scene, name, fault, versions) };
     // Among thousands only those in trouble are asked for their heartbeats, and none for its room.
     let is_told = !common.crowded || fault.is_some() || belief != Belief::Ready;
     let beat = is_told.then(|| last_heartbeat(scene, name)).flatten();

@@ -1,24 +1,19 @@
 //! The home page: the learner's progress through the course, and the list of scenarios.
 
-use std::sync::{Arc, LazyLock};
+use std::sync::LazyLock;
 
 use crate::course::chapter_front_matter_passages::{Head, chapter_in};
-use crate::course::embedded_assets::Shelf;
 use crate::course::lesson_progress::{ChapterRecord, Outcome};
 use crate::course::scenario_translations::Texts;
 use crate::course::{State, chapter, embedded_assets, exercise, lesson_steps, quiz};
+use crate::dashboard::app::exercises::Exercises;
+use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::page_model::{Block, Column, Page, Role, Row, Table, Target, Text, Tier};
-use crate::kernel::SimTime;
-use crate::scenario::Overrides;
-use crate::scenario::diagnostic::Severity;
-use crate::scenario::load;
-use crate::scenario::render_diagnostics;
 use crate::texts::dashboard::guided_path::Path;
 use crate::texts::dashboard::prompts_and_notices::Say;
 use crate::texts::{Key as _, Lang};
 
-use super::App;
-use super::open_scenario_state::{Focus, Opened};
+use super::Lessons;
 
 /// What the overview needs of a chapter.
 #[derive(Debug)]
@@ -39,13 +34,13 @@ impl Outline {
     }
 }
 
-impl App {
+impl Lessons {
     /// What can be opened.
-    pub(super) fn home_page(&self) -> Page {
+    pub(crate) fn home_page(&self, ui: &UiState, exercises: &Exercises) -> Page {
         if self.guide.is_some() {
             return Page::default();
         }
-        let lang = self.look.lang;
+        let lang = ui.look.lang;
         let column = |head: &str, from: Tier, least: u16, share: u16| Column {
             head: head.to_owned(),
             from,
@@ -65,7 +60,7 @@ impl App {
                 column(Say::HomeMinutes.text(lang), Tier::Wide, 6, 0),
                 column(Say::HomeScenario.text(lang), Tier::Wide, 16, 0),
             ],
-            rows: self.lesson_rows(),
+            rows: self.lesson_rows(ui, exercises),
             empty: String::new(),
         };
         let scenarios = Table {
@@ -73,10 +68,10 @@ impl App {
                 column(Say::HomeName.text(lang), Tier::Small, 20, 0),
                 column(Say::HomeTitle.text(lang), Tier::Small, 20, 1),
             ],
-            rows: scenario_rows(self.look.lang),
+            rows: scenario_rows(ui.look.lang),
             empty: String::new(),
         };
-        let intro = self.words().text(Say::HomeIntro);
+        let intro = ui.words().text(Say::HomeIntro);
         Page {
             title: Text::plain(Say::HomeTop.text(lang)),
             blocks: vec![
@@ -85,33 +80,22 @@ impl App {
                 Block::Heading(Text::new(Role::Title, Say::HomeScenarios.text(lang))),
                 Block::Prose(vec![Text::plain(intro)]),
                 Block::Table(scenarios),
-                Block::Prose(self.drafts()),
+                Block::Prose(drafts(ui)),
             ],
         }
     }
 
-    /// The chapters of which only the goals are written yet.
-    fn drafts(&self) -> Vec<Text> {
-        let drafts = outlines().iter().filter(|outline| outline.head.draft);
-        let titles: Vec<String> = drafts.map(|it| numbered(it, self.look.lang)).collect();
-        if titles.is_empty() {
-            return Vec::new();
-        }
-        let text = Say::HomeDrafts.fill(self.look.lang, &[("chapters", titles.join(" · "))]);
-        vec![Text::new(Role::Faint, text)]
-    }
-
-    fn lesson_rows(&self) -> Vec<Row> {
-        let current = self.current_chapter();
+    fn lesson_rows(&self, ui: &UiState, exercises: &Exercises) -> Vec<Row> {
+        let current = self.current_chapter(exercises);
         let rows = outlines().iter().filter(|outline| !outline.head.draft).map(|outline| {
             let head = &outline.head;
             let mut cells =
-                vec![Text::plain(number_of(&head.id)), Text::plain(outline.title(self.look.lang))];
-            let [lesson, guesses, exercises, quiz] = self.standing(outline);
+                vec![Text::plain(number_of(&head.id)), Text::plain(outline.title(ui.look.lang))];
+            let [lesson, guesses, exercise_tally, quiz] = self.standing(ui, exercises, outline);
             let solved =
-                outline.incidents.iter().filter(|id| self.progress.state(id) == State::Done);
-            let incidents = self.tally((solved.count(), outline.incidents.len()));
-            cells.extend([lesson, guesses, exercises, incidents, quiz]);
+                outline.incidents.iter().filter(|id| exercises.progress().state(id) == State::Done);
+            let incidents = tally(ui, (solved.count(), outline.incidents.len()));
+            cells.extend([lesson, guesses, exercise_tally, incidents, quiz]);
             cells.push(Text::plain(head.minutes.to_string()));
             cells.push(Text::new(Role::Faint, head.scenarios.first().cloned().unwrap_or_default()));
             let target = Target::Named(format!("lesson/{}", head.id));
@@ -121,8 +105,13 @@ impl App {
     }
 
     /// How far the learner is in a chapter's lesson, predictions, exercises and quiz.
-    pub(super) fn standing(&self, outline: &Outline) -> [Text; 4] {
-        let (lang, ascii, none) = (self.look.lang, self.look.ascii, ChapterRecord::default());
+    pub(super) fn standing(
+        &self,
+        ui: &UiState,
+        exercises: &Exercises,
+        outline: &Outline,
+    ) -> [Text; 4] {
+        let (lang, ascii, none) = (ui.look.lang, ui.look.ascii, ChapterRecord::default());
         let record = self.lessons.chapters.get(&outline.head.id).unwrap_or(&none);
         let lesson = match (record.is_read, record.reached) {
             (true, _) => Text::state(Role::Good, Path::Read.text(lang), ascii),
@@ -137,120 +126,66 @@ impl App {
                 None => text.and(Role::Waiting, "○ "),
             }
         });
-        let [exercises, quiz] = self.counts(outline).map(|count| self.tally(count));
+        let [exercises, quiz] = self.counts(exercises, outline).map(|count| tally(ui, count));
         [lesson, guesses, exercises, quiz]
     }
 
-    /// So many of all, with the sign of their state; nothing where there are none.
-    fn tally(&self, (done, all): (usize, usize)) -> Text {
-        let role = match done {
-            _ if all == 0 => return Text::default(),
-            0 => Role::Waiting,
-            _ if done < all => Role::Starting,
-            _ => Role::Good,
-        };
-        Text::state(role, format!("{done}/{all}"), self.look.ascii)
-    }
-
     /// The solved exercises and the rightly answered questions of a chapter, each with their number.
-    fn counts(&self, outline: &Outline) -> [(usize, usize); 2] {
-        let (exercises, questions) = (&outline.head.exercises, &outline.questions);
-        let solved = exercises.iter().filter(|id| self.progress.state(id) == State::Done);
+    fn counts(&self, exercises: &Exercises, outline: &Outline) -> [(usize, usize); 2] {
+        let (exercise_ids, questions) = (&outline.head.exercises, &outline.questions);
+        let solved = exercise_ids.iter().filter(|id| exercises.progress().state(id) == State::Done);
         let answers = self.lessons.chapters.get(&outline.head.id).map(|record| &record.quiz);
         let is_right = |id: &&String| answers.and_then(|all| all.get(*id)) == Some(&Outcome::Right);
         [
-            (solved.count(), exercises.len()),
+            (solved.count(), exercise_ids.len()),
             (questions.iter().filter(is_right).count(), questions.len()),
         ]
     }
 
     /// The same for the whole course, in a sentence.
-    pub(super) fn course_totals(&self) -> String {
+    pub(super) fn course_totals(&self, ui: &UiState, exercises: &Exercises) -> String {
         type DoneOfAll = (usize, usize);
         let total = |pick: fn([DoneOfAll; 2]) -> DoneOfAll| {
-            let all = outlines().iter().map(|outline| pick(self.counts(outline)));
+            let all = outlines().iter().map(|outline| pick(self.counts(exercises, outline)));
             let (done, all) = all.fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1));
             format!("{done}/{all}")
         };
         let args = [("exercises", total(|[own, _]| own)), ("questions", total(|[_, own]| own))];
-        Path::CourseTotals.fill(self.look.lang, &args)
+        Path::CourseTotals.fill(ui.look.lang, &args)
     }
 
     /// The chapter in which the learner stopped. For one who has only done exercises, it is the
     /// chapter of the first that is still open.
-    pub(super) fn current_chapter(&self) -> String {
+    pub(super) fn current_chapter(&self, exercises: &Exercises) -> String {
         let all = || outlines().iter().map(|outline| &outline.head).filter(|head| !head.draft);
         let is_open =
-            |id: &String| !matches!(self.progress.state(id), State::Done | State::Skipped);
+            |id: &String| !matches!(exercises.progress().state(id), State::Done | State::Skipped);
         let last = all().find(|head| head.id == self.lessons.last);
         let open = || all().find(|head| head.exercises.iter().any(is_open));
         last.or_else(open).or(all().next()).map(|head| head.id.clone()).unwrap_or_default()
     }
-
-    /// Opens what a line of the list names.
-    pub(super) fn open_named(&mut self, target: &Target) {
-        let Target::Named(name) = target else { return };
-        if let Some(id) = name.strip_prefix("lesson/") {
-            self.open_chapter(id);
-        } else if let Some(scenario) = name.strip_prefix("scenario/") {
-            self.open_shelf(scenario, None);
-        }
-    }
-
-    /// Opens a scenario that travels with the program.
-    fn open_shelf(&mut self, scenario: &str, lesson: Option<&str>) {
-        let (opened, lesson) = (from_shelf(scenario, self.look.lang), lesson.map(str::to_owned));
-        if let Err(why) = opened.and_then(|opened| self.open(Opened { lesson, ..opened })) {
-            self.tell(Role::Bad, why);
-        }
-    }
-
-    /// Opens the scenario of a passage that speaks of another one, at its moment.
-    pub(super) fn open_passage(&mut self, name: &str) {
-        let Some((scenario, bookmark)) =
-            name.strip_prefix("passage/").and_then(|rest| rest.split_once('/'))
-        else {
-            return;
-        };
-        let lesson = self.stage.as_ref().and_then(|stage| stage.lesson.as_ref());
-        let lesson = lesson.map(|lesson| lesson.head.id.clone());
-        if self.warned() {
-            return;
-        }
-        self.open_shelf(scenario, lesson.as_deref());
-        if let Some(stage) = &mut self.stage {
-            stage.focus = Focus::Lesson;
-            // A bookmark that waits for something to be true is known once it was played.
-            let marks = stage.marks();
-            let known = marks.iter().find(|mark| mark.is_called(bookmark)).map(|mark| mark.at);
-            match known {
-                Some(at) => stage.go(at),
-                None => {
-                    stage.timeline_mut().explore_all();
-                    let marks = stage.marks();
-                    let at = marks.iter().find(|mark| mark.is_called(bookmark));
-                    let at = at.map_or(SimTime::ZERO, |mark| mark.at);
-                    stage.go(at);
-                }
-            }
-        }
-    }
 }
 
-/// A scenario that travels with the program.
-///
-/// Errors: what is wrong with it, in words.
-pub(super) fn from_shelf(scenario: &str, lang: Lang) -> Result<Opened, String> {
-    let name = format!("scenarios/{scenario}.ron");
-    let loaded = load(&[&name], &Overrides::default(), &Shelf);
-    let Some(mut plan) = loaded.value else {
-        let errors = loaded.diagnostics.iter().filter(|one| one.severity == Severity::Error);
-        let all: Vec<_> = errors.cloned().collect();
-        return Err(render_diagnostics::all_to_text(&all, &loaded.files, lang));
+/// The chapters of which only the goals are written yet.
+fn drafts(ui: &UiState) -> Vec<Text> {
+    let drafts = outlines().iter().filter(|outline| outline.head.draft);
+    let titles: Vec<String> = drafts.map(|it| numbered(it, ui.look.lang)).collect();
+    if titles.is_empty() {
+        return Vec::new();
+    }
+    let text = Say::HomeDrafts.fill(ui.look.lang, &[("chapters", titles.join(" · "))]);
+    vec![Text::new(Role::Faint, text)]
+}
+
+/// So many of all, with the sign of their state; nothing where there are none.
+fn tally(ui: &UiState, (done, all): (usize, usize)) -> Text {
+    let role = match done {
+        _ if all == 0 => return Text::default(),
+        0 => Role::Waiting,
+        _ if done < all => Role::Starting,
+        _ => Role::Good,
     };
-    Texts::of(lang).put_into(&mut plan);
-    let text = embedded_assets::text(&name).map(str::to_owned);
-    Ok(Opened { name, text, plan: Arc::new(plan), lesson: None })
+    Text::state(role, format!("{done}/{all}"), ui.look.ascii)
 }
 
 /// The chapters in their order. Reading all of them takes longer than a frame, so it is done once.

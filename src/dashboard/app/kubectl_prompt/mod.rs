@@ -4,16 +4,20 @@ use crate::api::Kind;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, Press};
 use crate::dashboard::page_model::Role;
-use crate::dashboard::screen_model::{Console, console_rows};
+use crate::dashboard::screen_model::{Console, Hint};
 use crate::lab::{KubectlProgress, KubectlSession};
 use crate::texts::Key as _;
 use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::dashboard::prompts_and_notices::Say;
 
+use super::Effect;
 use super::lend_timeline_to_clients::Position;
-use super::line_editor::{LineEditor, before_last_word};
-use super::scrollback::Scrollback;
-use super::{App, Effect};
+use super::ui_state::UiState;
+use line_editor::{LineEditor, before_last_word};
+use scrollback::Scrollback;
+
+mod line_editor;
+mod scrollback;
 
 /// How many candidates of a completion are listed.
 const CANDIDATES_MAX: usize = 60;
@@ -38,8 +42,15 @@ pub(super) struct Prompt {
     /// The count of opened scenarios when the user was last greeted.
     greeted: Option<usize>,
     editor: LineEditor,
-    pub(super) output: Scrollback,
+    output: Scrollback,
     running: Option<Running>,
+}
+
+/// What a key press in the prompt asks the dashboard to do.
+pub(super) enum PromptRequest {
+    Command(Command),
+    /// Run this command line.
+    Run(String),
 }
 
 #[derive(Debug)]
@@ -98,93 +109,86 @@ impl Prompt {
     pub(super) fn remark(&mut self, role: Role, text: &str) {
         self.note(role, &text.replace('`', ""));
     }
-}
 
-impl App {
+    /// Prints a text under a title, as the output of a new command.
+    pub(super) fn print_section(&mut self, title: &str, text: &str) {
+        self.output.begin_command();
+        self.output.note(Role::Title, title);
+        self.output.write(Role::Plain, text);
+    }
+
     /// Whether keys go to the kubectl prompt.
-    pub(super) fn is_in_kubectl(&self) -> bool {
-        self.kubectl.is_open && self.stage.is_some() && self.overlay.is_none()
+    pub(super) fn is_in_kubectl(&self, ui: &UiState) -> bool {
+        self.is_open && ui.stage.is_some() && ui.overlay.is_none()
     }
 
     /// Closes a text that lies over the prompt, so that what is typed reaches the prompt.
-    pub(super) fn uncover_prompt(&mut self) {
-        if self.kubectl.is_open && self.stage.is_some() {
-            self.overlay.take_if(|overlay| overlay.ask.is_text());
+    pub(super) fn uncover_prompt(&self, ui: &mut UiState) {
+        if self.is_open && ui.stage.is_some() {
+            ui.overlay.take_if(|overlay| overlay.ask.is_text());
         }
     }
 
-    pub(super) fn open_kubectl(&mut self) {
-        let (lang, prompt) = (self.look.lang, &mut self.kubectl);
-        prompt.is_open = true;
-        if prompt.greeted.replace(self.opened) != Some(self.opened) {
-            prompt.output.begin_command();
-            if self.sitting.as_ref().is_some_and(|it| it.exercise.incident.is_some()) {
-                return;
-            }
-            prompt.output.note(Role::Faint, Kubectl::Welcome.text(lang));
-            if self.sitting.is_some() {
-                prompt.output.note(Role::Faint, Kubectl::InExercise.text(lang));
+    /// Opens the prompt. The greeting is printed once per scenario.
+    pub(super) fn open_kubectl(&mut self, ui: &UiState, greeting: &[Kubectl]) {
+        self.is_open = true;
+        if self.greeted.replace(ui.opened) != Some(ui.opened) {
+            self.output.begin_command();
+            for line in greeting {
+                self.output.note(Role::Faint, line.text(ui.look.lang));
             }
         }
     }
 
-    /// Starts a command line, with or without the word `kubectl`, in place of a running one.
-    pub(super) fn run_kubectl(&mut self, line: &str) {
+    /// Stops the running command and adds the line to the history. Returns it without `kubectl`.
+    pub(super) fn accept_line<'a>(&mut self, line: &'a str) -> &'a str {
         self.stop_kubectl();
         let (first, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
         let line = if matches!(first, "kubectl" | "k") { rest.trim_start() } else { line };
-        if self.incident_line(line) {
-            return self.kubectl.editor.remember(line);
-        }
-        let (echo, prompt) = (format!("kubectl {line}"), &mut self.kubectl);
-        prompt.editor.remember(line);
-        prompt.output.begin_command();
-        prompt.output.note(Role::Strong, &format!("$ {echo}"));
+        self.editor.remember(line);
+        line
+    }
+
+    /// Starts kubectl with these arguments. Returns false if they are invalid.
+    pub(super) fn start_command(&mut self, line: &str) -> bool {
+        let echo = format!("kubectl {line}");
+        self.echo(&echo);
         let words = prova_kubectl::split(&echo).map_err(|why| format!("error: {why}"));
         match words.and_then(|words| KubectlSession::new(&words)) {
             Ok(session) => {
                 let branch_name = echo.chars().take(BRANCH_NAME_CHARS).collect();
-                prompt.running =
+                self.running =
                     Some(Running { session, branch_name, position: None, needs_host: false });
-                self.poll_kubectl();
             }
-            Err(why) => prompt.output.note(Role::Warning, &why),
+            Err(why) => self.output.note(Role::Warning, &why),
         }
+        self.is_waiting()
     }
 
-    /// Hands kubectl the files that an effect asked for, each with its name, or why there are none.
-    pub fn provide(&mut self, files: Result<Vec<(String, Vec<u8>)>, String>) {
-        if let Some(running) = &mut self.kubectl.running {
+    pub(super) fn provide_files(&mut self, files: Result<Vec<(String, Vec<u8>)>, String>) {
+        if let Some(running) = &mut self.running {
             running.session.provide(files);
             running.needs_host = false;
         }
-        self.poll_kubectl();
     }
 
-    /// Lets the running command go on at the cursor. True when the screen changed.
-    pub(super) fn poll_kubectl(&mut self) -> bool {
-        let has_changed = self.poll_command();
-        self.tend_incident();
-        has_changed
-    }
-
-    fn poll_command(&mut self) -> bool {
-        let lang = self.look.lang;
-        let is_ready = self.position().is_some();
-        let running = self.kubectl.running.take_if(|running| is_ready && !running.needs_host);
+    pub(super) fn poll_command(&mut self, ui: &mut UiState) -> bool {
+        let lang = ui.look.lang;
+        let is_ready = ui.position().is_some();
+        let running = self.running.take_if(|running| is_ready && !running.needs_host);
         let Some(mut running) = running else { return false };
-        if running.position.is_some_and(|before| self.is_rewound_since(before)) {
-            self.kubectl.output.note(Role::Warning, Kubectl::Rewound.text(lang));
+        if running.position.is_some_and(|before| ui.is_rewound_since(before)) {
+            self.output.note(Role::Warning, Kubectl::Rewound.text(lang));
             return true;
         }
-        let Some(stage) = &mut self.stage else { return true };
+        let Some(stage) = &mut ui.stage else { return true };
         let mut progress = KubectlProgress::Waits;
         let lent = stage.lend(&running.branch_name, |timeline| {
             progress = running.session.poll(timeline);
             // After the first write no later action is left, so there is one at most.
             running.session.take_branches().pop()
         });
-        let (output, (stdout, stderr)) = (&mut self.kubectl.output, running.session.take_output());
+        let (output, (stdout, stderr)) = (&mut self.output, running.session.take_output());
         if lent.has_branched {
             let number = (stage.current + 1).to_string();
             output.note(Role::Mark, &Kubectl::Branched.fill(lang, &[("number", number)]));
@@ -198,70 +202,78 @@ impl App {
             KubectlProgress::NeedsFile(name) => Some(Effect::ReadFile(name)),
             KubectlProgress::NeedsEdit(text) => Some(Effect::EditText(text)),
         };
-        (running.position, running.needs_host) = (self.position(), effect.is_some());
-        self.effects.extend(effect);
-        self.kubectl.running = Some(running);
+        (running.position, running.needs_host) = (ui.position(), effect.is_some());
+        ui.effects.extend(effect);
+        self.running = Some(running);
         lent.has_written || !stdout.is_empty() || !stderr.is_empty()
     }
 
     pub(super) fn stop_kubectl(&mut self) {
-        if self.kubectl.running.take().is_some() {
-            self.kubectl.output.note(Role::Faint, "^C");
+        if self.running.take().is_some() {
+            self.output.note(Role::Faint, "^C");
         }
     }
 
-    pub(super) fn press_in_kubectl(&mut self, press: Press) {
+    /// Handles a key press. `height` is the number of visible output rows.
+    pub(super) fn handle_key(
+        &mut self,
+        ui: &mut UiState,
+        press: Press,
+        height: usize,
+    ) -> Option<PromptRequest> {
         let is_interrupt = press.key == Key::Esc || press.plain() == Press::ctrl('c');
-        let (is_waiting, is_empty) = (self.kubectl.is_waiting(), self.kubectl.editor.is_empty());
-        let page = isize::try_from(self.output_rows().saturating_sub(1).max(1)).unwrap_or(1);
+        let (is_waiting, is_empty) = (self.is_waiting(), self.editor.is_empty());
+        let page = isize::try_from(height.saturating_sub(1).max(1)).unwrap_or(1);
         // No command line begins with a space or a colon, so these keep their meaning there.
         let is_free = press.ctrl || is_empty && matches!(press.typed(), Some(' ' | ':'));
-        let command = self.keys.command_of(press).filter(|command| WHILE_WAITING.contains(command));
+        let command = ui.keys.command_of(press).filter(|command| WHILE_WAITING.contains(command));
         if is_interrupt && is_waiting {
             self.stop_kubectl();
         } else if is_interrupt && is_empty {
-            self.kubectl.close();
+            self.close();
         } else if is_interrupt {
-            self.kubectl.editor.take();
+            self.editor.take();
         } else if matches!(press.key, Key::PageUp | Key::PageDown) {
             self.scroll_kubectl(if press.key == Key::PageUp { page } else { -page });
         } else if let Some(command) = command.filter(|_| is_waiting || is_free) {
-            self.command(command);
+            return Some(PromptRequest::Command(command));
         } else if is_waiting {
-            self.tell(Role::Unknown, Kubectl::StillRuns.text(self.look.lang));
+            ui.tell(Role::Unknown, Kubectl::StillRuns.text(ui.look.lang));
         } else if press.key == Key::Enter {
-            self.enter_kubectl();
+            return self.enter_kubectl();
         } else if press.key == Key::Tab {
-            self.complete();
+            self.complete(ui);
         } else {
-            self.kubectl.editor.press(press);
+            self.editor.press(press);
         }
+        None
     }
 
     /// Pasted text is never run, and its lines become one.
     pub(super) fn paste_in_kubectl(&mut self, text: &str) {
         let text = text.replace("\r\n", "\n").replace('\r', "\n").replace("\\\n", "");
         let letters = text.chars().map(|letter| if letter.is_control() { ' ' } else { letter });
-        self.kubectl.editor.before.extend(letters);
+        self.editor.before.extend(letters);
     }
 
     pub(super) fn scroll_kubectl(&mut self, rows: isize) {
-        self.kubectl.output.scroll(rows);
+        self.output.scroll(rows);
     }
 
-    fn enter_kubectl(&mut self) {
-        match self.kubectl.editor.take().trim() {
+    fn enter_kubectl(&mut self) -> Option<PromptRequest> {
+        match self.editor.take().trim() {
             "" => {}
-            "clear" => self.kubectl.output = Scrollback::default(),
-            "exit" => self.kubectl.close(),
-            line => self.run_kubectl(line),
+            "clear" => self.output = Scrollback::default(),
+            "exit" => self.close(),
+            line => return Some(PromptRequest::Run(line.to_owned())),
         }
+        None
     }
 
     /// Completes the word before the cursor as far as the candidates agree, and else lists them.
-    fn complete(&mut self) {
-        let (Some(stage), prompt) = (&self.stage, &mut self.kubectl) else { return };
-        let line = &mut prompt.editor.before;
+    fn complete(&mut self, ui: &UiState) {
+        let Some(stage) = &ui.stage else { return };
+        let line = &mut self.editor.before;
         let start = before_last_word(line).len();
         let (head, typed) = line.split_at(start);
         let Ok(mut words) = prova_kubectl::split(head) else { return };
@@ -282,30 +294,26 @@ impl App {
         }
         if candidates.len() > 1 && word == typed {
             let listed = &candidates[..candidates.len().min(CANDIDATES_MAX)];
-            prompt.output.begin_command();
-            prompt.output.note(Role::Faint, &listed.join("  "));
+            self.output.begin_command();
+            self.output.note(Role::Faint, &listed.join("  "));
             if listed.len() < candidates.len() {
                 let args = [("count", (candidates.len() - listed.len()).to_string())];
-                prompt
-                    .output
-                    .note(Role::Faint, &Kubectl::MoreCandidates.fill(self.look.lang, &args));
+                self.output.note(Role::Faint, &Kubectl::MoreCandidates.fill(ui.look.lang, &args));
             }
         }
         line.replace_range(start.., &word);
     }
 
-    /// The rows between the prompt's title and its input line.
-    fn output_rows(&self) -> usize {
-        // The step indicator of the guided path takes a row.
-        let rows = self.look.size.1.saturating_sub(u16::from(self.guide.is_some()));
-        usize::from(console_rows(rows).0.saturating_sub(2))
-    }
-
     /// What the screen shows of the prompt.
-    pub(super) fn console(&mut self) -> Option<Console> {
-        let (lang, height) = (self.look.lang, self.output_rows());
-        let stage = self.stage.as_ref().filter(|_| self.kubectl.is_open)?;
-        let rows = self.kubectl.output.window(usize::from(self.look.size.0), height);
+    pub(super) fn console(
+        &mut self,
+        ui: &UiState,
+        height: usize,
+        placeholder: Option<String>,
+    ) -> Option<Console> {
+        let lang = ui.look.lang;
+        let stage = ui.stage.as_ref().filter(|_| self.is_open)?;
+        let rows = self.output.window(usize::from(ui.look.size.0), height);
         let (state, status) = if stage.playing || stage.chase.is_some() {
             (Say::StatePlays, Kubectl::Waits)
         } else if stage.timeline().run().is_over() {
@@ -314,11 +322,11 @@ impl App {
             (Say::StateStands, Kubectl::WaitsPaused)
         };
         let args = [
-            ("at", self.now_words()),
+            ("at", ui.now_words()),
             ("state", state.text(lang).trim_end_matches([' ', '·']).to_owned()),
         ];
         let mut title = Kubectl::Title.fill(lang, &args);
-        let Prompt { editor, output, running, .. } = &self.kubectl;
+        let Prompt { editor, output, running, .. } = &*self;
         if output.below() > 0 {
             let below = Kubectl::Scrolled.fill(lang, &[("count", output.below().to_string())]);
             title = format!("{title} · {below}");
@@ -328,8 +336,28 @@ impl App {
             rows,
             latest: output.latest(),
             input: (editor.before.clone(), editor.after.clone()),
-            placeholder: self.placeholder().filter(|_| editor.is_empty()).unwrap_or_default(),
-            status: running.is_some().then(|| self.words().text(status)),
+            placeholder: placeholder.filter(|_| editor.is_empty()).unwrap_or_default(),
+            status: running.is_some().then(|| ui.words().text(status)),
         })
+    }
+
+    pub(super) fn kubectl_bar(&self, ui: &UiState) -> Vec<Hint> {
+        let (play, scroll) =
+            (ui.key_hint(Command::Play, None), ui.fixed("PgUp", Kubectl::BarScroll));
+        let keys = if self.is_waiting() {
+            let [step, fact] =
+                [Command::Forward, Command::NextFact].map(|it| ui.key_hint(it, None));
+            vec![Some(ui.fixed("Esc", Kubectl::BarStop)), play, step, fact, Some(scroll)]
+        } else {
+            vec![
+                Some(ui.fixed("Enter", Kubectl::BarRun)),
+                Some(ui.fixed("Tab", Kubectl::BarComplete)),
+                Some(ui.fixed("↑↓", Kubectl::BarHistory)),
+                Some(scroll),
+                play.filter(|hint| hint.key == "Space"),
+                Some(ui.fixed("Esc", Say::BarClose)),
+            ]
+        };
+        keys.into_iter().flatten().collect()
     }
 }

@@ -2,9 +2,14 @@
 
 use std::sync::Arc;
 
-use crate::course::State;
+use crate::course::chapter_front_matter_passages::ProseBlock;
 use crate::course::lesson_progress::LessonProgress;
 use crate::course::lesson_steps::{FILE_NAME_LEVEL, Lesson, Step, Watch, lesson};
+use crate::dashboard::app::build_screen;
+use crate::dashboard::app::open_scenario_state::Stage;
+use crate::dashboard::app::prompt_actions::Doing;
+use crate::dashboard::app::prompt_overlay::{Ask, Item};
+use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::page_model::{Role, Text};
 use crate::texts::dashboard::guided_path::Path;
 use crate::texts::{Key as _, Lang};
@@ -13,11 +18,7 @@ use super::guided_answers::Form;
 use super::guided_kubectl::Trying;
 use super::guided_run::Phase;
 use super::home_page::outlines;
-use super::open_scenario_state::Stage;
-use super::prompt_actions::Doing;
-use super::prompt_overlay::{Ask, Item};
-use super::{App, Effect, build_screen};
-use crate::course::chapter_front_matter_passages::ProseBlock;
+use super::{LessonContext, Lessons};
 
 /// The open chapter, and the state of its current step.
 #[derive(Debug)]
@@ -91,35 +92,27 @@ impl Guide {
     }
 }
 
-impl App {
-    /// Gives the dashboard what earlier sessions stored of the lessons.
-    #[doc(hidden)]
-    pub fn set_lessons(&mut self, lessons: LessonProgress) {
+impl Lessons {
+    pub(crate) fn set_lessons(&mut self, lessons: LessonProgress) {
         self.lessons = lessons;
     }
 
-    /// The progress in the lessons, if it has changed since the last call.
-    #[doc(hidden)]
-    pub fn unsaved_lessons(&mut self) -> Option<&LessonProgress> {
+    pub(crate) fn unsaved_lessons(&mut self) -> Option<&LessonProgress> {
         std::mem::take(&mut self.unsaved.lessons).then_some(&self.lessons)
     }
 
-    /// The language, if the user has switched it since the last call.
-    #[doc(hidden)]
-    pub fn unsaved_language(&mut self) -> Option<Lang> {
-        std::mem::take(&mut self.unsaved.language).then_some(self.look.lang)
+    pub(crate) fn unsaved_language(&mut self, ui: &UiState) -> Option<Lang> {
+        std::mem::take(&mut self.unsaved.language).then_some(ui.look.lang)
     }
 
-    /// Opens the guided path where the learner stopped, or in the chapter of this id.
-    #[doc(hidden)]
-    pub fn resume_course(&mut self, chapter: Option<&str>) {
+    pub(crate) fn resume_course(&mut self, cx: &mut LessonContext<'_>, chapter: Option<&str>) {
         let before = self.unsaved;
         match chapter {
-            Some(id) => self.open_chapter(id),
+            Some(id) => self.open_chapter(cx, id),
             None => {
-                let id = self.current_chapter();
+                let id = self.current_chapter(cx.exercises);
                 let step = self.lessons.chapters.get(&id).map_or(0, |record| record.step);
-                self.open_lesson(&id, step, Way::Forward);
+                self.open_lesson(cx, &id, step, Way::Forward);
             }
         }
         // Merely looking leaves no file behind.
@@ -127,20 +120,20 @@ impl App {
     }
 
     /// Opens a chapter where it was left, or at its beginning if it was finished.
-    pub(super) fn open_chapter(&mut self, id: &str) {
+    pub(crate) fn open_chapter(&mut self, cx: &mut LessonContext<'_>, id: &str) {
         let step = self.lessons.chapters.get(id).map_or(0, |record| record.step);
-        self.open_lesson(id, step, Way::Forward);
+        self.open_lesson(cx, id, step, Way::Forward);
         if self.guide.as_ref().is_some_and(|guide| *guide.current() == Step::Summary) {
-            self.go_to_step(0, Way::Forward);
+            self.go_to_step(cx, 0, Way::Forward);
         }
     }
 
-    fn open_lesson(&mut self, id: &str, step: usize, way: Way) {
-        let lang = self.look.lang;
+    fn open_lesson(&mut self, cx: &mut LessonContext<'_>, id: &str, step: usize, way: Way) {
+        let lang = cx.ui.look.lang;
         let missing = || Err(Path::NoChapter.fill(lang, &[("id", id)]));
         match lesson(id, lang).unwrap_or_else(missing) {
             Ok(lesson) => {
-                self.close_step();
+                self.close_step(cx);
                 self.guide = Some(Box::new(Guide {
                     lesson: Arc::new(lesson),
                     step: 0,
@@ -151,54 +144,56 @@ impl App {
                     trouble: None,
                     parked: None,
                 }));
-                self.go_to_step(step, way);
+                self.go_to_step(cx, step, way);
             }
             Err(why) => {
-                self.leave_path();
-                self.tell(Role::Bad, why);
+                self.leave_path(cx);
+                cx.ui.tell(Role::Bad, why);
             }
         }
     }
 
     /// The same place in the language that was just chosen.
-    pub(super) fn translate_path(&mut self) {
+    pub(crate) fn translate_path(&mut self, cx: &mut LessonContext<'_>) {
+        self.unsaved.language = true;
         let Some(guide) = &mut self.guide else { return };
         let (id, step) = (guide.lesson.head.id.clone(), guide.step);
-        let Some(Ok(lesson)) = lesson(&id, self.look.lang) else { return };
+        let Some(Ok(lesson)) = lesson(&id, cx.ui.look.lang) else { return };
         let is_alike = lesson.steps.len() == guide.lesson.steps.len();
         guide.lesson = Arc::new(lesson);
         // Work on an exercise or in the prompt is not thrown away for a language.
         if !is_alike || matches!(guide.current(), Step::Watch(_)) {
             let before = self.unsaved;
-            self.open_lesson(&id, step, Way::Forward);
+            self.open_lesson(cx, &id, step, Way::Forward);
             self.unsaved = before;
         }
     }
 
     /// Closes what the current step has opened.
-    pub(super) fn close_step(&mut self) {
-        let stage = self.stage.take();
+    fn close_step(&mut self, cx: &mut LessonContext<'_>) {
+        let stage = cx.ui.stage.take();
         if let Some(guide) = &mut self.guide
             && let (Step::Watch(_), Some(mut stage)) = (guide.current(), stage)
         {
             stage.stop();
             guide.parked = (stage.branches.len() == 1 && !stage.is_served).then_some(stage);
         }
-        (self.sitting, self.overlay) = (None, None);
-        self.opened += 1;
-        self.kubectl.close();
-        self.cache = build_screen::Cache::default();
+        cx.exercises.close_exercise();
+        cx.ui.overlay = None;
+        cx.ui.opened += 1;
+        cx.kubectl.close();
+        cx.ui.cache = build_screen::Cache::default();
     }
 
     /// To the course overview.
-    pub(super) fn leave_path(&mut self) {
-        self.close_step();
+    pub(crate) fn leave_path(&mut self, cx: &mut LessonContext<'_>) {
+        self.close_step(cx);
         self.guide = None;
-        self.home.chosen = None;
+        cx.ui.home.chosen = None;
     }
 
-    pub(super) fn go_to_step(&mut self, step: usize, way: Way) {
-        self.close_step();
+    pub(super) fn go_to_step(&mut self, cx: &mut LessonContext<'_>, step: usize, way: Way) {
+        self.close_step(cx);
         let Some(guide) = &mut self.guide else { return };
         let lesson = Arc::clone(&guide.lesson);
         guide.step = step.min(lesson.steps.len().saturating_sub(1));
@@ -214,25 +209,25 @@ impl App {
                 let guess = record.guesses.get(&asked.name).copied();
                 guide.form.cursor = guess.filter(|guess| *guess < asked.options.len());
             }
-            Some(Step::Watch(watch)) => self.begin_watching(watch, way),
-            Some(Step::Kubectl(commands)) => self.begin_trying(commands),
+            Some(Step::Watch(watch)) => self.begin_watching(cx.ui, watch, way),
+            Some(Step::Kubectl(commands)) => self.begin_trying(cx.ui, cx.kubectl, commands),
             Some(Step::Exercise(_)) => guide.form.cursor = Some(0),
             Some(Step::Read(_) | Step::Question(_) | Step::Summary) | None => {}
         }
     }
 
     /// The next page, step or chapter; after the last chapter, the overview.
-    pub(super) fn go_on(&mut self) {
-        let pages = self.step_pages().len();
+    pub(super) fn go_on(&mut self, cx: &mut LessonContext<'_>) {
+        let pages = self.step_pages(cx.ui, cx.kubectl, cx.exercises).len();
         let Some(guide) = &mut self.guide else { return };
         if guide.page < pages.saturating_sub(1) {
             guide.page += 1;
         } else {
-            self.next_step();
+            self.next_step(cx);
         }
     }
 
-    pub(super) fn next_step(&mut self) {
+    pub(super) fn next_step(&mut self, cx: &mut LessonContext<'_>) {
         let Some(guide) = &self.guide else { return };
         let is_text = |place| {
             ![Path::PartExercise, Path::PartQuiz, Path::PartSummary].contains(&guide.part(place))
@@ -242,27 +237,27 @@ impl App {
             self.lessons.of(&guide.lesson.head.id).is_read = true;
         }
         if *guide.current() != Step::Summary {
-            return self.go_to_step(step + 1, Way::Forward);
+            return self.go_to_step(cx, step + 1, Way::Forward);
         }
         match self.neighbour(1) {
-            Some(id) => self.open_chapter(id),
-            None => self.leave_path(),
+            Some(id) => self.open_chapter(cx, id),
+            None => self.leave_path(cx),
         }
     }
 
     /// The page, step or chapter before.
-    pub(super) fn go_back(&mut self) {
-        let pages = self.step_pages().len();
+    pub(super) fn go_back(&mut self, cx: &mut LessonContext<'_>) {
+        let pages = self.step_pages(cx.ui, cx.kubectl, cx.exercises).len();
         let Some(guide) = &mut self.guide else { return };
         let (page, step) = (guide.page.min(pages.saturating_sub(1)), guide.step);
-        if self.sitting.is_some() {
-            self.go_to_step(step, Way::Forward);
+        if cx.exercises.is_open() {
+            self.go_to_step(cx, step, Way::Forward);
         } else if page > 0 {
             guide.page = page - 1;
         } else if step > 0 {
-            self.go_to_step(step - 1, Way::Back);
+            self.go_to_step(cx, step - 1, Way::Back);
         } else if let Some(id) = self.neighbour(-1) {
-            self.open_lesson(id, usize::MAX, Way::Back);
+            self.open_lesson(cx, id, usize::MAX, Way::Back);
         }
     }
 
@@ -276,19 +271,16 @@ impl App {
     }
 
     /// Leaves the step out. An unsolved exercise is recorded as skipped.
-    pub(super) fn skip_step(&mut self) {
-        if let Some(Step::Exercise(id)) = self.guide.as_ref().map(|guide| guide.current())
-            && self.progress.state(id) != State::Done
-        {
-            self.progress.of(id).state = State::Skipped;
-            self.effects.push(Effect::Progress(id.clone()));
+    pub(crate) fn skip_step(&mut self, cx: &mut LessonContext<'_>) {
+        if let Some(Step::Exercise(id)) = self.guide.as_ref().map(|guide| guide.current()) {
+            cx.exercises.mark_skipped(cx.ui, id);
         }
-        self.next_step();
+        self.next_step(cx);
     }
 
     /// Lists the chapter's steps.
-    pub(super) fn ask_step(&mut self) {
-        let (Some(guide), lang) = (&self.guide, self.look.lang) else { return };
+    pub(super) fn ask_step(&self, ui: &mut UiState) {
+        let (Some(guide), lang) = (&self.guide, ui.look.lang) else { return };
         let record = self.lessons.chapters.get(&guide.lesson.head.id);
         let reached = record.map_or(0, |record| record.reached);
         let headings = headings(&guide.lesson, reached, lang);
@@ -307,23 +299,34 @@ impl App {
             Item::new(Text::plain(name), Text::new(Role::Faint, about), Doing::LessonStep(place))
         };
         let (items, here) = (guide.lesson.steps.iter().enumerate().map(item).collect(), guide.step);
-        self.ask_titled(Ask::Menu, Path::Steps.text(lang), None, items);
-        if let Some(overlay) = &mut self.overlay {
+        ui.ask_titled(Ask::Menu, Path::Steps.text(lang), None, items);
+        if let Some(overlay) = &mut ui.overlay {
             overlay.chosen = Some(here);
         }
     }
 
     /// Follows what a key or the time has done. True when the screen changed.
-    pub(super) fn follow_path(&mut self) -> bool {
+    pub(crate) fn follow_path(&mut self, cx: &mut LessonContext<'_>) -> bool {
         let Some(guide) = &self.guide else { return false };
-        if let Some(sitting) = &self.sitting {
+        if let Some(open_id) = cx.exercises.open_exercise() {
             // Whoever opens another exercise has left the path.
-            if !matches!(guide.current(), Step::Exercise(id) if *id == sitting.exercise.id) {
+            if !matches!(guide.current(), Step::Exercise(id) if id == open_id) {
                 self.guide = None;
             }
             return false;
         }
-        self.follow_run() | self.follow_kubectl()
+        self.follow_run(cx.ui) | self.follow_kubectl(cx.ui, cx.kubectl)
+    }
+
+    pub(crate) fn open_quiz(&mut self, cx: &mut LessonContext<'_>, chapter: &str) {
+        let before = (self.unsaved, self.lessons.clone());
+        self.open_chapter(cx, chapter);
+        let is_question = |step: &Step| matches!(step, Step::Question(_));
+        let first = self.guide.as_ref().and_then(|it| it.lesson.steps.iter().position(is_question));
+        if let Some(step) = first {
+            self.go_to_step(cx, step, Way::Forward);
+        }
+        (self.unsaved, self.lessons) = before;
     }
 }
 

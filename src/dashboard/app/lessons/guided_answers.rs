@@ -7,15 +7,17 @@ use crate::course::exercise_schema::spoken;
 use crate::course::lesson_progress::Outcome;
 use crate::course::lesson_steps::Step;
 use crate::course::quiz::{Quiz, QuizKind};
+use crate::dashboard::app::exercises::Exercises;
+use crate::dashboard::app::prompt_actions::Doing;
+use crate::dashboard::app::prompt_overlay::{Ask, Item};
+use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, Press};
 use crate::dashboard::page_model::Text;
 use crate::texts::Key as _;
 use crate::texts::dashboard::guided_path::Path;
 
-use super::App;
-use super::prompt_actions::Doing;
-use super::prompt_overlay::{Ask, Item};
+use super::{KeyOutcome, LessonContext, Lessons};
 
 /// No answer of a quiz is longer.
 const TYPED_MAX: usize = 60;
@@ -126,15 +128,17 @@ impl Form {
     }
 }
 
-impl App {
+impl Lessons {
     /// How the current step is answered, and its number of options; none if it asks nothing.
-    pub(super) fn input(&self) -> Option<(Input, usize)> {
-        let guide = self.guide.as_ref().filter(|_| self.sitting.is_none())?;
+    pub(super) fn input(&self, ui: &UiState, exercises: &Exercises) -> Option<(Input, usize)> {
+        let guide = self.guide.as_ref().filter(|_| !exercises.is_open())?;
         match guide.current() {
             Step::Predict(asked) if !asked.options.is_empty() => {
                 Some((Input::One, asked.options.len()))
             }
-            Step::Exercise(id) => Some((Input::One, self.exercise_options(id).len())),
+            Step::Exercise(id) => {
+                Some((Input::One, self.exercise_options(ui, exercises, id).len()))
+            }
             Step::Question(question) if guide.form.given.is_none() => {
                 Some((Input::of(question), question.options().len()))
             }
@@ -148,14 +152,19 @@ impl App {
     }
 
     /// A key in a step that asks something; false if it is no part of an answer.
-    pub(super) fn press_in_form(&mut self, press: Press) -> bool {
-        let (input, command) = (self.input(), self.keys.command_of(press));
+    pub(super) fn press_in_form(
+        &mut self,
+        ui: &UiState,
+        exercises: &Exercises,
+        press: Press,
+    ) -> bool {
+        let (input, command) = (self.input(ui, exercises), ui.keys.command_of(press));
         let form = self.guide.as_mut().map(|guide| &mut guide.form);
         form.zip(input).is_some_and(|(form, input)| form.press(press, command, input))
     }
 
     /// Enter in such a step. Passing takes two, so that a hasty one gives no answer away.
-    pub(super) fn submit(&mut self, (input, count): (Input, usize)) {
+    pub(super) fn submit(&mut self, cx: &mut LessonContext<'_>, (input, count): (Input, usize)) {
         let Some(guide) = &mut self.guide else { return };
         let (lesson, form) = (Arc::clone(&guide.lesson), &mut guide.form);
         let (answer, cursor) = (form.answer(input, count), form.cursor);
@@ -171,92 +180,104 @@ impl App {
                 }
                 (form.given, guide.page) = (Some(answer.unwrap_or_default()), 0);
             }
-            Some(Step::Exercise(id)) => match self.exercise_options(id).get(cursor.unwrap_or(0)) {
-                Some(Path::Begin) => self.begin_exercise(id),
-                Some(Path::Later) => self.skip_step(),
-                Some(_) | None => self.next_step(),
-            },
+            Some(Step::Exercise(id)) => {
+                match self.exercise_options(cx.ui, cx.exercises, id).get(cursor.unwrap_or(0)) {
+                    Some(Path::Begin) => self.begin_exercise(cx, id),
+                    Some(Path::Later) => self.skip_step(cx),
+                    Some(_) | None => self.next_step(cx),
+                }
+            }
             step => {
                 if let (Some(Step::Predict(asked)), Some(guess)) = (step, cursor) {
                     record.guesses.insert(asked.name.clone(), guess);
                 }
-                self.next_step();
+                self.next_step(cx);
             }
         }
     }
 
     /// What can be done with an exercise, the likeliest first.
-    pub(super) fn exercise_options(&self, id: &str) -> Vec<Path> {
-        let exercise = spoken(id, self.look.lang).and_then(|loaded| loaded.value);
+    pub(super) fn exercise_options(
+        &self,
+        ui: &UiState,
+        exercises: &Exercises,
+        id: &str,
+    ) -> Vec<Path> {
+        let exercise = spoken(id, ui.look.lang).and_then(|loaded| loaded.value);
         let has_trouble = self.guide.as_ref().is_some_and(|guide| guide.trouble.is_some());
         let opens = !has_trouble && exercise.is_some_and(|exercise| exercise.program.is_none());
-        match (opens, self.progress.state(id)) {
+        match (opens, exercises.progress().state(id)) {
             (false, _) => vec![Path::GoOn],
             (true, State::Done) => vec![Path::GoOn, Path::Begin],
             (true, State::New | State::Tried | State::Skipped) => vec![Path::Begin, Path::Later],
         }
     }
 
-    fn begin_exercise(&mut self, id: &str) {
-        let trouble = self.sit(id).err();
+    fn begin_exercise(&mut self, cx: &mut LessonContext<'_>, id: &str) {
+        let trouble = cx.exercises.sit(cx.ui, cx.kubectl, id).err();
         if let Some(guide) = &mut self.guide {
-            let attempts = self.progress.exercises.get(id).map_or(0, |record| record.attempts);
+            let attempts =
+                cx.exercises.progress().exercises.get(id).map_or(0, |record| record.attempts);
             guide.form = Form { cursor: Some(0), attempts, ..Form::default() };
             guide.trouble = trouble;
         }
     }
 
-    /// Whether the open exercise is solved, and nothing else waits for Enter.
-    pub(super) fn leads_on_from_exercise(&self) -> bool {
-        let is_typing = self.is_in_kubectl() && !self.kubectl.line().is_empty();
-        self.is_solved() && self.overlay.is_none() && !is_typing
-    }
-
     /// Whether the learner has pressed nothing but Enter in the open exercise, and achieved nothing.
-    pub(super) fn is_stuck(&self) -> bool {
-        let is_asked = self.overlay.as_ref().is_none_or(|it| matches!(it.ask, Ask::Answer(_)));
-        let id = self.sitting.as_ref().map(|sitting| &sitting.exercise.id);
-        let record = id.and_then(|id| self.progress.exercises.get(id));
+    pub(super) fn is_stuck(&self, ui: &UiState, exercises: &Exercises) -> bool {
+        let is_asked = ui.overlay.as_ref().is_none_or(|it| matches!(it.ask, Ask::Answer(_)));
+        let id = exercises.open_exercise();
+        let record = id.and_then(|id| exercises.progress().exercises.get(id));
         // A save in the editor is work, though the dashboard saw no key.
         let attempts = record.map_or(0, |record| record.attempts);
         let is_idle = |form: &Form| form.is_warned && !form.is_working && form.attempts == attempts;
         is_asked
-            && self.confirming().is_none()
+            && exercises.confirming(ui).is_none()
             && self.guide.as_ref().is_some_and(|guide| is_idle(&guide.form))
     }
 
-    /// A key in an open exercise; false if it is the exercise's own.
-    pub(super) fn press_in_exercise(&mut self, press: Press) -> bool {
-        let is_free = self.overlay.is_none() && !self.is_in_kubectl();
-        let (leads_on, is_stuck) = (self.leads_on_from_exercise(), self.is_stuck());
-        let Some(form) = self.guide.as_mut().map(|guide| &mut guide.form) else { return false };
+    /// A key in an open exercise; ignored if it is the exercise's own.
+    pub(super) fn press_in_exercise(
+        &mut self,
+        cx: &mut LessonContext<'_>,
+        press: Press,
+    ) -> KeyOutcome {
+        let is_free = cx.ui.overlay.is_none() && !cx.kubectl.is_in_kubectl(cx.ui);
+        let (leads_on, is_stuck) = (
+            cx.exercises.leads_on_from_exercise(cx.ui, cx.kubectl),
+            self.is_stuck(cx.ui, cx.exercises),
+        );
+        let Some(form) = self.guide.as_mut().map(|guide| &mut guide.form) else {
+            return KeyOutcome::Ignored;
+        };
         form.is_warned = true;
         form.is_working |= press.key != Key::Enter || is_stuck;
         if press.key == Key::Enter && leads_on {
-            self.next_step();
+            self.next_step(cx);
         } else if press.key == Key::Enter && is_stuck {
-            self.offer_to_skip();
-        } else if is_free && (press.key == Key::Backspace || self.leaves_task(press)) {
-            self.go_back();
+            offer_to_skip(cx.ui);
+        } else if is_free && (press.key == Key::Backspace || cx.exercises.leaves_task(cx.ui, press))
+        {
+            self.go_back(cx);
         } else {
-            return false;
+            return KeyOutcome::Ignored;
         }
-        true
+        KeyOutcome::Handled
     }
 
-    fn leaves_task(&self, press: Press) -> bool {
-        self.is_in_task() && !self.is_playing() && self.keys.command_of(press) == Some(Command::Out)
+    /// Whether the current step is answered by typing.
+    pub(crate) fn expects_text(&self, ui: &UiState, exercises: &Exercises) -> bool {
+        self.input(ui, exercises).is_some_and(|(input, _)| input.is_typed())
     }
+}
 
-    /// Enter alone must lead on from an exercise too.
-    fn offer_to_skip(&mut self) {
-        let lang = self.look.lang;
-        let item =
-            |say: Path, doing| Item::new(Text::plain(say.text(lang)), Text::default(), doing);
-        let items = vec![
-            item(Path::Later, Doing::Command(Command::Skip)),
-            item(Path::KeepWorking, Doing::Nothing),
-        ];
-        self.ask_titled(Ask::Menu, Path::Stuck.text(lang), None, items);
-    }
+/// Enter alone must lead on from an exercise too.
+fn offer_to_skip(ui: &mut UiState) {
+    let lang = ui.look.lang;
+    let item = |say: Path, doing| Item::new(Text::plain(say.text(lang)), Text::default(), doing);
+    let items = vec![
+        item(Path::Later, Doing::Command(Command::Skip)),
+        item(Path::KeepWorking, Doing::Nothing),
+    ];
+    ui.ask_titled(Ask::Menu, Path::Stuck.text(lang), None, items);
 }

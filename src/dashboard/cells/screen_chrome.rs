@@ -4,9 +4,8 @@ use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::style::Modifier;
 use ratatui::widgets::{Block as Frame, BorderType, Clear, Widget as _};
 
-use crate::dashboard::app::Focus;
 use crate::dashboard::page_model::{Role, Text};
-use crate::dashboard::screen_model::{Over, tier};
+use crate::dashboard::screen_model::{Focus, Over, tier};
 
 use super::styled_line::{Line, width, wrap};
 use super::{Brush, Hit, What, page_to_lines, timeline_strip};

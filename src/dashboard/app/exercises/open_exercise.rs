@@ -11,25 +11,29 @@ use crate::course::exercise_revision::Revision;
 use crate::course::exercise_schema::{Kind, Part, spoken};
 use crate::course::grading::{Line, Work};
 use crate::course::{Attempt, Exercise, State, Stretch, embedded_assets};
+use crate::dashboard::app::Effect;
+use crate::dashboard::app::build_screen::Cache;
+use crate::dashboard::app::kubectl_prompt::Prompt;
+use crate::dashboard::app::open_scenario_state::{Branch, Opened, Stage};
+use crate::dashboard::app::prompt_actions::Doing;
+use crate::dashboard::app::prompt_overlay::{Ask, Item, Overlay};
+use crate::dashboard::app::selection::Pane;
+use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{Place, Seeds, Standing, Task, is_diagnostic, next_after};
 use crate::dashboard::page_model::{Block, Page, Role, Text};
+use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::Stop;
 use crate::kernel::SimTime;
 use crate::lab::{Options, Timeline, UserAction};
 use crate::scenario::insert_source_entry::{reads, with_entries, with_field};
 use crate::scenario::steps::Action;
-use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::course::Course;
 use crate::texts::dashboard::exercise_panel::Task as Say;
 use crate::texts::learner_program::Program;
 use crate::texts::version_compatibility::Compatibility;
+use crate::texts::{Key as _, Lang};
 
-use super::open_scenario_state::{Branch, Focus, Opened, Stage};
-use super::prompt_actions::Doing;
-use super::prompt_overlay::{Ask, Item, Overlay};
-use super::selection::Pane;
-use super::{App, Effect};
+use super::Exercises;
 
 /// What the host tells of the learner's file.
 #[derive(Clone, Debug)]
@@ -78,25 +82,27 @@ pub(super) struct Sitting {
     pub(super) revision: Revision,
 }
 
-impl App {
-    /// Opens an exercise; the host is asked to lay out its files and to watch them.
-    ///
-    /// Errors: there is none of this id, or its own file is broken, in words.
-    pub fn sit(&mut self, id: &str) -> Result<(), String> {
-        let lang = self.look.lang;
+impl Exercises {
+    pub(crate) fn sit(
+        &mut self,
+        ui: &mut UiState,
+        kubectl: &mut Prompt,
+        id: &str,
+    ) -> Result<(), String> {
+        let lang = ui.look.lang;
         let loaded =
             spoken(id, lang).ok_or_else(|| Course::NoExercise.fill(lang, &[("id", id)]))?;
         let wrong = crate::course::ron_loader::errors(&loaded, lang);
         let exercise = loaded.value.ok_or(wrong)?;
-        if exercise.program.is_some() && self.is_in_browser {
+        if exercise.program.is_some() && ui.is_in_browser {
             return Err(Say::NeedsInstalled.fill(lang, &[("id", id)]));
         } else if exercise.program.is_some() {
             return Err(Program::InTerminal.fill(lang, &[("id", id)]));
         }
-        self.stage = None;
-        self.overlay = None;
-        self.kubectl.reset();
-        self.cache = super::build_screen::Cache::default();
+        ui.stage = None;
+        ui.overlay = None;
+        kubectl.reset();
+        ui.cache = Cache::default();
         self.sitting = Some(Box::new(Sitting {
             exercise,
             standing: Standing::default(),
@@ -109,34 +115,30 @@ impl App {
             folder: Revision::Current,
             revision: Revision::Current,
         }));
-        self.effects.push(Effect::Sit(id.to_owned()));
+        ui.effects.push(Effect::Sit(id.to_owned()));
         Ok(())
     }
 
     /// The open exercise in the language that was just chosen; the host judges it again in that.
-    pub(super) fn translate_exercise(&mut self) {
+    pub(crate) fn translate_exercise(&mut self, ui: &mut UiState, kubectl: &mut Prompt) {
         let Some(sitting) = &mut self.sitting else { return };
         let id = sitting.exercise.id.clone();
-        let Some(exercise) = spoken(&id, self.look.lang).and_then(|it| it.value) else { return };
+        let Some(exercise) = spoken(&id, ui.look.lang).and_then(|it| it.value) else { return };
         sitting.exercise = exercise;
-        self.effects.push(Effect::Sit(id));
-        if self.is_in_incident() && self.stage.is_some() {
-            self.print_task();
+        ui.effects.push(Effect::Sit(id));
+        if self.is_in_incident() && ui.stage.is_some() {
+            self.print_task(ui, kubectl);
         }
     }
 
-    /// The revision of the exercise that the learner's folder shows, before its file is judged.
-    #[doc(hidden)]
-    pub fn set_revision(&mut self, folder: Revision) {
+    pub(crate) fn set_revision(&mut self, folder: Revision) {
         let Some(sitting) = &mut self.sitting else { return };
         (sitting.folder, sitting.revision) = (folder, folder.with_work(&sitting.exercise, None));
     }
 
-    /// What became of the learner's file; news of an exercise that is no longer open is dropped by
-    /// the host.
-    pub fn news(&mut self, news: News) {
+    pub(crate) fn news(&mut self, ui: &mut UiState, kubectl: &mut Prompt, news: News) {
         let Some(sitting) = &mut self.sitting else { return };
-        self.cache = super::build_screen::Cache::default();
+        ui.cache = Cache::default();
         match news {
             News::Judging => {
                 sitting.standing = Standing::Judging;
@@ -144,11 +146,11 @@ impl App {
             }
             News::Wrong(why) => {
                 let say = if is_diagnostic(&why) { Say::SavedInvalid } else { Say::SavedWrong };
-                let told = say.fill(self.look.lang, &[("why", in_short(&why, self.look.lang))]);
+                let told = say.fill(ui.look.lang, &[("why", in_short(&why, ui.look.lang))]);
                 sitting.standing = Standing::Wrong(why);
                 sitting.seeds = Seeds::default();
-                self.tell(Role::Bad, told);
-                self.close_hint(true);
+                ui.tell(Role::Bad, told);
+                ui.close_hint(true);
             }
             News::Judged { text, mut attempt, saved } => {
                 let mut revision = sitting.folder.with_work(&sitting.exercise, Some(&attempt.work));
@@ -157,37 +159,43 @@ impl App {
                     let record = self.progress.exercises.get(&sitting.exercise.id);
                     revision = revision.with_failure(record, &text);
                 }
-                revision.remove_blame(&mut attempt.verdict, self.look.lang);
+                revision.remove_blame(&mut attempt.verdict, ui.look.lang);
                 attempt.verdict.conceal(&sitting.exercise, &text);
                 sitting.is_untried =
                     sitting.exercise.has_seeds() && sitting.exercise.is_start(&text);
                 sitting.revision = revision;
-                self.judged(text, attempt, saved);
-                if failed && revision != Revision::Current && (saved || self.notice.is_none()) {
-                    self.tell(Role::Warning, self.words().text(Compatibility::OtherRevision));
+                self.judged(ui, kubectl, (text, attempt), saved);
+                if failed && revision != Revision::Current && (saved || ui.notice.is_none()) {
+                    ui.tell(Role::Warning, ui.words().text(Compatibility::OtherRevision));
                 }
             }
-            News::Seed { seed, lines } => self.further(seed, lines),
+            News::Seed { seed, lines } => self.further(ui, seed, lines),
         }
     }
 
-    fn judged(&mut self, text: String, attempt: Box<Attempt>, saved: bool) {
-        let lang = self.look.lang;
+    fn judged(
+        &mut self,
+        ui: &mut UiState,
+        kubectl: &mut Prompt,
+        (text, attempt): (String, Box<Attempt>),
+        saved: bool,
+    ) {
+        let lang = ui.look.lang;
         let Some(sitting) = &mut self.sitting else { return };
         let id = sitting.exercise.id.clone();
         let verdict = &attempt.verdict;
         if saved {
-            self.notice = None;
+            ui.notice = None;
         }
         // A save that changed nothing is no attempt.
         if saved && text != sitting.text && sitting.revision.counts(verdict) {
             self.progress.tried(&id, &attempt.work, verdict);
-            self.effects.push(Effect::Progress(id.clone()));
+            ui.effects.push(Effect::Progress(id.clone()));
         }
         // Answers have one seed only; scenarios must pass the further seeds, too.
         if verdict.passed() && !sitting.exercise.has_seeds() {
             self.progress.solved(&id, &text, 0);
-            self.effects.push(Effect::Progress(id.clone()));
+            ui.effects.push(Effect::Progress(id.clone()));
         }
         let first = verdict.lines.iter().position(|line| !line.held).map(Place::Line);
         let unanswered = verdict.open.first().cloned();
@@ -211,33 +219,33 @@ impl App {
         sitting.pane = Pane::default();
         sitting.pane.chosen = chosen;
         if self.is_in_incident() {
-            self.show_incident(saved);
+            self.show_incident(ui, kubectl, saved);
         } else {
-            let old = self.stage.take();
-            self.close_what_was_of_the_old_run();
+            let old = ui.stage.take();
+            close_what_was_of_the_old_run(ui);
             if let Some(opened) = opened {
-                self.set_the_stage(opened, (old, cases), passed);
+                self.set_the_stage(ui, opened, (old, cases), passed);
             }
         }
-        if saved && (passed || !self.is_in_kubectl()) {
+        if saved && (passed || !kubectl.is_in_kubectl(ui)) {
             // Wherever the reader looks, a save is answered.
             let solved = passed && self.is_done();
-            let toast =
-                if solved { (Role::Good, self.words().text(Say::SolvedNow)) } else { toast };
-            if self.confirming().is_none() {
-                self.tell(toast.0, toast.1);
+            let toast = if solved { (Role::Good, ui.words().text(Say::SolvedNow)) } else { toast };
+            if self.confirming(ui).is_none() {
+                ui.tell(toast.0, toast.1);
             }
-            self.close_hint(solved);
+            ui.close_hint(solved);
         }
         // Who predicts goes from question to question: there is nothing to look at in between.
-        if let Some(name) = unanswered.filter(|_| answers && self.stage.is_none()) {
-            self.ask_answer(&name);
+        if let Some(name) = unanswered.filter(|_| answers && ui.stage.is_none()) {
+            self.ask_answer(ui, &name);
         }
     }
 
     /// The runs of a verdict as branches; the reader goes on where the old ones were left.
     fn set_the_stage(
         &mut self,
+        ui: &mut UiState,
         opened: Opened,
         (old, cases): (Option<Box<Stage>>, Vec<Stretch>),
         passed: bool,
@@ -262,73 +270,38 @@ impl App {
                 if let Some(old) = old {
                     stage.succeed(*old);
                 }
-                self.stage = Some(Box::new(stage));
-                self.opened += 1;
+                ui.stage = Some(Box::new(stage));
+                ui.opened += 1;
                 if began {
-                    self.show_first_violation();
+                    self.show_first_violation(ui);
                 }
             }
             Err(why) => sitting.standing = Standing::Wrong(why.to_string()),
         }
     }
 
-    /// A list of the old run's branches or moments means nothing on the new one; what is being
-    /// answered or read stays open.
-    fn close_what_was_of_the_old_run(&mut self) {
-        let stays = |overlay: &Overlay| {
-            matches!(
-                overlay.ask,
-                Ask::Answer(_)
-                    | Ask::Text
-                    | Ask::Hint
-                    | Ask::Exercises
-                    | Ask::Again
-                    | Ask::Palette
-                    | Ask::Help
-            )
-        };
-        self.overlay = self.overlay.take().filter(stays);
-    }
-
     /// A run that opens beside its verdict shows the moment of what went wrong first.
-    fn show_first_violation(&mut self) {
-        let there = self.meant().is_some_and(|(_, line)| !line.held && line.at.is_some());
+    fn show_first_violation(&self, ui: &mut UiState) {
+        let there = self.meant(ui).is_some_and(|(_, line)| !line.held && line.at.is_some());
         // What was said at the beginning is not talked over.
-        let said = self.notice.take();
+        let said = ui.notice.take();
         if there {
-            self.go_to_meant();
+            self.go_to_meant(ui);
         }
-        self.notice = said;
-        if let Some(stage) = &mut self.stage {
+        ui.notice = said;
+        if let Some(stage) = &mut ui.stage {
             stage.focus = Focus::Task;
         }
     }
 
-    /// A hint must not lie over the reasons of what is solved, nor over an error in the file.
-    pub(super) fn close_hint(&mut self, covers: bool) {
-        self.overlay = self.overlay.take().filter(|overlay| !covers || overlay.ask != Ask::Hint);
-    }
-
-    /// The progress, for the host to write.
-    #[must_use]
-    pub fn progress(&self) -> &crate::course::Progress {
-        &self.progress
-    }
-
-    /// Whether the exercise was solved.
-    pub(super) fn is_done(&self) -> bool {
-        let id = self.sitting.as_ref().map(|sitting| sitting.exercise.id.as_str());
-        id.is_some_and(|id| self.progress.state(id) == State::Done)
-    }
-
     /// What stands on top while no run is open.
-    pub(super) fn why_no_run(&self) -> Say {
+    pub(crate) fn why_no_run(&self) -> Say {
         let bets = self.sitting.as_ref().is_some_and(|it| it.exercise.kind == Kind::T);
         if bets { Say::NoRun } else { Say::NoRunYet }
     }
 
     /// The task panel's page.
-    pub(super) fn task_page(&self) -> Page {
+    pub(crate) fn task_page(&self, ui: &UiState) -> Page {
         let Some(sitting) = &self.sitting else { return Page::default() };
         let id = sitting.exercise.id.as_str();
         let none = crate::course::Record::default();
@@ -345,13 +318,13 @@ impl App {
             standing: &sitting.standing,
             seeds: &sitting.seeds,
             next: next_after(id, |id| self.progress.state(id)),
-            words: self.words(),
-            ascii: self.look.ascii,
+            words: ui.words(),
+            ascii: ui.look.ascii,
         };
         let mut page = task.page();
         if let Some(notice) = sitting.revision.notice() {
-            let notice = Text::state(Role::Warning, notice.text(self.look.lang), self.look.ascii);
-            let offer = Text::plain(self.words().text(Compatibility::ResetKey));
+            let notice = Text::state(Role::Warning, notice.text(ui.look.lang), ui.look.ascii);
+            let offer = Text::plain(ui.words().text(Compatibility::ResetKey));
             page.blocks.insert(0, Block::Prose(vec![notice, offer]));
         }
         page
@@ -366,22 +339,22 @@ impl App {
 
     /// Enter in the task answers: a question in a line, a repair in the learner's file. What is
     /// solved is followed by the next exercise.
-    pub(super) fn go_in_task(&mut self) {
+    pub(crate) fn go_in_task(&mut self, ui: &mut UiState, kubectl: &mut Prompt) {
         let Some(sitting) = &self.sitting else { return };
-        let pane = self.stage.as_ref().map_or(&sitting.pane, |stage| &stage.task_pane);
+        let pane = ui.stage.as_ref().map_or(&sitting.pane, |stage| &stage.task_pane);
         let chosen = pane.chosen.as_ref().and_then(|stop| Place::of(stop.target()?));
         if let Some(Place::Exercise(id)) = chosen {
-            return self.sit_or_tell(&id);
+            return self.sit_or_tell(ui, kubectl, &id);
         }
         // The status line says what is waited for.
-        if self.confirming().is_some() {
+        if self.confirming(ui).is_some() {
             return;
         }
         if self.is_solved() {
             let next = next_after(&sitting.exercise.id, |id| self.progress.state(id));
             return match next {
-                Some(id) => self.sit_or_tell(id),
-                None => self.tell(Role::Good, self.words().text(Say::AllSolved)),
+                Some(id) => self.sit_or_tell(ui, kubectl, id),
+                None => ui.tell(Role::Good, ui.words().text(Say::AllSolved)),
             };
         }
         let first = |sitting: &Sitting| match &sitting.standing {
@@ -392,19 +365,19 @@ impl App {
             Some(Place::Question(name)) => Some(name),
             Some(Place::Line(_) | Place::Seed(_) | Place::Exercise(_)) | None => first(sitting)
                 .or_else(|| {
-                    self.meant().filter(|(_, line)| line.sides.is_some()).map(|it| it.1.name)
+                    self.meant(ui).filter(|(_, line)| line.sides.is_some()).map(|it| it.1.name)
                 }),
         };
         match asked {
-            Some(name) => self.ask_answer(&name),
-            None => self.edit(),
+            Some(name) => self.ask_answer(ui, &name),
+            None => self.edit(ui, kubectl),
         }
     }
 
     /// What was done on the map may become a step of the learner's file, where steps are theirs to
     /// write.
-    pub(super) fn offer_to_write(&mut self, at: SimTime, action: &UserAction) {
-        let lang = self.look.lang;
+    pub(crate) fn offer_to_write(&self, ui: &mut UiState, at: SimTime, action: &UserAction) {
+        let lang = ui.look.lang;
         let Some(sitting) = &self.sitting else { return };
         let exercise = &sitting.exercise;
         let open = !exercise.kind.answers()
@@ -424,17 +397,35 @@ impl App {
             Item::new(Text::plain(yes), Text::default(), Doing::Write(file, text)),
             Item::new(Text::plain(Say::WriteNo.text(lang)), Text::default(), Doing::Nothing),
         ];
-        self.ask_titled(Ask::Menu, Say::WriteTitle.text(lang), None, items);
+        ui.ask_titled(Ask::Menu, Say::WriteTitle.text(lang), None, items);
     }
 
-    pub(super) fn sit_or_tell(&mut self, id: &str) {
-        if self.warned() {
+    pub(super) fn sit_or_tell(&mut self, ui: &mut UiState, kubectl: &mut Prompt, id: &str) {
+        if ui.warned() {
             return;
         }
-        if let Err(why) = self.sit(id) {
-            self.tell(Role::Bad, why);
+        if let Err(why) = self.sit(ui, kubectl, id) {
+            ui.tell(Role::Bad, why);
         }
     }
+}
+
+/// A list of the old run's branches or moments means nothing on the new one; what is being
+/// answered or read stays open.
+fn close_what_was_of_the_old_run(ui: &mut UiState) {
+    let stays = |overlay: &Overlay| {
+        matches!(
+            overlay.ask,
+            Ask::Answer(_)
+                | Ask::Text
+                | Ask::Hint
+                | Ask::Exercises
+                | Ask::Again
+                | Ask::Palette
+                | Ask::Help
+        )
+    };
+    ui.overlay = ui.overlay.take().filter(stays);
 }
 
 /// The first error of a file in a line: where it is, and what is wrong.

@@ -13,11 +13,12 @@ use super::open_scenario_state::Stage;
 
 impl App {
     pub(super) fn top(&self) -> Text {
-        let lang = self.look.lang;
-        let Some(stage) = &self.stage else {
-            let say = match &self.sitting {
-                Some(_) => self.why_no_run().text(lang),
-                None => Say::HomeTop.text(lang),
+        let lang = self.ui.look.lang;
+        let Some(stage) = &self.ui.stage else {
+            let say = if self.exercises.is_open() {
+                self.exercises.why_no_run().text(lang)
+            } else {
+                Say::HomeTop.text(lang)
             };
             return Text::new(Role::Title, say);
         };
@@ -30,7 +31,7 @@ impl App {
         } else {
             (Say::StateStands, Role::Waiting, ["❚❚", "||"])
         };
-        let sign = signs[usize::from(self.look.ascii)];
+        let sign = signs[usize::from(self.ui.look.ascii)];
         let pace = match stage.pace.hundredths() {
             None => Say::PaceFacts.text(lang).to_owned(),
             Some(hundredths) => pace_words(hundredths, lang),
@@ -55,7 +56,7 @@ impl App {
             .and(Role::Title, run.plan().title.as_str())
             .and(Role::Faint, format!("  {}", Say::TopSeed.fill(lang, &[("seed", seed)])));
         if stage.branches.len() > 1 {
-            top = top.and(Role::Mark, format!("  {}", self.branch_name(stage.current)));
+            top = top.and(Role::Mark, format!("  {}", self.ui.branch_name(stage.current)));
         }
         if let Some(serving) = self.serving_words() {
             top = top.and(Role::Good, format!("  {serving}"));
@@ -65,29 +66,29 @@ impl App {
 
     /// The scenario's title; a pace or a branch is told where it is not the usual one.
     pub(super) fn title(&self) -> Text {
-        let Some(stage) = &self.stage else { return Text::default() };
+        let Some(stage) = &self.ui.stage else { return Text::default() };
         let mut title = Text::plain(stage.timeline().run().plan().title.as_str());
         if stage.branches.len() > 1 {
-            title = title.and(Role::Mark, format!(" · {}", self.branch_name(stage.current)));
+            title = title.and(Role::Mark, format!(" · {}", self.ui.branch_name(stage.current)));
         }
         if stage.is_chasing() {
-            let word = Say::StateChasing.text(self.look.lang).trim_end_matches([' ', '·']);
+            let word = Say::StateChasing.text(self.ui.look.lang).trim_end_matches([' ', '·']);
             title = title.and(Role::Faint, format!(" · {word}"));
         } else if stage.playing
             && let Some(hundredths) = stage.pace.hundredths()
         {
             title =
-                title.and(Role::Faint, format!(" · {}", pace_words(hundredths, self.look.lang)));
+                title.and(Role::Faint, format!(" · {}", pace_words(hundredths, self.ui.look.lang)));
         }
         title
     }
 
     pub(super) fn tabs(&self) -> Vec<Tab> {
-        let Some(stage) = &self.stage else { return Vec::new() };
+        let Some(stage) = &self.ui.stage else { return Vec::new() };
         let tab = |(place, view): (usize, &View)| Tab {
             key: view.key,
             view: place,
-            name: view.name.template(self.look.lang).to_owned(),
+            name: view.name.template(self.ui.look.lang).to_owned(),
             here: place == stage.view,
         };
         // A view without a key takes no room in the line until somebody stands in it.

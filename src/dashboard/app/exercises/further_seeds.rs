@@ -1,17 +1,19 @@
 //! The further seeds on which a repair is played, so that luck alone solves nothing.
 
 use crate::course::grading::Line;
+use crate::dashboard::app::Effect;
+use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{Place, Seeds, Standing, fails_on_one_value, next_after};
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::selectable_lines::Stop;
 use crate::texts::Key as _;
 use crate::texts::dashboard::exercise_panel::Task as Say;
 
-use super::{App, Effect};
+use super::Exercises;
 
-impl App {
+impl Exercises {
     /// Counts a further seed; the last one decides whether the exercise is solved.
-    pub(super) fn further(&mut self, seed: u64, lines: Vec<Line>) {
+    pub(super) fn further(&mut self, ui: &mut UiState, seed: u64, lines: Vec<Line>) {
         let Some(sitting) = &mut self.sitting else { return };
         let Standing::Judged(attempt) = &sitting.standing else { return };
         let (first, seeds) = (attempt.verdict.passed(), &mut sitting.seeds);
@@ -33,25 +35,25 @@ impl App {
             let record = self.progress.exercises.get(&sitting.exercise.id);
             sitting.revision = sitting.revision.with_failure(record, &sitting.text);
             // The save was answered with what the first seed said.
-            let told = Say::SeedBroken.fill(self.look.lang, &[("seed", seed.to_string())]);
-            return self.tell(Role::Bad, told);
+            let told = Say::SeedBroken.fill(ui.look.lang, &[("seed", seed.to_string())]);
+            return ui.tell(Role::Bad, told);
         }
         if first && seeds.is_done() {
             let id = sitting.exercise.id.clone();
             self.progress.solved(&id, &sitting.text, Seeds::all());
             let next = next_after(&id, |id| self.progress.state(id));
             let next = next.map(|next| Stop::On(Place::Exercise(next.to_owned()).target()));
-            if let Some(stage) = &mut self.stage {
+            if let Some(stage) = &mut ui.stage {
                 stage.task_pane.chosen = next;
             }
-            self.effects.push(Effect::Progress(id));
-            self.tell(Role::Good, self.words().text(Say::SolvedNow));
-            self.close_hint(true);
+            ui.effects.push(Effect::Progress(id));
+            ui.tell(Role::Good, ui.words().text(Say::SolvedNow));
+            ui.close_hint(true);
         }
     }
 
     /// The status while a save that has passed is played on the further seeds; else none.
-    pub(super) fn confirming(&self) -> Option<Text> {
+    pub(crate) fn confirming(&self, ui: &UiState) -> Option<Text> {
         let sitting = self.sitting.as_ref().filter(|_| !self.is_done())?;
         let Standing::Judged(attempt) = &sitting.standing else { return None };
         if !attempt.verdict.passed() || !attempt.wants_seeds() || sitting.seeds.is_done() {
@@ -62,7 +64,7 @@ impl App {
             ("played", sitting.seeds.played.to_string()),
             ("all", Seeds::all().to_string()),
         ];
-        let text = Say::Confirming.fill(self.look.lang, &args);
-        Some(Text::state(Role::Starting, text, self.look.ascii))
+        let text = Say::Confirming.fill(ui.look.lang, &args);
+        Some(Text::state(Role::Starting, text, ui.look.ascii))
     }
 }

@@ -13,7 +13,7 @@ use crate::dashboard::view_context::Scene;
 use crate::dashboard::views::shared_helpers::shown;
 use crate::kernel::OrderedMap;
 
-use super::running_and_pending_pods::Versions;
+use super::pod_states::Versions;
 
 /// The ReplicaSets with pods of each Deployment that has several, the oldest revision first.
 pub(super) type Sets<'a> = OrderedMap<ObjectKey, Vec<(u64, &'a ReplicaSet)>>;

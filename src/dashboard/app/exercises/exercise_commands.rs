@@ -2,6 +2,12 @@
 
 use crate::course::exercise_schema::spoken;
 use crate::course::{State, embedded_assets};
+use crate::dashboard::app::Effect;
+use crate::dashboard::app::build_screen::Cache;
+use crate::dashboard::app::kubectl_prompt::Prompt;
+use crate::dashboard::app::prompt_actions::Doing;
+use crate::dashboard::app::prompt_overlay::{Ask, Item};
+use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{Standing, hints, next_after, word};
 use crate::dashboard::page_model::{Role, Text};
 use crate::texts::Key as _;
@@ -9,14 +15,12 @@ use crate::texts::dashboard::exercise_panel::Task as Say;
 use crate::texts::dashboard::prompts_and_notices;
 use crate::texts::incidents::Incidents;
 
-use super::prompt_actions::Doing;
-use super::prompt_overlay::{Ask, Item};
-use super::{App, Effect};
+use super::Exercises;
 
-impl App {
+impl Exercises {
     /// `h` in an exercise: the note of a known error, then the rungs, one more than before.
-    pub(super) fn next_hint(&mut self) {
-        let lang = self.look.lang;
+    pub(crate) fn next_hint(&mut self, ui: &mut UiState) {
+        let lang = ui.look.lang;
         let Some(sitting) = &self.sitting else { return };
         let (id, all) = (sitting.exercise.id.clone(), sitting.exercise.hints.len());
         let before = self.progress.exercises.get(&id).map_or(0, |record| record.hint);
@@ -31,20 +35,20 @@ impl App {
         }
         lines.extend(hints(&sitting.exercise, rung, lang).iter().map(Text::letters));
         if usize::try_from(before).is_ok_and(|before| before >= all) {
-            lines.push(self.words().text(Say::HintLast));
+            lines.push(ui.words().text(Say::HintLast));
         }
-        self.effects.push(Effect::Progress(id));
-        self.cache = super::build_screen::Cache::default();
+        ui.effects.push(Effect::Progress(id));
+        ui.cache = Cache::default();
         let last = lines.len().saturating_sub(1);
-        self.show_text(Ask::Hint, Say::HintTitle.text(lang), &lines.join("\n"));
-        if let Some(overlay) = &mut self.overlay {
+        ui.show_text(Ask::Hint, Say::HintTitle.text(lang), &lines.join("\n"));
+        if let Some(overlay) = &mut ui.overlay {
             overlay.chosen = Some(last);
         }
     }
 
     /// `l`: every exercise with its state.
-    pub(super) fn ask_exercises(&mut self) {
-        let (lang, ascii) = (self.look.lang, self.look.ascii);
+    pub(crate) fn ask_exercises(&self, ui: &mut UiState) {
+        let (lang, ascii) = (ui.look.lang, ui.look.ascii);
         let ids = embedded_assets::exercise_ids();
         let done = ids.iter().filter(|id| self.progress.state(id) == State::Done).count();
         let args = [("done", done.to_string()), ("all", ids.len().to_string())];
@@ -64,17 +68,17 @@ impl App {
         });
         let items = items.collect();
         let label = prompts_and_notices::Say::NarrowLabel.text(lang);
-        self.ask_titled(Ask::Exercises, &title, Some(label), items);
-        if let Some(overlay) = &mut self.overlay {
+        ui.ask_titled(Ask::Exercises, &title, Some(label), items);
+        if let Some(overlay) = &mut ui.overlay {
             overlay.chosen = chosen;
         }
     }
 
     /// `r`: asks before the start comes back.
-    pub(super) fn ask_again(&mut self) {
-        let lang = self.look.lang;
+    pub(crate) fn ask_again(&self, ui: &mut UiState) {
+        let lang = ui.look.lang;
         if self.sitting.is_none() {
-            self.tell(Role::Unknown, self.words().text(Say::NoExercise));
+            ui.tell(Role::Unknown, ui.words().text(Say::NoExercise));
             return;
         }
         let say = |key: Say| Text::plain(key.text(lang));
@@ -82,63 +86,63 @@ impl App {
             Item::new(say(Say::AgainNo), Text::default(), Doing::Nothing),
             Item::new(say(Say::AgainYes), say(Say::AgainYesHow), Doing::Again),
         ];
-        self.ask_titled(Ask::Again, Say::AgainTitle.text(lang), None, items);
+        ui.ask_titled(Ask::Again, Say::AgainTitle.text(lang), None, items);
     }
 
     /// `s`: the solution, when the exercise is done.
-    pub(super) fn show_solution(&mut self) {
-        let lang = self.look.lang;
+    pub(crate) fn show_solution(&self, ui: &mut UiState) {
+        let lang = ui.look.lang;
         let Some(sitting) = &self.sitting else {
-            self.tell(Role::Unknown, self.words().text(Say::NoExercise));
+            ui.tell(Role::Unknown, ui.words().text(Say::NoExercise));
             return;
         };
         let id = &sitting.exercise.id;
         if !matches!(self.progress.state(id), State::Done | State::Skipped) {
-            self.tell(Role::Unknown, self.words().text(Say::SolutionLater));
+            ui.tell(Role::Unknown, ui.words().text(Say::SolutionLater));
             return;
         }
         let text = sitting.exercise.solution_text();
-        self.show_text(Ask::Text, Say::SolutionTitle.text(lang), &text);
+        ui.show_text(Ask::Text, Say::SolutionTitle.text(lang), &text);
     }
 
     /// Leaves the exercise out, and opens the next one.
-    pub(super) fn skip(&mut self) {
-        let lang = self.look.lang;
+    pub(crate) fn skip(&mut self, ui: &mut UiState, kubectl: &mut Prompt) {
+        let lang = ui.look.lang;
         let Some(id) = self.sitting.as_ref().map(|sitting| sitting.exercise.id.clone()) else {
-            self.tell(Role::Unknown, self.words().text(Say::NoExercise));
+            ui.tell(Role::Unknown, ui.words().text(Say::NoExercise));
             return;
         };
-        if self.warned() {
+        if ui.warned() {
             return;
         }
         let record = self.progress.of(&id);
         if record.state != State::Done {
             record.state = State::Skipped;
         }
-        self.effects.push(Effect::Progress(id.clone()));
+        ui.effects.push(Effect::Progress(id.clone()));
         if let Some(next) = next_after(&id, |id| self.progress.state(id)) {
-            self.sit_or_tell(next);
+            self.sit_or_tell(ui, kubectl, next);
         }
-        self.tell(Role::Mark, Say::WasSkipped.fill(lang, &[("id", id)]));
+        ui.tell(Role::Mark, Say::WasSkipped.fill(lang, &[("id", id)]));
     }
 
     /// `e`: the host opens one of the learner's files in an editor. An incident has the prompt instead.
-    pub(super) fn edit(&mut self) {
+    pub(crate) fn edit(&self, ui: &mut UiState, kubectl: &mut Prompt) {
         let Some(sitting) = &self.sitting else {
-            return self.tell(Role::Unknown, self.words().text(Say::NoExercise));
+            return ui.tell(Role::Unknown, ui.words().text(Say::NoExercise));
         };
         let files = sitting.exercise.desk_files();
-        if self.is_in_incident() && self.stage.is_some() {
-            self.open_kubectl();
-        } else if files.len() > 1 && !self.is_in_browser {
+        if self.is_in_incident() && ui.stage.is_some() {
+            kubectl.open_kubectl(ui, self.prompt_greeting());
+        } else if files.len() > 1 && !ui.is_in_browser {
             let item = |file: String| {
                 Item::new(Text::plain(file.as_str()), Text::default(), Doing::Edit(file))
             };
             let items = files.into_iter().map(item).collect();
-            self.ask_titled(Ask::Menu, Incidents::WhichFile.text(self.look.lang), None, items);
+            ui.ask_titled(Ask::Menu, Incidents::WhichFile.text(ui.look.lang), None, items);
         } else {
             // The browser's editor has all of the files.
-            self.effects.extend(files.into_iter().take(1).map(Effect::Edit));
+            ui.effects.extend(files.into_iter().take(1).map(Effect::Edit));
         }
     }
 }

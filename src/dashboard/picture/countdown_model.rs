@@ -1,11 +1,8 @@
-//! The model of what every layer may show: countdowns, and the route of each client's requests.
+//! The model of the countdowns that every layer may show.
 
-use crate::api::Str;
 use crate::dashboard::page_model::Target;
 use crate::kernel::Span;
 use crate::texts::dashboard::views::map_layers::LayerLabel;
-
-use super::State;
 
 /// What Kubernetes waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,23 +51,4 @@ impl Countdown {
     pub fn secs(&self) -> u64 {
         self.left.as_nanos().div_ceil(1_000_000_000)
     }
-}
-
-/// The requests of one client, and the Services that they pass.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Route {
-    /// The client's name.
-    pub name: Str,
-    /// How often it calls \[thousandths of a request per second\].
-    pub rate: u64,
-    /// The Services in order, each with whether a working pod is behind it.
-    pub hops: Vec<(String, bool)>,
-    /// The hop at which requests are being lost.
-    pub breaks_at: Option<usize>,
-    /// `Degraded` while some requests are lost, `Lost` while all are.
-    pub state: State,
-    /// Requests lost since the beginning.
-    pub lost: u64,
-    /// It only views pages: another client sends orders through the same first Service.
-    pub views_pages: bool,
 }

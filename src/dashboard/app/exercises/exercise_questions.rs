@@ -2,6 +2,9 @@
 
 use crate::course::exercise_schema::{Question, Truth};
 use crate::course::prediction_checks::offered;
+use crate::dashboard::app::Effect;
+use crate::dashboard::app::prompt_overlay::Ask;
+use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::Standing;
 use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::OrderedSet;
@@ -9,11 +12,10 @@ use crate::scenario::scalar_types::Duration;
 use crate::texts::dashboard::exercise_panel::Task as Say;
 use crate::texts::{Key as _, Lang};
 
+use super::Exercises;
 use super::open_exercise::Sitting;
-use super::prompt_overlay::Ask;
-use super::{App, Effect};
 
-impl App {
+impl Exercises {
     /// Whether a question of the exercise waits for its answer.
     pub(super) fn is_unanswered(&self) -> bool {
         let standing = self.sitting.as_ref().map(|sitting| &sitting.standing);
@@ -26,15 +28,13 @@ impl App {
         self.sitting.as_ref().is_some_and(|sitting| sitting.exercise.kind.answers())
     }
 
-    /// What a question of the open exercise is called in this file of answers.
-    #[must_use]
-    pub fn question_in<'a>(&'a self, name: &'a str, file: &str) -> &'a str {
+    pub(crate) fn question_in<'a>(&'a self, name: &'a str, file: &str) -> &'a str {
         self.sitting.as_ref().map_or(name, |sitting| sitting.exercise.name_in(name, file))
     }
 
     /// A question is answered in a line of input; the answer goes into the learner's file.
-    pub(super) fn ask_answer(&mut self, name: &str) {
-        let lang = self.look.lang;
+    pub(super) fn ask_answer(&self, ui: &mut UiState, name: &str) {
+        let lang = ui.look.lang;
         let question = |sitting: &Sitting| {
             sitting.exercise.questions.iter().find(|question| question.name == name).cloned()
         };
@@ -58,8 +58,8 @@ impl App {
             Truth::Order(_) => Say::AnswerOrder,
         };
         let (title, label) = (Say::AnswerTitle.text(lang), Say::AnswerLabel.text(lang));
-        self.ask_titled(Ask::Answer(question.name.clone()), title, Some(label), Vec::new());
-        if let Some(overlay) = &mut self.overlay {
+        ui.ask_titled(Ask::Answer(question.name.clone()), title, Some(label), Vec::new());
+        if let Some(overlay) = &mut ui.overlay {
             overlay.text = vec![Text::plain(question.ask.as_str())];
             if let Truth::Order(ordered) = &question.is {
                 let offered = offered(&ordered.is).into_iter().enumerate();
@@ -75,10 +75,15 @@ impl App {
     }
 
     /// Errors: there is no such question, or it wants another kind of answer.
-    pub(super) fn answer_question(&mut self, name: &str, typed: &str) -> Result<(), String> {
-        let lang = self.look.lang;
+    pub(crate) fn answer_question(
+        &mut self,
+        ui: &mut UiState,
+        name: &str,
+        typed: &str,
+    ) -> Result<(), String> {
+        let lang = ui.look.lang;
         let Some(sitting) = &self.sitting else { return Ok(()) };
-        let unwritable = || self.words().text(Say::AnswerUnwritable);
+        let unwritable = || ui.words().text(Say::AnswerUnwritable);
         let question = sitting.exercise.questions.iter().find(|question| question.name == name);
         let question = question.ok_or_else(unwritable)?;
         let value = value_of(question, typed).map_err(|say| {
@@ -93,7 +98,7 @@ impl App {
             say.fill(lang, &[("count", wanted.to_string())])
         })?;
         let (file, name) = (sitting.exercise.desk_file(), name.to_owned());
-        self.effects.push(Effect::Answer { file, name, value });
+        ui.effects.push(Effect::Answer { file, name, value });
         if let Some(sitting) = &mut self.sitting {
             sitting.answers = true;
         }

@@ -14,12 +14,12 @@ use crate::texts::dashboard::prompts_and_notices::Say;
 use crate::texts::diagnostics::Frame;
 use crate::texts::{Key as _, Lang};
 
-use super::App;
 use super::goto_parser::mark_name;
 use super::incremental_seek::Chase;
 use super::open_scenario_state::{Branch, Other, Stage};
 use super::prompt_actions::Doing;
 use super::prompt_overlay::{Ask, Item};
+use super::ui_state::UiState;
 
 /// A diagnostic as one line: its message, then what may have been meant or else its help.
 fn one_line(found: &Diagnostic, lang: Lang) -> String {
@@ -43,7 +43,7 @@ fn told(text: Option<&str>, change: &Change) -> Option<String> {
     }
 }
 
-impl App {
+impl UiState {
     /// What may be otherwise in another future.
     pub(super) fn ask_fork(&mut self) {
         let lang = self.look.lang;
@@ -308,6 +308,6 @@ impl Stage {
         self.other = Some(other);
         self.fields = false;
         self.focus = super::Focus::Main;
-        self.other_pane = super::Pane::default();
+        self.other_pane = super::selection::Pane::default();
     }
 }

@@ -2,16 +2,18 @@
 
 use crate::course::lesson_progress::Outcome;
 use crate::course::lesson_steps::{Step, Watch};
+use crate::dashboard::app::open_scenario_state::{Opened, Stage, from_shelf, short_name};
+use crate::dashboard::app::playback_controls::Pace;
+use crate::dashboard::app::selection::Pane;
+use crate::dashboard::app::ui_state::UiState;
+use crate::dashboard::screen_model::Focus;
 use crate::kernel::{SimTime, Span};
 use crate::scenario::scalar_types::Duration;
 use crate::texts::Key as _;
 use crate::texts::dashboard::guided_path::Path;
 
-use super::App;
+use super::Lessons;
 use super::guided_path::Way;
-use super::home_page::from_shelf;
-use super::open_scenario_state::{Focus, Opened, Stage, short_name};
-use super::playback_controls::Pace;
 
 /// A passage without a stage is watched from so long before its moment.
 const LEAD_IN: Span = Span::secs(10);
@@ -82,10 +84,10 @@ impl Stage {
     }
 }
 
-impl App {
+impl Lessons {
     /// Opens a built-in scenario for the current step, `longer` than it is written.
-    pub(super) fn open_for_step(&mut self, scenario: &str, longer: Span) {
-        let built = from_shelf(scenario, self.look.lang).and_then(|mut opened| {
+    pub(super) fn open_for_step(&mut self, ui: &mut UiState, scenario: &str, longer: Span) {
+        let built = from_shelf(scenario, ui.look.lang).and_then(|mut opened| {
             if longer != Span::ZERO {
                 let plan = std::sync::Arc::make_mut(&mut opened.plan);
                 plan.until += longer;
@@ -97,26 +99,26 @@ impl App {
                 .map_err(|it| it.to_string())
         });
         match (built, &mut self.guide) {
-            (Ok(stage), _) => self.stage = Some(Box::new(Stage { secret: true, ..stage })),
+            (Ok(stage), _) => ui.stage = Some(Box::new(Stage { secret: true, ..stage })),
             (Err(why), Some(guide)) => {
                 let first = why.lines().find(|line| !line.trim().is_empty()).unwrap_or_default();
-                guide.trouble = Some(Path::NoRun.fill(self.look.lang, &[("why", first)]));
+                guide.trouble = Some(Path::NoRun.fill(ui.look.lang, &[("why", first)]));
             }
             (Err(_), None) => {}
         }
     }
 
-    pub(super) fn begin_watching(&mut self, watch: &Watch, way: Way) {
+    pub(super) fn begin_watching(&mut self, ui: &mut UiState, watch: &Watch, way: Way) {
         let parked = self.guide.as_mut().and_then(|guide| guide.parked.take());
-        self.stage = parked.filter(|stage| short_name(&stage.name) == watch.scenario);
-        match &mut self.stage {
+        ui.stage = parked.filter(|stage| short_name(&stage.name) == watch.scenario);
+        match &mut ui.stage {
             Some(stage) => {
                 (stage.focus, stage.why, stage.other) = (Focus::Main, None, None);
-                stage.panes.iter_mut().for_each(|pane| *pane = super::selection::Pane::default());
+                stage.panes.iter_mut().for_each(|pane| *pane = Pane::default());
             }
-            None => self.open_for_step(&watch.scenario, Span::ZERO),
+            None => self.open_for_step(ui, &watch.scenario, Span::ZERO),
         }
-        if let (Some(guide), true) = (&mut self.guide, self.stage.is_some()) {
+        if let (Some(guide), true) = (&mut self.guide, ui.stage.is_some()) {
             guide.phase = Phase::Finding { plays: way == Way::Forward };
         }
     }
@@ -141,8 +143,8 @@ impl App {
     }
 
     /// Takes the step's run one phase on, where it can. True when it did.
-    pub(super) fn follow_run(&mut self) -> bool {
-        let (Some(guide), Some(stage)) = (&mut self.guide, &mut self.stage) else { return false };
+    pub(super) fn follow_run(&mut self, ui: &mut UiState) -> bool {
+        let (Some(guide), Some(stage)) = (&mut self.guide, &mut ui.stage) else { return false };
         let before = guide.phase;
         guide.phase = match before {
             Phase::Finding { plays } => find(stage, guide.current(), plays),
@@ -170,7 +172,7 @@ impl App {
         let has_changed = guide.phase != before;
         if has_changed && guide.phase == Phase::Still {
             // "The run is over" would cover the text.
-            self.notice = None;
+            ui.notice = None;
             self.record_prediction();
         }
         has_changed

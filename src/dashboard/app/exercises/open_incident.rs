@@ -6,16 +6,20 @@ use std::sync::Arc;
 
 use crate::course::grading_texts::Grading;
 use crate::course::{Work, incident_journal};
+use crate::dashboard::app::Effect;
+use crate::dashboard::app::kubectl_prompt::Prompt;
+use crate::dashboard::app::open_scenario_state::{Opened, Stage};
+use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::exercise_panel::Standing;
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::picture::Headline;
+use crate::dashboard::screen_model::Focus;
 use crate::kernel::{SimTime, Span};
 use crate::texts::incidents::Incidents;
 use crate::texts::{Key as _, fold};
 
-use super::open_scenario_state::{Focus, Opened, Stage};
-use super::{App, Effect};
+use super::Exercises;
 
 /// The hint with which the views open; they tell causes.
 const VIEWS_OPEN_AT: u64 = 3;
@@ -65,53 +69,53 @@ pub(super) struct Journal {
     checked: Option<String>,
 }
 
-impl App {
+impl Exercises {
     pub(super) fn is_in_incident(&self) -> bool {
         self.sitting.as_ref().is_some_and(|sitting| sitting.exercise.incident.is_some())
     }
 
     /// Whether nothing but kubectl may show the cluster.
-    pub(super) fn is_sealed(&self) -> bool {
+    pub(crate) fn is_sealed(&self) -> bool {
         let record =
             self.sitting.as_ref().and_then(|it| self.progress.exercises.get(&it.exercise.id));
         self.is_in_incident() && !self.is_done() && record.is_none_or(|it| it.hint < VIEWS_OPEN_AT)
     }
 
     /// The headline while the learner has a cause to find: in an incident, or before a first attempt.
-    pub(super) fn unsought_cause(&self) -> Option<Headline> {
-        let (sitting, stage) = (self.sitting.as_ref()?, self.stage.as_ref()?);
+    pub(crate) fn unsought_cause(&self, ui: &UiState) -> Option<Headline> {
+        let (sitting, stage) = (self.sitting.as_ref()?, ui.stage.as_ref()?);
         let is_untried = sitting.is_untried && stage.focus == Focus::Task && !self.is_in_incident();
         let key = if self.is_sealed() {
             Incidents::Headline
         } else {
             is_untried.then_some(Incidents::Untried)?
         };
-        Some(Headline { says: key.text(self.look.lang).to_owned(), ..Headline::default() })
+        Some(Headline { says: key.text(ui.look.lang).to_owned(), ..Headline::default() })
     }
 
     /// Refuses a command that an incident does not allow, and says why.
-    pub(super) fn refuses_in_incident(&mut self, command: Command) -> bool {
+    pub(crate) fn refuses_in_incident(&self, ui: &mut UiState, command: Command) -> bool {
         let reveals = matches!(command, Command::View(_)) || REVEALING.contains(&command);
         let key = if self.is_in_incident() && NOT_KUBECTL.contains(&command) {
             Incidents::OnlyKubectl
-        } else if self.is_sealed() && reveals && self.stage.is_some() {
+        } else if self.is_sealed() && reveals && ui.stage.is_some() {
             Incidents::Sealed
         } else {
             return false;
         };
-        self.tell(Role::Unknown, key.fill(self.look.lang, &[("rung", VIEWS_OPEN_AT.to_string())]));
+        ui.tell(Role::Unknown, key.fill(ui.look.lang, &[("rung", VIEWS_OPEN_AT.to_string())]));
         true
     }
 
     /// Shows the verdict on a journal. The cluster runs on, unless the journal is another than its own.
-    pub(super) fn show_incident(&mut self, is_asked: bool) {
+    pub(super) fn show_incident(&mut self, ui: &mut UiState, kubectl: &mut Prompt, is_asked: bool) {
         let Some(sitting) = &mut self.sitting else { return };
         let Standing::Judged(attempt) = &sitting.standing else { return };
         let Work::Scenario(both) = &attempt.work else { return };
         let (verdict, journal) = (attempt.verdict.clone(), &mut sitting.journal);
         let is_own = journal.checked.take().is_some_and(|it| it == sitting.text)
             || journal.text == sitting.text;
-        if self.stage.is_none() || !is_own {
+        if ui.stage.is_none() || !is_own {
             let clock = both.0.until;
             let mut plan = incident_journal::live_plan(&both.0, clock + HORIZON);
             plan.title.clone_from(&sitting.exercise.title);
@@ -132,16 +136,16 @@ impl App {
             stage.branches.iter_mut().for_each(|branch| branch.given = None);
             stage.timeline_mut().seek(clock);
             stage.focus = Focus::Task;
-            self.stage = Some(Box::new(stage));
-            self.opened += 1;
-            self.kubectl.reset();
-            self.open_kubectl();
-            self.print_task();
-            self.resume_incident();
+            ui.stage = Some(Box::new(stage));
+            ui.opened += 1;
+            kubectl.reset();
+            kubectl.open_kubectl(ui, self.prompt_greeting());
+            self.print_task(ui, kubectl);
+            self.resume_incident(ui);
         }
         if verdict.passed() {
-            self.kubectl.close();
-            self.set_playing(false);
+            kubectl.close();
+            ui.set_playing(false);
         } else if is_asked {
             for line in &verdict.lines {
                 let role = if line.held { Role::Good } else { Role::Bad };
@@ -150,74 +154,75 @@ impl App {
                 } else {
                     format!(" ({})", line.seen)
                 };
-                let text = Text::state(role, format!("{}{seen}", line.demand), self.look.ascii);
-                self.kubectl.remark(role, &text.letters());
+                let text = Text::state(role, format!("{}{seen}", line.demand), ui.look.ascii);
+                kubectl.remark(role, &text.letters());
             }
-            verdict.note.iter().for_each(|(_, note)| self.kubectl.remark(Role::Warning, note));
+            verdict.note.iter().for_each(|(_, note)| kubectl.remark(Role::Warning, note));
         }
-        if let (Some(stage), Some(sitting)) = (&mut self.stage, &self.sitting) {
+        if let (Some(stage), Some(sitting)) = (&mut ui.stage, &self.sitting) {
             stage.task_pane = sitting.pane.clone();
         }
     }
 
     /// Prints the task at the prompt, which covers the panel on a small screen.
-    pub(super) fn print_task(&mut self) {
+    pub(super) fn print_task(&self, ui: &UiState, kubectl: &mut Prompt) {
         let Some(sitting) = &self.sitting else { return };
         let text = sitting.exercise.text().trim_start_matches("# ").replace('`', "");
         let (title, task) = text.split_once('\n').unwrap_or_default();
-        let output = &mut self.kubectl.output;
-        output.begin_command();
-        output.note(Role::Title, title);
-        output.write(Role::Plain, task);
-        output.note(Role::Faint, Incidents::AtPrompt.text(self.look.lang));
+        kubectl.print_section(title, task);
+        kubectl.note(Role::Faint, Incidents::AtPrompt.text(ui.look.lang));
     }
 
     /// Carries out a word of the prompt that is not kubectl's; false for a line that is.
-    pub(super) fn incident_line(&mut self, line: &str) -> bool {
+    pub(crate) fn incident_line(
+        &mut self,
+        ui: &mut UiState,
+        kubectl: &mut Prompt,
+        line: &str,
+    ) -> bool {
         if !self.is_in_incident() {
             return false;
         }
-        self.resume_incident();
-        let (lang, (word, rest)) = (self.look.lang, line.split_once(' ').unwrap_or((line, "")));
+        self.resume_incident(ui);
+        let (lang, (word, rest)) = (ui.look.lang, line.split_once(' ').unwrap_or((line, "")));
         let word = fold(word);
         if !["check", "denetle", "hint", "ipucu", "task", "gorev", "sleep"].contains(&word.as_str())
         {
             self.sitting.iter_mut().for_each(|it| it.journal.command = format!("kubectl {line}"));
             return false;
         }
-        self.kubectl.output.begin_command();
-        self.kubectl.output.note(Role::Strong, &format!("$ {line}"));
-        match (word.as_str(), incident_journal::seconds(rest), &mut self.stage) {
+        kubectl.echo(line);
+        match (word.as_str(), incident_journal::seconds(rest), &mut ui.stage) {
             ("check" | "denetle", ..) => {
-                self.kubectl.output.note(Role::Faint, Incidents::Checking.text(lang));
-                self.record_incident(true);
+                kubectl.note(Role::Faint, Incidents::Checking.text(lang));
+                self.record_incident(ui, true);
             }
-            ("hint" | "ipucu", ..) => self.next_hint(),
+            ("hint" | "ipucu", ..) => self.next_hint(ui),
             ("sleep", Some(span), Some(stage)) => {
                 let at = (stage.now() + span.min(SLEEP_MAX)).min(stage.timeline().end());
                 stage.timeline_mut().seek(at);
-                self.resume_incident();
-                self.record_incident(false);
+                self.resume_incident(ui);
+                self.record_incident(ui, false);
             }
-            ("sleep", ..) => self.kubectl.remark(Role::Warning, Grading::NotATime.text(lang)),
-            _ => self.print_task(),
+            ("sleep", ..) => kubectl.remark(Role::Warning, Grading::NotATime.text(lang)),
+            _ => self.print_task(ui, kubectl),
         }
         true
     }
 
     /// Lets the clock run from the present.
-    fn resume_incident(&mut self) {
-        self.leave_the_past();
-        if let (Some(stage), Some(sitting)) = (&self.stage, &mut self.sitting) {
+    fn resume_incident(&mut self, ui: &mut UiState) {
+        self.leave_the_past(ui);
+        if let (Some(stage), Some(sitting)) = (&ui.stage, &mut self.sitting) {
             sitting.journal.typed_at = stage.now();
         }
-        self.set_speed(1);
-        self.set_playing(true);
+        ui.set_speed(1);
+        ui.set_playing(true);
     }
 
     /// Nothing may be written before what the journal holds.
-    pub(super) fn leave_the_past(&mut self) {
-        let (Some(stage), Some(sitting)) = (&mut self.stage, &self.sitting) else { return };
+    pub(crate) fn leave_the_past(&self, ui: &mut UiState) {
+        let (Some(stage), Some(sitting)) = (&mut ui.stage, &self.sitting) else { return };
         if sitting.exercise.incident.is_some() && stage.now() < sitting.journal.clock {
             stage.stop();
             stage.timeline_mut().seek(sitting.journal.clock);
@@ -225,10 +230,9 @@ impl App {
     }
 
     /// After a key, a tick or a request: records new writes, and looks after the clock.
-    pub(super) fn tend_incident(&mut self) {
-        let (is_sealed, is_used) =
-            (self.is_sealed(), self.is_served() || self.kubectl.is_waiting());
-        let (Some(stage), Some(sitting)) = (&mut self.stage, &mut self.sitting) else { return };
+    pub(crate) fn tend_incident(&mut self, ui: &mut UiState, kubectl: &Prompt) {
+        let (is_sealed, is_used) = (self.is_sealed(), ui.is_served() || kubectl.is_waiting());
+        let (Some(stage), Some(sitting)) = (&mut ui.stage, &mut self.sitting) else { return };
         if sitting.exercise.incident.is_none() {
             return;
         }
@@ -244,13 +248,13 @@ impl App {
             stage.playing &= is_used;
         }
         if stage.timeline().actions().len() > journal.recorded {
-            self.record_incident(false);
+            self.record_incident(ui, false);
         }
     }
 
     /// Has the host write the journal up to now, and judge it if `is_checked`.
-    fn record_incident(&mut self, is_checked: bool) {
-        let (Some(stage), Some(sitting)) = (&self.stage, &mut self.sitting) else { return };
+    fn record_incident(&mut self, ui: &mut UiState, is_checked: bool) {
+        let (Some(stage), Some(sitting)) = (&ui.stage, &mut self.sitting) else { return };
         let (journal, actions) = (&mut sitting.journal, stage.timeline().actions());
         let (command, new) =
             (std::mem::take(&mut journal.command), actions.iter().skip(journal.recorded));
@@ -261,7 +265,7 @@ impl App {
         if is_checked {
             journal.checked = Some(text.clone());
         }
-        self.effects.push(if is_checked {
+        ui.effects.push(if is_checked {
             Effect::Write { file, text }
         } else {
             Effect::Journal { file, text }

@@ -1,0 +1,93 @@
+//! Exercises and incidents: the open one, and the learner's progress in all of them.
+
+mod exercise_commands;
+mod exercise_questions;
+mod further_seeds;
+mod jump_to_violation;
+mod open_exercise;
+mod open_incident;
+mod task_keys;
+
+use crate::course::{Progress, State};
+use crate::dashboard::screen_model::Focus;
+use crate::texts::dashboard::kubectl::Kubectl;
+
+use super::Effect;
+use super::build_screen::Cache;
+use super::selection::Pane;
+use super::ui_state::UiState;
+use open_exercise::Sitting;
+
+pub use open_exercise::News;
+
+#[derive(Debug)]
+pub(super) struct Exercises {
+    progress: Progress,
+    /// The exercise that is open; its runs stand on the stage.
+    sitting: Option<Box<Sitting>>,
+}
+
+impl Exercises {
+    pub(super) fn new(progress: Progress) -> Exercises {
+        Exercises { progress, sitting: None }
+    }
+
+    pub(super) fn is_open(&self) -> bool {
+        self.sitting.is_some()
+    }
+
+    pub(super) fn close_exercise(&mut self) {
+        self.sitting = None;
+    }
+
+    /// The selection in the task while no run is open.
+    pub(super) fn task_pane(&self) -> Option<&Pane> {
+        self.sitting.as_ref().map(|sitting| &sitting.pane)
+    }
+
+    pub(super) fn task_pane_mut(&mut self) -> Option<&mut Pane> {
+        self.sitting.as_mut().map(|sitting| &mut sitting.pane)
+    }
+
+    /// Records an exercise as skipped, unless it is solved.
+    pub(super) fn mark_skipped(&mut self, ui: &mut UiState, id: &str) {
+        if self.progress.state(id) != State::Done {
+            self.progress.of(id).state = State::Skipped;
+            ui.effects.push(Effect::Progress(id.to_owned()));
+        }
+    }
+
+    /// The lines that the kubectl prompt prints when it first opens.
+    pub(super) fn prompt_greeting(&self) -> &'static [Kubectl] {
+        match (self.is_in_incident(), self.is_open()) {
+            (true, _) => &[],
+            (false, true) => &[Kubectl::Welcome, Kubectl::InExercise],
+            (false, false) => &[Kubectl::Welcome],
+        }
+    }
+
+    /// The keys go to the task of an exercise.
+    pub(super) fn is_in_task(&self, ui: &UiState) -> bool {
+        let focus = ui.stage.as_ref().map(|stage| stage.focus);
+        self.sitting.is_some() && focus.is_none_or(|focus| focus == Focus::Task)
+    }
+
+    pub(super) fn progress(&self) -> &Progress {
+        &self.progress
+    }
+
+    /// Whether the exercise was solved.
+    fn is_done(&self) -> bool {
+        let id = self.sitting.as_ref().map(|sitting| sitting.exercise.id.as_str());
+        id.is_some_and(|id| self.progress.state(id) == State::Done)
+    }
+
+    pub(super) fn open_exercise(&self) -> Option<&str> {
+        self.sitting.as_ref().map(|sitting| sitting.exercise.id.as_str())
+    }
+
+    pub(super) fn take_progress(&mut self, ui: &mut UiState, other: &Progress) {
+        self.progress.take_all_better(other);
+        ui.cache = Cache::default();
+    }
+}

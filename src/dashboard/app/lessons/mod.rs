@@ -1,0 +1,68 @@
+//! The guided path through the course, and the course overview.
+
+mod guided_answers;
+mod guided_keys;
+mod guided_kubectl;
+mod guided_pages;
+mod guided_path;
+mod guided_run;
+mod home_page;
+
+use crate::course::lesson_progress::LessonProgress;
+
+use super::exercises::Exercises;
+use super::kubectl_prompt::Prompt;
+use super::ui_state::UiState;
+
+/// The open chapter, and the learner's progress in all chapters.
+#[derive(Debug, Default)]
+pub(super) struct Lessons {
+    lessons: LessonProgress,
+    unsaved: guided_path::Unsaved,
+    /// The open chapter of the guided path; its runs and exercises stand on the stage.
+    guide: Option<Box<guided_path::Guide>>,
+}
+
+/// The parts of the dashboard that a lesson step opens and closes.
+pub(super) struct LessonContext<'a> {
+    pub(super) ui: &'a mut UiState,
+    pub(super) kubectl: &'a mut Prompt,
+    pub(super) exercises: &'a mut Exercises,
+}
+
+/// What a lesson did with a key press.
+pub(super) enum KeyOutcome {
+    /// The key belongs to the prompt or to the panels.
+    Ignored,
+    Handled,
+    /// The learner entered this command line in a kubectl step.
+    Entered(String),
+}
+
+impl Lessons {
+    pub(super) fn is_active(&self) -> bool {
+        self.guide.is_some()
+    }
+
+    pub(super) fn close_lesson(&mut self) {
+        self.guide = None;
+    }
+
+    /// Opens a step of the current chapter at its beginning.
+    pub(super) fn open_step(&mut self, cx: &mut LessonContext<'_>, step: usize) {
+        self.go_to_step(cx, step, guided_path::Way::Forward);
+    }
+
+    pub(super) fn is_chasing(&self, ui: &UiState) -> bool {
+        let seeks = self.guide.as_ref().is_some_and(|guide| guide.phase.is_seeking());
+        ui.stage.as_ref().is_some_and(|stage| seeks || stage.is_chasing())
+    }
+
+    pub(super) fn open_chapter_id(&self) -> Option<&str> {
+        self.guide.as_ref().map(|guide| guide.lesson.head.id.as_str())
+    }
+
+    pub(super) fn lessons(&self) -> &LessonProgress {
+        &self.lessons
+    }
+}

@@ -1,0 +1,217 @@
+//! The layout and styling of object tables. The values come from the API's printer columns.
+
+use crate::api::{EndpointSlice, Event, EventType, HorizontalPodAutoscaler};
+use crate::api::{Kind, Node, Object, Service, Time};
+use crate::dashboard::page_model::Tier::{Normal, Small, Wide};
+use crate::dashboard::page_model::{Column, Role, Row, Target, Text, Tier};
+use crate::dashboard::view_context::Scene;
+use crate::tell::fact_sentence;
+use crate::texts::Key as _;
+use crate::texts::dashboard::views::objects::ObjectWords as W;
+
+use super::shared_helpers::{
+    age, column, node_state, number, numbers, pod_state, ready_containers, restarts, row, shown,
+};
+
+use Width::{Count, Fixed, Growing};
+
+#[derive(Clone, Copy)]
+enum Width {
+    /// A right-aligned number.
+    Count,
+    /// The minimum width.
+    Fixed(u16),
+    /// The minimum width, and the share of the spare space.
+    Growing(u16, u16),
+}
+
+/// The columns between name and age, each with its name in the API, its translated heading and the
+/// smallest screen that shows it. `None` for a kind that has the default columns of `kubectl get`.
+#[expect(clippy::wildcard_enum_match_arm, reason = "all others are shown as kubectl shows them")]
+fn layout(kind: Kind) -> Option<&'static [(&'static str, W, Tier, Width)]> {
+    Some(match kind {
+        Kind::Pod => &[
+            ("Ready", W::Ready, Small, Fixed(5)),
+            ("Status", W::Status, Small, Fixed(12)),
+            ("Restarts", W::Restarts, Wide, Count),
+            ("Node", W::Node, Small, Fixed(6)),
+            ("IP", W::Address, Wide, Fixed(12)),
+        ],
+        Kind::Deployment => &[
+            ("Ready", W::Ready, Small, Fixed(5)),
+            ("Up-to-date", W::UpToDate, Small, Count),
+            ("Available", W::Available, Small, Count),
+        ],
+        Kind::ReplicaSet => &[
+            ("Desired", W::Desired, Small, Count),
+            ("Current", W::Current, Small, Count),
+            ("Ready", W::Ready, Small, Count),
+        ],
+        Kind::Service => &[
+            ("Type", W::Type, Normal, Fixed(9)),
+            ("Cluster-IP", W::ClusterIp, Small, Fixed(12)),
+            ("Port(s)", W::Ports, Normal, Growing(20, 1)),
+        ],
+        Kind::EndpointSlice => &[
+            ("Ports", W::Ports, Normal, Fixed(5)),
+            ("Endpoints", W::Endpoints, Small, Growing(16, 2)),
+        ],
+        Kind::Node => &[
+            ("Status", W::Status, Small, Fixed(10)),
+            ("Roles", W::Roles, Normal, Fixed(8)),
+            ("Version", W::Version, Wide, Fixed(8)),
+        ],
+        Kind::HorizontalPodAutoscaler => &[
+            ("Reference", W::Reference, Normal, Fixed(12)),
+            ("Targets", W::Targets, Small, Fixed(9)),
+            ("MinPods", W::Least, Normal, Count),
+            ("MaxPods", W::Most, Normal, Count),
+            ("Replicas", W::Replicas, Small, Count),
+        ],
+        Kind::Lease => {
+            &[("Holder", W::Holder, Small, Fixed(12)), ("Renewed", W::Renewed, Small, Fixed(6))]
+        }
+        Kind::ConfigMap | Kind::Secret => &[("Data", W::Data, Small, Count)],
+        Kind::Namespace => &[("Status", W::Status, Small, Fixed(10))],
+        Kind::Event => &[
+            ("Last Seen", W::LastSeen, Small, Fixed(6)),
+            ("Reason", W::Reason, Small, Fixed(12)),
+            ("Message", W::Message, Small, Growing(16, 4)),
+        ],
+        _ => return None,
+    })
+}
+
+/// A kind's columns.
+pub(super) fn columns(scene: &Scene<'_>, kind: Kind) -> Vec<Column> {
+    let mut columns = vec![column(W::Name.text(scene.lang), Tier::Small, 20, 2)];
+    match layout(kind) {
+        Some(layout) => columns.extend(layout.iter().map(|&(_, label, tier, width)| match width {
+            Count => numbers(label.text(scene.lang), tier, 5),
+            Fixed(min) => column(label.text(scene.lang), tier, min, 0),
+            Growing(min, share) => column(label.text(scene.lang), tier, min, share),
+        })),
+        None => columns.extend(own_columns(kind).map(|(_, name)| column(name, Normal, 8, 1))),
+    }
+    if kind != Kind::Event {
+        columns.push(column(W::Age.text(scene.lang), Normal, 5, 0));
+    }
+    columns
+}
+
+/// An object's row.
+pub(super) fn row_of(scene: &Scene<'_>, object: &Object) -> Row {
+    let meta = object.meta();
+    let name = if let Object::Event(event) = object {
+        fact_sentence::object(event.involved_object.kind, &event.involved_object.key())
+    } else {
+        shown(&meta.key())
+    };
+    let mut cells = vec![Text::new(Role::Strong, name)];
+    cells.extend(cells_of(scene, object));
+    if object.kind() != Kind::Event {
+        cells.push(Text::plain(age(meta.creation_timestamp.map(|Time(at)| at), scene)));
+    }
+    row(Target::Object(object.kind(), meta.key()), cells)
+}
+
+fn cells_of(scene: &Scene<'_>, object: &Object) -> Vec<Text> {
+    if let Object::Event(recorded) = object {
+        return event(scene, recorded);
+    }
+    let (kind, values) = (object.kind(), object.cells(Time(scene.run.now())));
+    let Some(layout) = layout(kind) else {
+        let values = own_columns(kind).filter_map(|(index, _)| values.get(index));
+        return values.map(|value| Text::plain(value.as_str())).collect();
+    };
+    let headings = kind.columns();
+    let value_of = |name: &str| {
+        let found = headings.iter().zip(&values).find(|(heading, _)| heading.name == name);
+        found.map_or("", |(_, value)| value.as_str())
+    };
+    layout.iter().map(|(name, ..)| cell(scene, object, name, value_of(name))).collect()
+}
+
+/// What `kubectl get` shows of a kind besides name and age, by place.
+fn own_columns(kind: Kind) -> impl Iterator<Item = (usize, &'static str)> {
+    let headings = kind.columns().into_iter().enumerate();
+    let own = headings.filter(|(_, it)| !it.wide && !["Name", "Age"].contains(&it.name));
+    own.map(|(place, heading)| (place, heading.name))
+}
+
+/// The API's `value` of a column, unless the dashboard colours, shortens or translates it.
+fn cell(scene: &Scene<'_>, object: &Object, column_name: &str, value: &str) -> Text {
+    match (object, column_name) {
+        (Object::Pod(pod), "Ready") => Text::plain(ready_containers(pod)),
+        (Object::Pod(pod), "Restarts") => number(restarts(pod)),
+        (Object::Pod(pod), "Status") => {
+            let (role, word) = pod_state(pod, &scene.seen.model);
+            Text::state(role, word, scene.ascii)
+        }
+        (Object::Node(node), "Status") => node_status(scene, node),
+        (Object::Deployment(deployment), "Ready")
+            if deployment.status.ready_replicas < deployment.spec.replicas =>
+        {
+            Text::new(Role::Warning, value)
+        }
+        (Object::Service(service), "Port(s)") => service_ports(service),
+        (Object::EndpointSlice(slice), "Endpoints") => endpoints(slice),
+        (Object::HorizontalPodAutoscaler(autoscaler), "Targets") => {
+            Text::plain(utilization(autoscaler).as_deref().unwrap_or(value))
+        }
+        (Object::Lease(lease), "Renewed") => {
+            Text::plain(age(lease.spec.renew_time.map(|Time(at)| at), scene))
+        }
+        (_, "Node" | "IP" | "Roles") if value == "<none>" => Text::plain("-"),
+        (_, "Cluster-IP" | "Ports") if matches!(value, "<none>" | "<unset>") => Text::plain(""),
+        _ => Text::plain(value),
+    }
+}
+
+fn node_status(scene: &Scene<'_>, node: &Node) -> Text {
+    let (role, word) = node_state(node);
+    let status = Text::state(role, word, scene.ascii);
+    if node.spec.unschedulable { status.and(Role::Warning, ",SchedulingDisabled") } else { status }
+}
+
+/// The ports without their node ports.
+fn service_ports(service: &Service) -> Text {
+    let ports = service.spec.ports.iter().map(|port| {
+        let protocol = if port.protocol.is_empty() { "TCP" } else { port.protocol.as_str() };
+        format!("{}/{protocol}", port.port)
+    });
+    Text::plain(ports.collect::<Vec<_>>().join(","))
+}
+
+/// Every endpoint; those that are not ready are in parentheses.
+fn endpoints(slice: &EndpointSlice) -> Text {
+    slice.endpoints.iter().fold(Text::default(), |text, end| {
+        let gap = if text.0.is_empty() { "" } else { "," };
+        let role = if end.conditions.ready { Role::Plain } else { Role::Faint };
+        let address = end.addresses.first().map_or("-", |address| address.as_str());
+        let shown = if end.conditions.ready { address.to_owned() } else { format!("({address})") };
+        text.and(Role::Plain, gap).and(role, shown)
+    })
+}
+
+/// `23%/80%`, if the only metric is a resource's utilization.
+fn utilization(autoscaler: &HorizontalPodAutoscaler) -> Option<String> {
+    let [metric] = &autoscaler.spec.metrics[..] else { return None };
+    let target = metric.resource.as_ref()?.target.average_utilization?;
+    let current = autoscaler.status.utilization().map(|percent| format!("{percent}%"));
+    Some(format!("{}/{target}%", current.as_deref().unwrap_or("?")))
+}
+
+fn event(scene: &Scene<'_>, it: &Event) -> Vec<Text> {
+    let reason = match it.kind {
+        EventType::Normal => Text::plain(it.reason.as_str()),
+        EventType::Warning => Text::state(Role::Warning, it.reason.as_str(), scene.ascii),
+    };
+    let mut message = Text::plain(it.message.as_str());
+    if it.count > 1 {
+        let times = W::Times.fill(scene.lang, &[("count", it.count.to_string())]);
+        message = message.and(Role::Faint, format!(" ({times})"));
+    }
+    let seen = it.last_timestamp.or(it.metadata.creation_timestamp).map(|Time(at)| at);
+    vec![Text::plain(age(seen, scene)), reason, message]
+}
