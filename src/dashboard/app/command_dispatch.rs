@@ -16,6 +16,7 @@ impl App {
         if self.exercises.refuses_in_incident(&mut self.ui, command) {
             return;
         }
+        let is_in_task = self.exercises.is_in_task(&self.ui);
         match command {
             Command::Quit => self.ui.effects.push(Effect::Quit),
             Command::Help => self.ui.ask_help(),
@@ -27,10 +28,8 @@ impl App {
             Command::Language => self.switch_language(),
             Command::Skip if self.lessons.is_active() => self.with_lessons(Lessons::skip_step),
             Command::Lessons if self.lessons.is_active() => self.with_lessons(Lessons::leave_path),
-            Command::Up if self.kubectl.is_in_kubectl(&self.ui) => self.kubectl.scroll_kubectl(1),
-            Command::Down if self.kubectl.is_in_kubectl(&self.ui) => {
-                self.kubectl.scroll_kubectl(-1)
-            }
+            Command::Up if self.is_at_prompt() => self.kubectl.scroll_kubectl(1),
+            Command::Down if self.is_at_prompt() => self.kubectl.scroll_kubectl(-1),
             Command::StopServing => self.ask_to_stop_serving(),
             Command::Up => self.step_lines(-1),
             Command::Down => self.step_lines(1),
@@ -42,24 +41,9 @@ impl App {
             Command::Again => self.exercises.ask_again(&mut self.ui),
             Command::Solution => self.exercises.show_solution(&mut self.ui),
             Command::Skip => self.exercises.skip(&mut self.ui, &mut self.kubectl),
-            Command::Goto
-                if self.exercises.is_in_task(&self.ui)
-                    && self.exercises.means_a_moment(&self.ui) =>
-            {
-                drop(self.exercises.go_to_meant(&mut self.ui))
+            Command::Goto | Command::Why | Command::Compare | Command::Out if is_in_task => {
+                self.task_command(command);
             }
-            Command::Why
-                if self.exercises.is_in_task(&self.ui) && self.exercises.has_failed(&self.ui) =>
-            {
-                self.exercises.why_meant(&mut self.ui)
-            }
-            Command::Compare
-                if self.exercises.is_in_task(&self.ui)
-                    && self.exercises.may_pass_elsewhere(&self.ui) =>
-            {
-                self.exercises.compare_with_passing(&mut self.ui);
-            }
-            Command::Out if self.exercises.is_in_task(&self.ui) => self.leave_task(),
             Command::Play
             | Command::Forward
             | Command::Back
@@ -94,6 +78,22 @@ impl App {
             | Command::Kubectl
             | Command::Serve
             | Command::Save => self.stage_command(command),
+        }
+    }
+
+    /// In the task panel these commands refer to the verdict, where it has something to show.
+    fn task_command(&mut self, command: Command) {
+        let App { ui, exercises, .. } = self;
+        if command == Command::Goto && exercises.means_a_moment(ui) {
+            exercises.go_to_meant(ui);
+        } else if command == Command::Why && exercises.has_failed(ui) {
+            exercises.why_meant(ui);
+        } else if command == Command::Compare && exercises.may_pass_elsewhere(ui) {
+            exercises.compare_with_passing(ui);
+        } else if command == Command::Out {
+            self.leave_task();
+        } else {
+            self.stage_command(command);
         }
     }
 
