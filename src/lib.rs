@@ -30,38 +30,34 @@
 //! describes the modules that are hidden here. Without the feature `terminal` the library needs no
 //! terminal, files or threads.
 
-mod aliases;
-#[cfg(feature = "terminal")]
-mod ask;
-#[cfg(feature = "terminal")]
-#[doc(hidden)]
-pub mod book;
+#![warn(missing_docs)]
+
 #[cfg(feature = "terminal")]
 #[doc(hidden)]
-pub mod cli;
-#[doc(hidden)]
-pub mod dashboard;
-#[doc(hidden)]
-pub mod figures;
+pub use prova_book_builder as book;
 #[cfg(feature = "terminal")]
 #[doc(hidden)]
-pub mod storm;
+pub use prova_cli as cli;
 #[doc(hidden)]
-pub mod texts;
+pub use prova_course as course;
+#[doc(hidden)]
+pub use prova_dashboard as dashboard;
+#[doc(hidden)]
+pub use prova_figures as figures;
+#[cfg(feature = "terminal")]
+#[doc(hidden)]
+pub use prova_storm as storm;
 
 pub use prova_run::{api, kernel, lab, observe, raft, scenario};
 #[doc(hidden)]
 pub use prova_run::{
-    apiserver, autoscaler, client, cluster, controllers, course, etcd, hosts, kubectl, kubelet,
-    metrics, programs, proxy, runtime, scheduler, tell, traffic, wire,
+    apiserver, autoscaler, client, cluster, controllers, etcd, hosts, kubectl, kubelet, metrics,
+    programs, proxy, runtime, scheduler, tell, traffic, wire,
 };
 
-// `texts` names a macro and a module. Only a glob lets our module shadow the one and keep the other.
+// `texts` is both a module and a macro.
 #[doc(hidden)]
-pub use texts_macro::*;
-mod texts_macro {
-    pub use prova_run::texts;
-}
+pub use prova_texts::{self as texts, texts};
 
 /// The former name of [`kubectl`].
 #[doc(hidden)]

@@ -18,6 +18,7 @@ const LAYERS: &[(&str, u32)] = &[
     ("programs", 1),
     ("wire", 1),
     ("client", 2),
+    ("syntax", 2),
     ("apiserver", 3),
     ("etcd", 3),
     ("scheduler", 3),
@@ -27,7 +28,7 @@ const LAYERS: &[(&str, u32)] = &[
     ("runtime", 3),
     ("proxy", 3),
     ("traffic", 3),
-    ("kubectl", 3),
+    ("user_commands", 3),
     ("hosts", 3),
     ("autoscaler", 3),
     ("cluster", 4),
@@ -80,13 +81,9 @@ const BANNED_BELOW_5: &[&str] = &[
 ];
 
 /// Files that may lift a ban of `.clippy.toml`, with the ban they lift.
-const LIFTED: &[(&str, &str)] = &[
-    ("kernel/deterministic_hash_map.rs", "clippy::disallowed_types"),
-    // Cargo reads the instructions of a build script from its standard output.
-    ("build_script.rs", "clippy::print_stdout"),
-];
+const LIFTED: &[(&str, &str)] = &[("kernel/deterministic_hash_map.rs", "clippy::disallowed_types")];
 
-/// Folders of `src/` that are packages of their own; their modules stand one level deeper.
+/// Packages whose modules are one folder deeper. Every other package is a single module.
 const PACKAGES: &[&str] = &["engine", "intake", "run"];
 
 /// Packages outside the table of layers: their manifests say what they import. Each with whether it may
@@ -119,7 +116,9 @@ fn sources() -> Vec<Source> {
             }
             let inner = path.split_once('/').filter(|(first, _)| PACKAGES.contains(first));
             let path = inner.map_or(path.clone(), |(_, rest)| rest.to_owned());
-            let module = path.split('/').next().unwrap().trim_end_matches(".rs").to_owned();
+            let module = path.split('/').next().unwrap().trim_end_matches(".rs");
+            // Two packages make up the module `texts`.
+            let module = if module == "i18n" { "texts" } else { module }.to_owned();
             Source { module, path, text: std::fs::read_to_string(&file).unwrap() }
         })
         .collect()
@@ -211,9 +210,7 @@ fn every_module_is_listed_and_says_what_it_imports() {
         modules.remove(source.module.as_str());
     }
     for (module, uses) in used {
-        if ["lib", "main", "aliases", "build_script", "unit-tests"].contains(&module)
-            || does_io(module).is_some()
-        {
+        if ["lib", "main", "aliases", "unit-tests"].contains(&module) || does_io(module).is_some() {
             continue;
         }
         let Some(layer) = layer_of(module) else {
@@ -246,19 +243,72 @@ fn every_module_is_listed_and_says_what_it_imports() {
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 
-/// Rewording a text of `src/intake/texts` compiles three packages, one of `src/texts` only the last.
+/// The top-level modules of `cli` that a file names, through `crate::`, `crate::cli::` or `super::`.
+fn cli_imports(path: &str, text: &str) -> Vec<String> {
+    let depth = path.trim_end_matches("/mod.rs").split('/').count();
+    let code: String = code_lines(text).map(|(_, line)| line).collect();
+    let code = code.replace(&"super::".repeat(depth), "crate::").replace("crate::cli::", "crate::");
+    let first_segment = |path: &str| {
+        path.trim().chars().take_while(|ch| ch.is_alphanumeric() || *ch == '_').collect()
+    };
+    let paths = code.split("crate::").skip(1).flat_map(|rest| match rest.strip_prefix('{') {
+        Some(group) => group.split(';').next().unwrap().split(',').collect(),
+        None => vec![rest],
+    });
+    paths.map(first_segment).collect()
+}
+
 #[test]
-fn texts_that_only_front_ends_use_are_in_the_top_package() {
+fn cli_imports_are_found_in_groups_and_relative_paths() {
+    let text = "use crate::cli::{\n    a::x,\n    b};\nuse super::c;\nsuper::super::d::f();\n";
+    assert_eq!(cli_imports("output/console.rs", text), ["a", "b", "d"]);
+    assert_eq!(cli_imports("output/mod.rs", "use super::c;"), ["c"]);
+}
+
+#[test]
+fn cli_modules_import_only_modules_listed_after_them() {
+    let header = include_str!("../src/cli/lib.rs").lines();
+    let cells = header.filter_map(|line| line.strip_prefix("//! |")?.split('|').next());
+    let order: Vec<&str> = cells.flat_map(|cell| cell.split('`').skip(1).step_by(2)).collect();
+    let mut violations = Vec::new();
+    for Source { path, text, .. } in sources() {
+        let Some(file) = path.strip_prefix("cli/").filter(|file| *file != "lib.rs") else {
+            continue;
+        };
+        let module = file.split(['/', '.']).next().unwrap();
+        let Some(index) = order.iter().position(|name| *name == module) else {
+            panic!("the table in src/cli/lib.rs does not list {module}");
+        };
+        for import in cli_imports(file, &text) {
+            if order[..index].contains(&import.as_str()) {
+                violations.push(format!("src/{path}: {module} may not import {import}"));
+            }
+        }
+    }
+    assert!(violations.is_empty(), "\n{}", violations.join("\n"));
+}
+
+#[test]
+fn every_folder_of_src_is_a_package() {
+    let entries = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("src")).unwrap();
+    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
+    paths.retain(|path| path.is_dir() && !path.join("Cargo.toml").is_file());
+    assert!(paths.is_empty(), "no Cargo.toml in {paths:?}");
+}
+
+/// A change in `src/texts` recompiles only the front ends; one in `src/i18n` also layers 5 and 6.
+#[test]
+fn texts_that_only_front_ends_use_are_not_in_i18n() {
     let sources = sources();
     let is_below = |source: &&Source| matches!(layer_of(&source.module), Some(5 | 6));
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/intake/texts");
-    for entry in std::fs::read_dir(folder).unwrap() {
-        let name = entry.unwrap().path().file_stem().unwrap().to_string_lossy().into_owned();
+    for file in sources.iter().filter_map(|source| source.path.strip_prefix("i18n/")) {
+        let name = file.split(['/', '.']).next().unwrap();
         let is_mechanism =
-            ["mod", "terminal_and_shell_escaping", "english_plurals"].contains(&name.as_str());
+            ["lib", "aliases", "argument", "terminal_and_shell_escaping", "english_plurals"]
+                .contains(&name);
         let path = format!("texts::{name}");
         let is_used = sources.iter().filter(is_below).any(|source| source.text.contains(&path));
-        assert!(is_mechanism || is_used, "src/intake/texts/{name} belongs in src/texts");
+        assert!(is_mechanism || is_used, "src/i18n/{name} belongs in src/texts");
     }
 }
 

@@ -39,6 +39,8 @@
 //! Layer: 1
 //! Imports: kernel
 
+#![warn(missing_docs)]
+
 // A package of its own; its paths are spelled as in the other packages.
 extern crate self as api;
 use prova_kernel as kernel;

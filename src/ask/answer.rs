@@ -34,9 +34,9 @@ pub(super) trait Experiment: Sync {
 
 /// An assumption, with the option that changes it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Assumed {
-    pub(crate) text: String,
-    pub(crate) flag: Option<&'static str>,
+pub struct Assumed {
+    pub text: String,
+    pub flag: Option<&'static str>,
 }
 
 impl Assumed {
@@ -45,7 +45,7 @@ impl Assumed {
     }
 
     /// That each answer was played with `least` to `most` seeds.
-    pub(crate) fn seeds(least: u64, most: u64, lang: Lang) -> Assumed {
+    pub fn seeds(least: u64, most: u64, lang: Lang) -> Assumed {
         let text = match most {
             1 => say!(lang, Assuming::OneSeed),
             _ if least == most => say!(lang, Assuming::Seeds, count = most),
@@ -54,14 +54,14 @@ impl Assumed {
         Assumed::new(text, "--seeds")
     }
 
-    pub(crate) fn fixed(text: String) -> Assumed {
+    pub fn fixed(text: String) -> Assumed {
         Assumed { text, flag: None }
     }
 }
 
 /// The result of the search for a change.
 #[derive(Clone, Debug)]
-pub(crate) enum Help {
+pub enum Help {
     /// The answer is not "no".
     NotNeeded,
     /// Only the worst of many answers get a search.
@@ -82,26 +82,26 @@ pub(crate) enum Help {
 
 /// The answer to one question.
 #[derive(Clone, Debug)]
-pub(crate) struct Answer {
+pub struct Answer {
     /// The words after `prova ask DUMP`; the first is the question.
-    pub(crate) words: Vec<String>,
-    pub(crate) title: String,
+    pub words: Vec<String>,
+    pub title: String,
     /// That of the worst seed.
-    pub(crate) outcome: Outcome,
-    pub(crate) seeds: u64,
+    pub outcome: Outcome,
+    pub seeds: u64,
     /// The seeds that did not pass.
-    pub(crate) failing_seeds: Vec<u64>,
+    pub failing_seeds: Vec<u64>,
     /// The least and the greatest value of the outcome's measure.
-    pub(crate) range: Option<(u64, u64)>,
-    pub(crate) help: Help,
-    pub(crate) assumptions: Vec<Assumed>,
+    pub range: Option<(u64, u64)>,
+    pub help: Help,
+    pub assumptions: Vec<Assumed>,
     /// One of many: a line is enough.
-    pub(crate) is_brief: bool,
+    pub is_brief: bool,
 }
 
 impl Answer {
     /// What chance changes, if anything.
-    pub(crate) fn chance(&self, lang: Lang) -> Option<String> {
+    pub fn chance(&self, lang: Lang) -> Option<String> {
         let (failing, seeds) = (self.failing_seeds.len(), self.seeds);
         let mut parts = Vec::new();
         if failing > 0 && (failing as u64) < seeds {

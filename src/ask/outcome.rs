@@ -18,7 +18,7 @@ use super::{duration, listed, say};
 
 /// How a workload fares. An earlier variant is worse.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum State {
+pub enum State {
     /// It has no ready pod at the end.
     Down,
     /// It had none for a while.
@@ -33,7 +33,7 @@ pub(crate) enum State {
 
 impl State {
     /// A word for programs.
-    pub(crate) fn word(self) -> &'static str {
+    pub fn word(self) -> &'static str {
         match self {
             State::Down => "down",
             State::Interrupted => "interrupted",
@@ -47,31 +47,31 @@ impl State {
 
 /// One workload of an answer.
 #[derive(Clone, Debug)]
-pub(crate) struct Row {
-    pub(crate) object: String,
-    pub(crate) state: State,
-    pub(crate) text: String,
+pub struct Row {
+    pub object: String,
+    pub state: State,
+    pub text: String,
     /// Its serving pods at the end, and how many it wants.
-    pub(crate) ready: usize,
-    pub(crate) wanted: usize,
+    pub ready: usize,
+    pub wanted: usize,
     /// How long it had no ready pod, where that is over.
-    pub(crate) down_for: Option<Span>,
+    pub down_for: Option<Span>,
 }
 
 /// The first thing that breaks.
 #[derive(Clone, Debug)]
-pub(crate) struct Break {
+pub struct Break {
     /// The time in the scenario, and since the experiment's first step.
-    pub(crate) at: SimTime,
-    pub(crate) after: Span,
-    pub(crate) object: String,
-    pub(crate) text: String,
-    pub(crate) cause: String,
+    pub at: SimTime,
+    pub after: Span,
+    pub object: String,
+    pub text: String,
+    pub cause: String,
 }
 
 /// A quantity that chance may change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Measure {
+pub enum Measure {
     OutageSeconds,
     DurationSeconds,
     RequestsLost,
@@ -80,7 +80,7 @@ pub(crate) enum Measure {
 
 impl Measure {
     /// A word for programs.
-    pub(crate) fn word(self) -> &'static str {
+    pub fn word(self) -> &'static str {
         match self {
             Measure::OutageSeconds => "outage_seconds",
             Measure::DurationSeconds => "duration_seconds",
@@ -91,19 +91,19 @@ impl Measure {
 }
 
 #[derive(Clone, Debug)]
-pub(crate) struct Outcome {
+pub struct Outcome {
     /// The status of `lab`'s verdict, and whether it found a bug in Prova.
-    pub(crate) status: Status,
-    pub(crate) found_a_bug: bool,
+    pub status: Status,
+    pub found_a_bug: bool,
     /// What follows "Yes" or "No".
-    pub(crate) summary: String,
-    pub(crate) first: Option<Break>,
-    pub(crate) rows: Vec<Row>,
-    pub(crate) notes: Vec<String>,
+    pub summary: String,
+    pub first: Option<Break>,
+    pub rows: Vec<Row>,
+    pub notes: Vec<String>,
     /// The verdict's reasons besides the expectations: what is not simulated.
-    pub(crate) caveats: Vec<String>,
-    pub(crate) measure: Option<(Measure, u64)>,
-    pub(crate) script: Script,
+    pub caveats: Vec<String>,
+    pub measure: Option<(Measure, u64)>,
+    pub script: Script,
     pub(super) assumed: Vec<String>,
     /// What might turn it.
     pub(super) remedies: Vec<Change>,

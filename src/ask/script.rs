@@ -10,9 +10,9 @@ use crate::kernel::{OrderedMap, SimTime};
 use crate::texts::terminal_and_shell_escaping::is_unprintable;
 
 /// How every kept scenario begins. Only a file that begins like this is overwritten.
-pub(crate) const SIGNATURE: &str = "// prova ask\n";
+pub const SIGNATURE: &str = "// prova ask\n";
 /// The bookmark at which the dashboard opens.
-pub(crate) const FIRST_BREAK: &str = "first-break";
+pub const FIRST_BREAK: &str = "first-break";
 
 /// The end of a run that has not settled yet.
 const OPEN_END: &str = "168h";
@@ -23,7 +23,7 @@ const OWN_LABELS: [&str; 2] = ["kubernetes.io/hostname", "failure-domain.beta.ku
 
 /// A scenario in the making.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Script {
+pub struct Script {
     pub(super) title: String,
     pub(super) notes: String,
     pub(super) seed: u64,
@@ -62,7 +62,7 @@ pub(super) enum Words {
 
 impl Script {
     /// The text; `path` gives the name by which it mentions a file.
-    pub(crate) fn text(&self, dump: &[String], path: &dyn Fn(&str) -> String) -> String {
+    pub fn text(&self, dump: &[String], path: &dyn Fn(&str) -> String) -> String {
         let Setup { nodes, autoscaled, images, traffic } = &self.setup;
         let until = self.until.map_or_else(|| quoted(OPEN_END), time);
         let mut lines = vec![

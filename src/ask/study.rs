@@ -39,28 +39,28 @@ const SMALL_CLUSTER: usize = 500;
 
 /// What the command line says besides the question.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Options {
-    pub(crate) lang: Lang,
-    pub(crate) selector: Option<Selector>,
-    pub(crate) is_whole_report: bool,
-    pub(crate) in_place: bool,
-    pub(crate) force: bool,
-    pub(crate) node_time: Option<Span>,
-    pub(crate) start_time: Option<Span>,
-    pub(crate) autoscale: Option<u64>,
-    pub(crate) rate: Option<u64>,
-    pub(crate) load: Option<u64>,
-    pub(crate) seeds: Option<u64>,
-    pub(crate) classes: Option<u64>,
+pub struct Options {
+    pub lang: Lang,
+    pub selector: Option<Selector>,
+    pub is_whole_report: bool,
+    pub in_place: bool,
+    pub force: bool,
+    pub node_time: Option<Span>,
+    pub start_time: Option<Span>,
+    pub autoscale: Option<u64>,
+    pub rate: Option<u64>,
+    pub load: Option<u64>,
+    pub seeds: Option<u64>,
+    pub classes: Option<u64>,
     /// `namespace/name` or `namespace/*`.
-    pub(crate) ignore: Vec<String>,
+    pub ignore: Vec<String>,
     /// `name=value`.
-    pub(crate) settings: Vec<String>,
+    pub settings: Vec<String>,
 }
 
 /// Why there is no answer.
 #[derive(Clone, Debug)]
-pub(crate) enum Refusal {
+pub enum Refusal {
     /// The question names what the dump does not have.
     Usage(String),
     /// The question does not apply to this cluster.
@@ -73,7 +73,7 @@ pub(crate) enum Refusal {
 
 /// News for a progress bar.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Progress {
+pub enum Progress {
     /// So many more runs will be played.
     Planned(u64),
     Played,
@@ -81,12 +81,12 @@ pub(crate) enum Progress {
 
 /// The texts besides the dump.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Inputs {
-    pub(crate) texts: OrderedMap<String, String>,
+pub struct Inputs {
+    pub texts: OrderedMap<String, String>,
     /// The names of the manifests of `fits`.
-    pub(crate) manifests: Vec<String>,
+    pub manifests: Vec<String>,
     /// The names of entries for the catalogue of programs.
-    pub(crate) catalog: Vec<String>,
+    pub catalog: Vec<String>,
 }
 
 /// The inputs with one generated scenario.
@@ -104,7 +104,7 @@ impl Sources for WithScenario<'_> {
 }
 
 /// A dump that questions are asked of.
-pub(crate) struct Study {
+pub struct Study {
     dump: LoadedDump,
     pub(super) inputs: Inputs,
     pub(super) options: Options,
@@ -119,10 +119,10 @@ pub(crate) struct Study {
 
 impl Study {
     /// The most seeds of one question.
-    pub(crate) const SEEDS_MAX: u64 = 100;
+    pub const SEEDS_MAX: u64 = 100;
 
     /// Settles the dump.
-    pub(crate) fn new(
+    pub fn new(
         dump: LoadedDump,
         inputs: Inputs,
         options: Options,
@@ -145,7 +145,7 @@ impl Study {
     }
 
     /// The names of the dump's files.
-    pub(crate) fn dump_names(&self) -> &[String] {
+    pub fn dump_names(&self) -> &[String] {
         self.dump.names()
     }
 
@@ -158,7 +158,7 @@ impl Study {
     }
 
     /// How many objects of a kind the dump has.
-    pub(crate) fn count(&self, kind: Kind) -> usize {
+    pub fn count(&self, kind: Kind) -> usize {
         self.snapshot().objects.iter().filter(|own| own.kind() == kind).count()
     }
 
@@ -297,7 +297,7 @@ impl Study {
     }
 
     /// What was wrong before any experiment: the object, and what.
-    pub(crate) fn already_broken(&self) -> Vec<(String, String)> {
+    pub fn already_broken(&self) -> Vec<(String, String)> {
         let (lang, Ok(trial)) = (self.lang, self.settled(1)) else { return Vec::new() };
         let mut found = Vec::new();
         for node in self.nodes() {

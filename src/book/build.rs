@@ -87,7 +87,7 @@ pub fn build(root: &Path, out: &Path, shelf: &Shelf) -> Result<(), String> {
 }
 
 /// The same for a site that may have the engine folder at its top.
-pub(crate) fn build_edition(
+pub fn build_edition(
     root: &Path,
     out: &Path,
     shelf: &Shelf,

@@ -8,13 +8,13 @@ use std::path::{Path, PathBuf};
 
 /// A temporary folder that is laid out like a checkout; it is removed when dropped.
 #[derive(Debug)]
-pub(crate) struct Unpacked(PathBuf);
+pub struct Unpacked(PathBuf);
 
 impl Unpacked {
     /// Unpacks the book and its scenarios into a new folder inside `parent`.
     ///
     /// Errors: the system's reason.
-    pub(crate) fn inside(parent: &Path) -> io::Result<Unpacked> {
+    pub fn inside(parent: &Path) -> io::Result<Unpacked> {
         let unpacked = Unpacked(new_folder(parent)?);
         let root = unpacked.root();
         for (name, files) in [
@@ -33,7 +33,7 @@ impl Unpacked {
     }
 
     /// The folder that holds `book` and `scenarios`.
-    pub(crate) fn root(&self) -> &Path {
+    pub fn root(&self) -> &Path {
         &self.0
     }
 }
@@ -97,7 +97,7 @@ mod tests {
     fn the_unpacked_book_has_every_source_of_the_checkout() {
         let unpacked = Unpacked::inside(&std::env::temp_dir()).unwrap();
         let embedded = sources(unpacked.root());
-        let checkout = sources(Path::new(env!("CARGO_MANIFEST_DIR")));
+        let checkout = sources(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../..")));
         assert!(checkout.contains_key(Path::new("book/src/SUMMARY.md")));
         for (name, bytes) in &checkout {
             // Cargo does not notice a new file in an embedded folder.

@@ -228,7 +228,7 @@ mod tests {
         ])"#;
         let stages = chapter_ron_schema::parse("x.ron", text).value.expect("readable");
         let numbers: Vec<&Number> = stages[0].numbers.iter().collect();
-        let disk = Disk(std::path::Path::new(env!("CARGO_MANIFEST_DIR")));
+        let disk = Disk(std::path::Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../..")));
         let plan = plan("scenarios/first-pod.ron", (None, &[]), &disk).expect("a plan");
         let found = measure(plan, &numbers).expect("a run");
         assert!(found[0].is_some_and(|after| after < WHOLE), "{found:?}");

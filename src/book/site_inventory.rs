@@ -30,20 +30,20 @@ fn files(site: &Path) -> io::Result<BTreeSet<String>> {
 /// Lists the files of a site that was just built.
 ///
 /// Errors: the system's reason.
-pub(crate) fn write(site: &Path) -> io::Result<()> {
+pub fn write(site: &Path) -> io::Result<()> {
     let lines: String = files(site)?.into_iter().map(|name| name + "\n").collect();
     std::fs::write(site.join(INVENTORY), lines)
 }
 
 /// Whether a build listed the files of this folder.
-pub(crate) fn exists(site: &Path) -> bool {
+pub fn exists(site: &Path) -> bool {
     site.join(INVENTORY).is_file()
 }
 
 /// A file of the folder that no build wrote.
 ///
 /// Errors: the system's reason, also when `site` is a file.
-pub(crate) fn foreign_file(site: &Path) -> io::Result<Option<String>> {
+pub fn foreign_file(site: &Path) -> io::Result<Option<String>> {
     let Ok(listed) = std::fs::read_to_string(site.join(INVENTORY)) else {
         // Any entry will do, so a home folder is not walked.
         let names = std::fs::read_dir(site)?.map(|entry| entry.map(|it| it.file_name()));

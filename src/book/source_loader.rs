@@ -201,7 +201,7 @@ impl Shelf {
     }
 
     /// The same; a translation need not prove the claims that it shares with its original.
-    pub(crate) fn check_with(&self, proves: bool) -> Findings {
+    pub fn check_with(&self, proves: bool) -> Findings {
         let mut found = Findings { faults: self.faults.clone(), ..Findings::default() };
         let mut claims = Vec::new();
         for chapter in self.chapters.iter().filter(|one| self.is_selected(&one.file)) {

@@ -5,7 +5,7 @@ use std::io;
 use std::path::Path;
 
 /// The name of the folder in the site.
-pub(crate) const FOLDER: &str = "engine";
+pub const FOLDER: &str = "engine";
 
 /// The file that says which program the folder was built for.
 const VERSION: &str = "version.txt";
@@ -27,11 +27,11 @@ static EMBEDDED: Option<[&[u8]; 4]> = None;
 
 /// The files by name.
 #[derive(Debug)]
-pub(crate) struct WebEngine(Vec<(&'static str, Cow<'static, [u8]>)>);
+pub struct WebEngine(Vec<(&'static str, Cow<'static, [u8]>)>);
 
 impl WebEngine {
     /// The engine that was embedded when the program was compiled.
-    pub(crate) fn embedded() -> Option<WebEngine> {
+    pub fn embedded() -> Option<WebEngine> {
         let embedded = |(name, bytes)| (name, Cow::Borrowed(bytes));
         EMBEDDED.map(|files| WebEngine(FILES.into_iter().zip(files).map(embedded).collect()))
     }
@@ -39,7 +39,7 @@ impl WebEngine {
     /// Reads a folder.
     ///
     /// Errors: the file that cannot be read or is empty, and why.
-    pub(crate) fn read(folder: &Path) -> Result<WebEngine, (&'static str, io::Error)> {
+    pub fn read(folder: &Path) -> Result<WebEngine, (&'static str, io::Error)> {
         let read = |name: &'static str| match std::fs::read(folder.join(name)) {
             Ok(bytes) if bytes.is_empty() => Err((name, io::ErrorKind::UnexpectedEof.into())),
             Ok(bytes) => Ok((name, Cow::Owned(bytes))),
@@ -49,7 +49,7 @@ impl WebEngine {
     }
 
     /// The version and the fingerprint of the program that it was built for, in one line.
-    pub(crate) fn version(&self) -> String {
+    pub fn version(&self) -> String {
         let file = self.0.iter().find(|(name, _)| *name == VERSION);
         let text = file.map(|(_, bytes)| String::from_utf8_lossy(bytes)).unwrap_or_default();
         text.split_whitespace().collect::<Vec<_>>().join(" ")
@@ -58,7 +58,7 @@ impl WebEngine {
     /// Writes the folder into a site.
     ///
     /// Errors: the system's reason.
-    pub(crate) fn write(&self, site: &Path) -> io::Result<()> {
+    pub fn write(&self, site: &Path) -> io::Result<()> {
         let folder = site.join(FOLDER);
         std::fs::create_dir_all(&folder)?;
         self.0.iter().try_for_each(|(name, bytes)| std::fs::write(folder.join(name), bytes))

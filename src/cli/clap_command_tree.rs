@@ -1,4 +1,4 @@
-//! The clap tree of all commands with the global options, and the builders of commands and options:
+//! The top-level clap command with the global options, and the builders of commands and options:
 //! English names with Turkish aliases, and help in both languages.
 
 use clap::builder::{PossibleValue, PossibleValuesParser};
@@ -7,10 +7,8 @@ use clap::{Arg, ArgAction, value_parser};
 use crate::texts::cli_help_and_errors::Help;
 use crate::texts::{Key, Lang};
 
-use super::commands::VERBS;
-
-/// The whole tree of commands.
-pub(super) fn tree(lang: Lang) -> clap::Command {
+/// The top-level command, without subcommands.
+pub(super) fn root_command(lang: Lang) -> clap::Command {
     let parts = |name: &'static str, words: &str| usage(lang, name, words);
     clap::Command::new("prova")
         .version(env!("CARGO_PKG_VERSION"))
@@ -25,7 +23,6 @@ pub(super) fn tree(lang: Lang) -> clap::Command {
         .override_usage(parts("prova", &format!("[{}]", Help::Command.text(lang))))
         .args(common(lang))
         .arg(version_flag(lang))
-        .subcommands(VERBS.iter().map(|verb| verb.definition(lang)))
 }
 
 /// What stands for a value in the help, in Turkish and in English.

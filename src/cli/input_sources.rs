@@ -23,6 +23,7 @@ use crate::scenario::text_encoding::{Decoded, decode};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::output_files::Output;
 
 use super::output::io_error_messages::reason;
 use super::output::progress::Line;
@@ -338,6 +339,16 @@ fn neighbours(name: &str) -> Vec<String> {
     near.into_iter().map(path).chain(built_in).collect()
 }
 
+/// Why a scenario cannot have this name: Prova would not read the file as a scenario.
+pub(in crate::cli) fn wrong_ending(file: &str, lang: Lang) -> Option<String> {
+    let better = match is_manifest(file) {
+        Some(false) => return None,
+        Some(true) => Path::new(file).with_extension("ron").display().to_string(),
+        None => format!("{file}.ron"),
+    };
+    Some(Output::NotRon.fill(lang, &[("file", file), ("better", better.as_str())]))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -359,7 +370,7 @@ mod tests {
         assert!(in_order_of_a_shell(&names(&["a/a-b.yaml", "a/a.yaml", "a/B.yaml"]), &there));
         assert!(!in_order_of_a_shell(&names(&["a/a.yaml", "a/B.yaml", "a/a-b.yaml"]), &there));
         assert!(!in_order_of_a_shell(&names(&["a/B.yaml", "a/a-b.yaml"]), &there));
-        assert_eq!(whole_folders(&names(&["src", "Cargo.toml"])), ["src"]);
+        assert_eq!(whole_folders(&names(&["output", "Cargo.toml"])), ["output"]);
     }
 
     #[test]

@@ -9,11 +9,10 @@ use std::path::Path;
 use crate::scenario::limits::OBJECT_BYTES;
 use crate::scenario::load::is_manifest;
 
-use crate::cli::argument_parsing::variable;
-use crate::cli::exercises::open_in_editor;
-use crate::cli::output::atomic_write;
+use crate::cli::editor_command;
+use crate::cli::environment::variable;
+use crate::cli::output::{atomic_write, owner_only_file};
 use crate::cli::read_text_file;
-use crate::cli::serving::owner_only_file;
 
 /// The names and contents of files, or kubectl's message.
 pub(in crate::cli) type Files = Result<Vec<(String, Vec<u8>)>, String>;
@@ -77,7 +76,7 @@ pub(in crate::cli) fn edited(text: &str) -> Files {
     let name = path.to_string_lossy().into_owned();
     owner_only_file::create_in_place(&path, text.as_bytes())
         .map_err(|why| unreadable(&name, &why))?;
-    let files = match open_in_editor::command(&program, &name).status() {
+    let files = match editor_command::command(&program, &name).status() {
         Ok(status) if status.success() => manifests(&name),
         Ok(_) => Err(format!("there was a problem with the editor {program:?}")),
         Err(_) => Err(format!("unable to launch the editor {program:?}")),

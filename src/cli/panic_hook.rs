@@ -11,8 +11,8 @@ use crate::texts::cli_help_and_errors::Talk;
 use crate::texts::sweep_panics::Panics;
 
 use super::exit_codes::Exit;
-use super::load_and_start_run::{again, command_line};
-use super::{BUGS, output::console, tui::terminal_setup};
+use super::{output::console, tui::terminal_setup};
+use crate::cli::prepared_run::{again, command_line};
 
 /// The input of this process's sweep. It is global because the hook gets no argument of ours.
 static SWEEP: RwLock<Option<(Vec<String>, Overrides)>> = RwLock::new(None);
@@ -20,7 +20,9 @@ static SHRINKING: AtomicBool = AtomicBool::new(false);
 
 /// A broken invariant of ours, in whatever thread, ends the program with a request to report it,
 /// not with a bare backtrace.
-pub(super) fn install_hook(lang: Lang) {
+///
+/// `storm_hint` returns the command that reproduces the current storm, if one is running.
+pub(super) fn install_hook(lang: Lang, storm_hint: fn(Lang) -> Option<String>) {
     let before = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |info| {
         // The words must be seen where the shell is, not on a screen that is about to vanish.
@@ -28,8 +30,8 @@ pub(super) fn install_hook(lang: Lang) {
         before(info);
         let mut lines = vec![Talk::BugTitle.text(lang).to_owned()];
         lines.extend(how_to_repeat(lang));
-        lines.extend(super::commands::storm::how_to_repeat(lang));
-        lines.push(Talk::BugReport.fill(lang, &[("url", BUGS)]));
+        lines.extend(storm_hint(lang));
+        lines.push(Talk::BugReport.fill(lang, &[("version", env!("CARGO_PKG_VERSION"))]));
         console::whisper(&lines.join("\n"));
         // Nothing unwinds in a release build, so that its code is smaller and quicker to compile.
         std::process::exit(i32::from(Exit::Bug.code()));
@@ -74,11 +76,11 @@ mod tests {
     fn stderr_of(test: &str, body: fn()) -> String {
         const CHILD: &str = "is-the-child-process";
         if std::env::args().any(|word| word == CHILD) {
-            install_hook(Lang::En);
+            install_hook(Lang::En, |_| None);
             body();
         }
         let child = std::process::Command::new(std::env::current_exe().unwrap())
-            .args([&format!("cli::panic_hook::tests::{test}"), CHILD, "--exact", "--nocapture"])
+            .args([&format!("panic_hook::tests::{test}"), CHILD, "--exact", "--nocapture"])
             .output()
             .unwrap();
         let stderr = String::from_utf8_lossy(&child.stderr).into_owned();

@@ -11,8 +11,8 @@ use crate::texts::cli_help_and_errors::Help;
 use crate::texts::{Key as _, Lang};
 
 use super::clap_command_tree::{choices, described, flag, many, number, option, place};
-use super::commands::bug_option;
 use super::input_sources;
+use crate::cli::bug_option;
 
 /// The options that override a scenario's fields; [`overrides`] reads them.
 pub(super) fn override_args(lang: Lang) -> [Arg; 6] {

@@ -3,7 +3,6 @@
 use crate::course::embedded_assets::{self, Desk};
 use crate::course::exercise_attempt::{attempt, on_seed};
 use crate::course::exercise_revision::{self, FINGERPRINT_FILE, Revision, TASK_FILE, beside};
-use crate::course::learner_progress::fingerprint;
 use crate::course::{Exercise, Progress, Record, State, Work, ron_loader, work};
 use crate::scenario::insert_source_entry::{reads, with_field};
 use crate::scenario::source::Sources;
@@ -19,15 +18,12 @@ pub const PROGRESS: &str = ".prova/ilerleme.ron";
 /// The file with the progress in the lessons.
 pub const LESSONS: &str = ".prova/dersler.ron";
 
-/// The digest of every built-in scenario. `tests/scenarios/determinism.rs` fails until they are those of this
-/// engine, so a fingerprint that is made of them cannot go stale.
-const DIGESTS: &str = include_str!("../../tests/digests.txt");
-
-/// The fingerprint of the engine's behaviour.
+/// The fingerprint of the engine's behaviour: a hash of `tests/digests.txt`.
+///
+/// `tests/scenarios/determinism.rs` writes both files, and fails if either is stale.
 #[must_use]
 pub fn engine_fingerprint() -> String {
-    // By words, since a checkout may have other line endings.
-    fingerprint(&DIGESTS.split_whitespace().collect::<Vec<_>>().join(" "))
+    include_str!("engine_fingerprint.txt").trim().to_owned()
 }
 
 /// This build, as links name it.

@@ -35,7 +35,7 @@ pub fn interesting(seen: &Observation, from: u32, to: u32) -> Vec<FactId> {
 }
 
 /// Whether its sentence would be `2 → 2`: something changed beside the number that it reports.
-pub(crate) fn is_unchanged(told: &FactFields) -> bool {
+pub fn is_unchanged(told: &FactFields) -> bool {
     told.field("from").is_some_and(|from| told.field("to") == Some(from))
 }
 

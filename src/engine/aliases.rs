@@ -191,8 +191,8 @@ pub(crate) mod wire_runtime {
     pub use crate::wire::node_machine_messages::EntryPoint as Door;
 }
 
-pub(crate) mod kubectl {
-    pub use crate::kubectl::three_way_merge as merge;
+pub(crate) mod user_commands {
+    pub use crate::user_commands::three_way_merge as merge;
 }
 
 pub(crate) mod kubelet {

@@ -1,7 +1,7 @@
 //! Layers 0 to 4 of the architecture: the engine, the cluster's components and their messages.
 //!
 //! Nothing here knows of files, terminals, scenarios or people. All layers are described in
-//! the package `prova` (`src/lib.rs`).
+//! `book/manual/architecture.md`.
 
 mod aliases;
 pub mod apiserver;
@@ -11,16 +11,21 @@ pub mod cluster;
 pub mod controllers;
 pub mod etcd;
 pub mod hosts;
-pub mod kubectl;
 pub mod kubelet;
 pub mod metrics;
 pub mod proxy;
+#[warn(missing_docs)]
 pub mod raft;
 pub mod runtime;
 pub mod scheduler;
 pub mod traffic;
+pub mod user_commands;
 pub mod wire;
 
 pub use prova_api as api;
 pub use prova_kernel as kernel;
 pub use prova_programs as programs;
+
+// The name in releases 0.1.0 and 0.2.0.
+#[doc(hidden)]
+pub use user_commands as kubectl;

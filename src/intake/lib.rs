@@ -1,11 +1,13 @@
-//! User input and user-facing text: scenario files and manifests (layer 5), and the table of
-//! Turkish and English texts (layer 0).
+//! Loads and validates scenarios, manifests and cluster dumps.
 //!
-//! The layers are described in the package `prova` (`src/lib.rs`).
+//! `book/manual/architecture.md` describes the layers.
 
 mod aliases;
+#[warn(missing_docs)]
 pub mod scenario;
-pub mod texts;
+
+// `texts` is both a module and a macro.
+pub use prova_i18n::{self as texts, texts};
 
 // The lower layers, so that every module has the same path wherever it is used.
 pub use prova_engine::{

@@ -29,6 +29,8 @@
 //! Layer: 0
 //! Imports: nothing
 
+#![warn(missing_docs)]
+
 mod actor;
 #[doc(hidden)]
 pub mod calendar;

@@ -39,6 +39,8 @@
 //! Layer: 5
 //! Imports: kernel, api, wire, cluster, raft, etcd
 
+#![warn(missing_docs)]
+
 // A package of its own, since it hears of every event; its paths are spelled as in the other packages.
 extern crate self as observe;
 use prova_engine::{api, cluster, etcd, kernel, raft, wire};

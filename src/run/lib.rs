@@ -1,10 +1,9 @@
-//! Simulation runs: observation (layer 5); execution, verdicts, rewinding, narration and the course
-//! (layer 6).
+//! Simulation runs: execution, verdicts, rewinding and narration.
 //!
-//! The layers are described in the package `prova` (`src/lib.rs`).
+//! `book/manual/architecture.md` describes the layers.
 
 mod aliases;
-pub mod course;
+#[warn(missing_docs)]
 pub mod lab;
 pub mod tell;
 

@@ -72,7 +72,7 @@ crate::texts! {
 
 crate::texts! {
     /// Messages about the site's folder and its engine.
-    pub(crate) enum SiteTalk {
+    pub enum SiteTalk {
         Out {
             tr: "Sitenin yazılacağı klasör (öntanımlı: target/book)",
             en: "Folder to write the site to; default: target/book",

@@ -2,7 +2,7 @@
 
 crate::texts! {
     /// What a page says around a listing or a fold, and what the check says of them.
-    pub(crate) enum Listing {
+    pub enum Listing {
         Manifest { tr: "{name} dosyası", en: "The file {name}" },
         Terminal { tr: "Komutlar ve çıktıları", en: "Commands and their output" },
         Source {

@@ -2,7 +2,7 @@
 
 crate::texts! {
     /// Words around the text of the authors.
-    pub(crate) enum Page {
+    pub enum Page {
         Imprint { tr: "{number}. bölüm · yaklaşık {minutes} dakika", en: "Chapter {number} · about {minutes} minutes" },
         Unfinished { tr: "taslak: henüz bitmedi", en: "draft: not finished yet" },
         Draft { tr: "taslak", en: "draft" },
@@ -63,7 +63,7 @@ crate::texts! {
 
 crate::texts! {
     /// Words of the frame; `theme/index.hbs` and the build name them as `%Name%`.
-    pub(crate) enum Frame {
+    pub enum Frame {
         SkipToContent { tr: "İçeriğe geç", en: "Skip to content" },
         Search { tr: "Kitapta ara", en: "Search the book" },
         Chapters { tr: "Bölümler", en: "Chapters" },
@@ -93,7 +93,7 @@ crate::texts! {
 
 crate::texts! {
     /// What a lane shows by itself. A phrase stands before the words that it contains.
-    pub(crate) enum LaneWord {
+    pub enum LaneWord {
         NoRequests { tr: "istek yok", en: "no requests" },
         NoRules { tr: "kural yok", en: "no rules" },
         AllLost { tr: "hepsi kayboluyor", en: "all are lost" },
@@ -119,7 +119,7 @@ crate::texts! {
 
 crate::texts! {
     /// Faults that a translator can meet.
-    pub(crate) enum Check {
+    pub enum Check {
         Typed {
             tr: "“{words}” elle yazılmış: koşudan alın (`sayi`) ya da nedenini yazın (`elle`)",
             en: "“{words}” is typed: take it from the run (`sayi`) or say why not (`elle`)",

@@ -294,8 +294,8 @@ crate::texts! {
             en: "please report it; this command reproduces it: {command}",
         },
         BugReport {
-            tr: "lütfen bu iletiyi, komutu ve dosyaları bildirin: {url}",
-            en: "please report this message, the command and the files: {url}",
+            tr: "lütfen bu iletiyi, komutu ve dosyaları Prova'nın geliştiricilerine bildirin (sürüm {version})",
+            en: "please report this message, the command and the files to Prova's maintainers (version {version})",
         },
         CheckedScenario {
             tr: "tamam: {file} ({nodes} düğüm, {objects} nesne, {steps} adım, {expects} beklenti)",

@@ -4,7 +4,7 @@
 
 crate::texts! {
     /// What stands in a figure.
-    pub(crate) enum FigureLabel {
+    pub enum FigureLabel {
         ControlPlane { tr: "kontrol düzlemi", en: "control plane" },
         ControlNode { tr: "{name}: kontrol düzlemi düğümü", en: "{name}: control plane node" },
         Worker { tr: "işçi düğüm", en: "worker node" },
@@ -41,7 +41,7 @@ crate::texts! {
 
 crate::texts! {
     /// The controls of a figure.
-    pub(crate) enum FigureControl {
+    pub enum FigureControl {
         Kill { tr: "{name} makinesini öldür", en: "Kill {name}" },
         Revive { tr: "{name} makinesini aç", en: "Power {name} on" },
         Stop { tr: "Durdur: {name}", en: "Stop {name}" },
@@ -69,7 +69,7 @@ crate::texts! {
 
 crate::texts! {
     /// What is wrong with a figure, or with a request for one.
-    pub(crate) enum FigureError {
+    pub enum FigureError {
         Request { tr: "şekil isteği okunamadı: {why}", en: "the request for a figure is malformed: {why}" },
         NoScenario { tr: "{name} diye bir senaryo yok", en: "there is no scenario {name}" },
         NoKind { tr: "`{name}` diye bir şekil türü yok; olanlar: {all}", en: "there is no kind of figure `{name}`; there are: {all}" },

@@ -2,7 +2,7 @@
 
 crate::texts! {
     /// Comparing settings, and drawing distributions.
-    pub(crate) enum Plots {
+    pub enum Plots {
         VaryHelp {
             tr: "Bütün tohumları bu ayarla ayrı bir seri olarak oynatır; karşılaştırmak için yineleyin",
             en: "Run all seeds with this setting, as a series of its own; repeat it to compare",

@@ -1,15 +1,15 @@
 //! Carries out the dashboard's effects on the browser's files, or passes them on to the page.
 
-use prova::course::exercise_revision::beside;
-use prova::dashboard::app::Effect;
-use prova::dashboard::hosting;
-use prova::dashboard::page_model::Role;
-use prova::scenario::insert_source_entry::moved;
-use prova::scenario::load::is_manifest;
-use prova::scenario::text_encoding::decode;
-use prova::texts::Key as _;
-use prova::texts::dashboard::exercise_panel::Task;
-use prova::texts::dashboard::kubectl::Kubectl;
+use prova_course::exercise_revision::beside;
+use prova_dashboard::app::Effect;
+use prova_dashboard::hosting;
+use prova_dashboard::page_model::Role;
+use prova_run::scenario::insert_source_entry::moved;
+use prova_run::scenario::load::is_manifest;
+use prova_run::scenario::text_encoding::decode;
+use prova_texts::Key as _;
+use prova_texts::dashboard::exercise_panel::Task;
+use prova_texts::dashboard::kubectl::Kubectl;
 
 use crate::host::Host;
 use crate::moments::self_contained;

@@ -1,13 +1,13 @@
 //! A screen as the page draws it: rows of runs of cells, the same in sentences, and the keys.
 
-use prova::dashboard::app::App;
-use prova::dashboard::cells::{Hit, What, draw};
-use prova::dashboard::key_press::{Press, named};
-use prova::dashboard::plain_text_renderer;
-use prova::dashboard::screen_model::{Hint, Screen};
-use prova::dashboard::screen_reader::spoken;
-use prova::dashboard::theme::rgb;
-use prova::tell::number_format;
+use prova_dashboard::app::App;
+use prova_dashboard::cells::{Hit, What, draw};
+use prova_dashboard::key_press::{Press, named};
+use prova_dashboard::plain_text_renderer;
+use prova_dashboard::screen_model::{Hint, Screen};
+use prova_dashboard::screen_reader::spoken;
+use prova_dashboard::theme::rgb;
+use prova_run::tell::number_format;
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};

@@ -2,15 +2,15 @@
 
 use std::ops::RangeInclusive;
 
-use prova::course::exercise_attempt::MORE_SEEDS;
-use prova::course::exercise_revision::Revision;
-use prova::course::exercise_schema::spoken;
-use prova::course::{Exercise, Work};
-use prova::dashboard::app::{App, News};
-use prova::dashboard::hosting;
-use prova::dashboard::page_model::Role;
-use prova::texts::Key as _;
-use prova::texts::dashboard::exercise_panel::Task;
+use prova_course::exercise_attempt::MORE_SEEDS;
+use prova_course::exercise_revision::Revision;
+use prova_course::exercise_schema::spoken;
+use prova_course::{Exercise, Work};
+use prova_dashboard::app::{App, News};
+use prova_dashboard::hosting;
+use prova_dashboard::page_model::Role;
+use prova_texts::Key as _;
+use prova_texts::dashboard::exercise_panel::Task;
 use serde_json::{Value, json};
 
 use crate::store::Store;

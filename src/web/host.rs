@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::dashboard::cells::Hit;
-use prova::dashboard::default_key_bindings::{Command, row_named};
-use prova::dashboard::key_press::{Press, named};
-use prova::dashboard::theme::{THEMES, Theme};
-use prova::dashboard::{hosting, plain_text_renderer};
-use prova::kernel::Span;
-use prova::scenario::limits::{FRAME_COLUMNS, FRAME_ROWS};
-use prova::texts::Lang;
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_dashboard::cells::Hit;
+use prova_dashboard::default_key_bindings::{Command, row_named};
+use prova_dashboard::key_press::{Press, named};
+use prova_dashboard::theme::{THEMES, Theme};
+use prova_dashboard::{hosting, plain_text_renderer};
+use prova_run::kernel::Span;
+use prova_run::scenario::limits::{FRAME_COLUMNS, FRAME_ROWS};
+use prova_texts::Lang;
 use serde_json::{Value, json};
 
 use crate::frame;
@@ -59,7 +59,7 @@ impl Host {
             ..DisplayOptions::default()
         };
         let mut host = Host {
-            app: App::new(look, prova::course::Progress::default()),
+            app: App::new(look, prova_course::Progress::default()),
             store: Store::new(start.files),
             grader: Grader::default(),
             outputs: Vec::new(),

@@ -27,10 +27,10 @@ mod protocol;
 mod store;
 mod texts;
 
-use prova::course::embedded_assets::Shelf;
-use prova::figures::Figures;
-use prova::lab::{Options, Run};
-use prova::scenario::{Overrides, load};
+use prova_course::embedded_assets::Shelf;
+use prova_figures::Figures;
+use prova_run::lab::{Options, Run};
+use prova_run::scenario::{Overrides, load};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 #[cfg(target_arch = "wasm32")]

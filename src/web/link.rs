@@ -6,7 +6,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec_zlib;
 use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_zlib_with_limit};
-use prova::kernel::SimTime;
+use prova_run::kernel::SimTime;
 
 /// Characters of a fragment.
 pub(crate) const CHARACTERS_MAX: usize = 32_000;

@@ -3,11 +3,11 @@
 //! What is plainly too large is refused before it plays. A run can also grow in ways that its text does
 //! not show, through an autoscaler or a raw request, so its steps are counted too.
 
-use prova::kernel::{SimTime, Span};
-use prova::scenario::Plan;
-use prova::scenario::schema::Rate;
-use prova::scenario::steps::Action;
-use prova::texts::{Key as _, Lang};
+use prova_run::kernel::{SimTime, Span};
+use prova_run::scenario::Plan;
+use prova_run::scenario::schema::Rate;
+use prova_run::scenario::steps::Action;
+use prova_texts::{Key as _, Lang};
 
 use crate::host::Host;
 use crate::texts::Web;

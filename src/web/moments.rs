@@ -4,18 +4,18 @@
 
 use std::sync::Arc;
 
-use prova::course::embedded_assets::{self, Shelf};
-use prova::course::ron_loader;
-use prova::course::scenario_translations::Texts;
-use prova::dashboard::app::Opened;
-use prova::dashboard::default_key_bindings::Command;
-use prova::dashboard::hosting::{chapter_ids, link_version, meant};
-use prova::dashboard::page_model::Role;
-use prova::dashboard::views::view_named;
-use prova::scenario::insert_source_entry::{moved, with_entries, with_field};
-use prova::scenario::source::Sources;
-use prova::scenario::{Overrides, load};
-use prova::texts::{Key as _, Lang};
+use prova_course::embedded_assets::{self, Shelf};
+use prova_course::ron_loader;
+use prova_course::scenario_translations::Texts;
+use prova_dashboard::app::Opened;
+use prova_dashboard::default_key_bindings::Command;
+use prova_dashboard::hosting::{chapter_ids, link_version, meant};
+use prova_dashboard::page_model::Role;
+use prova_dashboard::views::view_named;
+use prova_run::scenario::insert_source_entry::{moved, with_entries, with_field};
+use prova_run::scenario::source::Sources;
+use prova_run::scenario::{Overrides, load};
+use prova_texts::{Key as _, Lang};
 
 use crate::host::Host;
 use crate::link::{self, Link, Moment, Refusal};

@@ -2,14 +2,14 @@
 //!
 //! Invariant: a stored file is only ever merged into, or set aside under another name.
 
-use prova::course::Progress;
-use prova::course::embedded_assets::{self, DESK};
-use prova::course::learner_progress::{VERSION, parse};
-use prova::course::lesson_progress::LessonProgress;
-use prova::course::progress_recovery::salvage;
-use prova::dashboard::hosting::{self, LESSONS, PROGRESS};
-use prova::scenario::format_version::LaterVersion;
-use prova::texts::Key as _;
+use prova_course::Progress;
+use prova_course::embedded_assets::{self, DESK};
+use prova_course::learner_progress::{VERSION, parse};
+use prova_course::lesson_progress::LessonProgress;
+use prova_course::progress_recovery::salvage;
+use prova_dashboard::hosting::{self, LESSONS, PROGRESS};
+use prova_run::scenario::format_version::LaterVersion;
+use prova_texts::Key as _;
 
 use crate::host::Host;
 use crate::store::file_name;

@@ -6,10 +6,10 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 
-use prova::course::embedded_assets::{self, Desk};
-use prova::dashboard::hosting::FileStore;
-use prova::scenario::source::{ReadError, Sources};
-use prova::scenario::text_encoding::decode;
+use prova_course::embedded_assets::{self, Desk};
+use prova_dashboard::hosting::FileStore;
+use prova_run::scenario::source::{ReadError, Sources};
+use prova_run::scenario::text_encoding::decode;
 
 #[derive(Debug, Default)]
 pub(crate) struct Store {

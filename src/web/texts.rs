@@ -1,6 +1,6 @@
 //! The messages of the browser's host, in Turkish and English.
 
-prova::texts! {
+prova_texts::texts! {
     /// What the host tells the reader.
     pub(crate) enum Web {
         Damaged {

@@ -26,6 +26,9 @@ fn publishable() -> Vec<(PathBuf, Value)> {
     let dependencies = workspace["dependencies"].as_table().unwrap().values();
     let paths = members.chain(dependencies.filter_map(|one| one.get("path")));
     let mut folders: Vec<PathBuf> = paths.map(|it| root().join(it.as_str().unwrap())).collect();
+    folders.retain(|folder| !folder.ends_with("src/*"));
+    let entries = std::fs::read_dir(root().join("src")).unwrap().map(|entry| entry.unwrap().path());
+    folders.extend(entries.filter(|path| path.is_dir()));
     folders.push(root());
     folders.sort();
     folders.dedup();

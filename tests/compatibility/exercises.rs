@@ -155,7 +155,7 @@ fn a_file_of_an_earlier_revision_is_recognized_by_its_content() {
 
 #[test]
 fn a_built_in_exercise_begun_under_0_1_0_has_changed_if_its_fingerprint_has() {
-    let released = include_str!("../../src/run/course/revisions-0.1.0.txt");
+    let released = include_str!("../../src/course/revisions-0.1.0.txt");
     assert_eq!(released.lines().count(), 69);
     let folder = Folder::empty("built-in");
     let mut unchanged = 0;

@@ -162,10 +162,10 @@ fn the_words_are_those_of_the_glossary_and_pods_take_their_suffixes_bare() {
         read_by_learners(&root.join(folder), &mut files);
     }
     // The file with the diagnostics' own rule names the words that it forbids.
-    for folder in ["src/intake/texts", "src/texts"] {
+    for folder in ["src/i18n", "src/texts"] {
         read_by_learners(&root.join(folder), &mut files);
     }
-    files.retain(|(name, _)| !name.ends_with("texts/diagnostics/mod.rs"));
+    files.retain(|(name, _)| !name.ends_with("i18n/diagnostics/mod.rs"));
     // Quizzes in English.
     files.retain(|(name, _)| !name.contains("/en/"));
     assert!(files.len() > 100, "{}", files.len());

@@ -82,8 +82,16 @@ fn every_scenario_is_the_same_run_every_time() {
 }
 
 fn compare_with_the_pinned(found: &BTreeMap<String, String>) {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/digests.txt");
     let text: String = found.iter().map(|(name, digest)| format!("{name} {digest}\n")).collect();
+    compare_with_file("tests/digests.txt", &text);
+    // A package can embed only files inside its folder.
+    let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let fingerprint = prova::course::learner_progress::fingerprint(&words);
+    compare_with_file("src/dashboard/engine_fingerprint.txt", &format!("{fingerprint}\n"));
+}
+
+fn compare_with_file(path: &str, text: &str) {
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(path);
     if std::env::var("PROVA_REWRITE").is_ok() {
         std::fs::write(&file, text).expect("the pinned digests can be written");
         return;

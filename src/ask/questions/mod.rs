@@ -18,7 +18,7 @@ use super::answer::Answer;
 use super::study::{Refusal, Study};
 
 /// All questions, in the order of the help and of the whole report.
-pub(crate) const QUESTIONS: &[Question] = &[
+pub const QUESTIONS: &[Question] = &[
     lose_node::QUESTION,
     lose_zone::QUESTION,
     drain_all::QUESTION,
@@ -30,21 +30,21 @@ pub(crate) const QUESTIONS: &[Question] = &[
 
 /// A question. The parser, the help and the whole report all come from it.
 #[derive(Debug)]
-pub(crate) struct Question {
-    pub(crate) name: &'static str,
+pub struct Question {
+    pub name: &'static str,
     /// Its arguments in the Turkish help; brackets mark an optional one.
-    pub(crate) arguments: &'static [&'static str],
-    pub(crate) about: Asking,
+    pub arguments: &'static [&'static str],
+    pub about: Asking,
     /// The options that only some questions take.
-    pub(crate) options: &'static [&'static str],
+    pub options: &'static [&'static str],
     /// Whether "no" is a risk. If not, it does not decide the exit code of the whole report.
-    pub(crate) is_a_risk: bool,
-    pub(crate) ask: fn(&Study, &[String]) -> Result<Vec<Answer>, Refusal>,
+    pub is_a_risk: bool,
+    pub ask: fn(&Study, &[String]) -> Result<Vec<Answer>, Refusal>,
 }
 
 impl Question {
     /// How many arguments it cannot do without.
-    pub(crate) fn needs(&self) -> usize {
+    pub fn needs(&self) -> usize {
         self.arguments.iter().filter(|own| !own.starts_with('[')).count()
     }
 }

@@ -14,12 +14,11 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use crate::api::Kind;
 use crate::ask::{Answer, Assumed, Inputs, Progress, QUESTIONS, Question, Refusal, Study, say};
-use crate::cli::exercises::learner_workspace::trouble;
 use crate::cli::exit_codes::Exit;
 use crate::cli::input_sources::Shelf;
 use crate::cli::load_and_start_run::show_errors;
 use crate::cli::output::console::Screen;
-use crate::cli::output::{folded_diagnostics, junit, output_files, progress};
+use crate::cli::output::{folded_diagnostics, progress};
 use crate::cli::{catalog_option, windows_support};
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::load::LoadedDump;
@@ -32,6 +31,9 @@ use crate::texts::{Key as _, Lang};
 use super::Verb;
 use arguments::{AskArgs, Form};
 use report::{Entry, Report};
+
+use crate::cli::output::file_error::trouble;
+use crate::cli::reports::{junit, output_files};
 
 pub(super) const VERB: Verb = Verb { name: "ask", alias: "sor", define: arguments::define, run };
 

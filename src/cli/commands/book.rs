@@ -16,10 +16,10 @@ use crate::texts::book_command::{BookTalk, SiteTalk};
 
 use super::Verb;
 use crate::cli::clap_command_tree::{choices, place, sub};
-use crate::cli::exercises::learner_workspace::trouble;
 use crate::cli::exit_codes::Exit;
 use crate::cli::number_format;
 use crate::cli::output::console::{Paint, Screen};
+use crate::cli::output::file_error::trouble;
 use crate::cli::shared_options;
 
 pub(super) const VERB: Verb = Verb { name: "book", alias: "kitap", define, run };

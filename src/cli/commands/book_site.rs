@@ -8,7 +8,6 @@ use crate::book::site_inventory;
 use crate::book::source_loader::Shelf;
 use crate::book::web_engine::WebEngine;
 use crate::cli::engine_fingerprint::Build;
-use crate::cli::exercises::learner_workspace::trouble;
 use crate::cli::exit_codes::Exit;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::Screen;
@@ -16,6 +15,8 @@ use crate::texts::book_command::{BookTalk, SiteTalk};
 use crate::texts::cli_help_and_errors::Talk;
 use crate::texts::output_files::Output;
 use crate::texts::{Key as _, Lang};
+
+use crate::cli::output::file_error::trouble;
 
 /// Where the site goes without `--out`.
 const DEFAULT_OUT: &str = "target/book";

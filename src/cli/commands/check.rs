@@ -10,8 +10,9 @@ use crate::texts::cli_help_and_errors::{Help, Talk};
 use super::Verb;
 use crate::cli::clap_command_tree::{flag, positional, sub};
 use crate::cli::exit_codes::Exit;
-use crate::cli::load_and_start_run::{Prepared, load_given};
+use crate::cli::load_and_start_run::load_given;
 use crate::cli::output::console::Screen;
+use crate::cli::prepared_run::Prepared;
 use crate::cli::shared_options;
 
 pub(super) const VERB: Verb = Verb { name: "check", alias: "denetle", define, run };

@@ -19,12 +19,14 @@ use crate::texts::verdict::{Compares, Results};
 use super::Verb;
 use crate::cli::clap_command_tree::{flag, positional, sub};
 use crate::cli::exit_codes::Exit;
-use crate::cli::load_and_start_run::{Prepared, begin, load_given};
+use crate::cli::load_and_start_run::{begin, load_given};
+use crate::cli::number_format;
 use crate::cli::output::console::{Paint, Screen};
 use crate::cli::output::progress::Progress;
+use crate::cli::prepared_run::Prepared;
+use crate::cli::reports::run_summary;
 use crate::cli::run_playback_loop::play;
 use crate::cli::shared_options;
-use crate::cli::{number_format, output::run_summary};
 
 pub(super) const VERB: Verb = Verb { name: "compare", alias: "karsilastir", define, run };
 

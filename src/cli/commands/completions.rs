@@ -6,8 +6,8 @@ use clap_complete::Shell;
 use crate::texts::Lang;
 use crate::texts::cli_help_and_errors::Help;
 
-use super::Verb;
-use crate::cli::clap_command_tree::{positional, sub, tree};
+use super::{Verb, tree};
+use crate::cli::clap_command_tree::{positional, sub};
 use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
 

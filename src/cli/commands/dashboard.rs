@@ -2,7 +2,6 @@
 
 use clap::ArgMatches;
 
-use crate::scenario::Overrides;
 use crate::texts::Lang;
 use crate::texts::cli_help_and_errors::Help;
 
@@ -12,24 +11,9 @@ use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
 use crate::cli::shared_options;
 use crate::cli::tui;
+use crate::cli::tui::event_loop::DashboardArgs;
 
 pub(super) const VERB: Verb = Verb { name: "dashboard", alias: "pano", define, run };
-
-/// The arguments of `dashboard`, which `frame` and `learn` share.
-pub(in crate::cli) struct DashboardArgs {
-    /// None opens the guided path.
-    pub(in crate::cli) files: Vec<String>,
-    pub(in crate::cli) overrides: Overrides,
-    /// The time to begin at, as written.
-    pub(in crate::cli) at: Option<String>,
-    pub(in crate::cli) theme: Option<String>,
-    pub(in crate::cli) ascii: bool,
-    pub(in crate::cli) mouse: bool,
-    /// The chapter to show beside the run.
-    pub(in crate::cli) lesson: Option<String>,
-    /// Columns and rows, where there is no terminal to ask.
-    pub(in crate::cli) size: Option<(u16, u16)>,
-}
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     sub(lang, names, Help::Dashboard, "[DOSYA…]")

@@ -31,9 +31,10 @@ use crate::cli::exit_codes::Exit;
 use crate::cli::load_and_start_run::{begin, load_given};
 use crate::cli::output::console::{Paint, Screen};
 use crate::cli::output::progress::Progress;
+use crate::cli::reports::run_summary;
 use crate::cli::run_playback_loop::play;
 use crate::cli::shared_options;
-use crate::cli::{number_format, object_state, output::run_summary};
+use crate::cli::{number_format, object_state};
 
 pub(super) const VERB: Verb = Verb { name: "explain", alias: "acikla", define, run };
 

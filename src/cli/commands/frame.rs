@@ -14,7 +14,7 @@ use crate::texts::cli_help_and_errors::{Help, Talk};
 use crate::texts::{Key as _, Lang};
 
 use super::Verb;
-use super::dashboard::{self, DashboardArgs};
+use super::dashboard;
 use crate::cli::clap_command_tree::{choices, option, positional, sub};
 use crate::cli::exercises::learner_workspace::keys;
 use crate::cli::exit_codes::Exit;
@@ -22,7 +22,7 @@ use crate::cli::output::console::{Colour, Screen};
 use crate::cli::output::progress::Progress;
 use crate::cli::shared_options;
 use crate::cli::tui::colour_depth::{Depth, depth};
-use crate::cli::tui::event_loop::begin;
+use crate::cli::tui::event_loop::{DashboardArgs, begin};
 
 pub(super) const VERB: Verb = Verb { name: "frame", alias: "kare", define, run };
 

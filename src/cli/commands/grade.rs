@@ -15,7 +15,6 @@ use crate::texts::grade_command::Grading;
 use crate::texts::{Key as _, Lang};
 
 use super::Verb;
-use crate::cli::argument_parsing::variable;
 use crate::cli::clap_command_tree::{flag, option, positional, sub};
 use crate::cli::exercises::{grade_workspace, learn_subcommands};
 use crate::cli::exit_codes::Exit;
@@ -23,6 +22,8 @@ use crate::cli::output::console::Screen;
 use crate::cli::output::io_error_messages;
 use crate::cli::shared_options;
 use students::{Grader, Student};
+
+use crate::cli::environment::variable;
 
 pub(super) const VERB: Verb = Verb { name: "grade", alias: "notlandir", define, run };
 

@@ -5,11 +5,11 @@ use clap::ArgMatches;
 use crate::texts::Lang;
 use crate::texts::minor_commands::Commands;
 
-use super::Verb;
-use crate::cli::clap_command_tree::{positional, sub, tree};
+use super::{Verb, tree};
+use crate::cli::clap_command_tree::{positional, sub};
+use crate::cli::commands::usage_errors::complain;
 use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
-use crate::cli::output::usage_errors::complain;
 
 pub(super) const VERB: Verb = Verb { name: "help", alias: "yardim", define, run };
 

@@ -6,8 +6,8 @@ use crate::texts::cli_help_and_errors::Help;
 use crate::texts::minor_commands::Commands;
 use crate::texts::{Key as _, Lang};
 
-use super::Verb;
-use crate::cli::clap_command_tree::{sub, tree};
+use super::{Verb, tree};
+use crate::cli::clap_command_tree::sub;
 use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
 

@@ -1,41 +1,43 @@
 //! One module for each command, and the questions of `prova explain`.
 
+pub(super) mod argument_parsing;
 mod ask;
 mod book;
 #[cfg(feature = "book")]
 mod book_site;
-pub(super) mod bug_option;
 mod check;
 mod clock;
 mod compare;
 mod completions;
-pub(super) mod dashboard;
+mod dashboard;
 mod explain;
-pub(super) mod explain_audit_log;
-pub(super) mod explain_etcd_keys;
-pub(super) mod explain_request_and_dns;
-pub(super) mod explain_who_can;
+mod explain_audit_log;
+mod explain_etcd_keys;
+mod explain_request_and_dns;
+mod explain_who_can;
 mod frame;
 mod grade;
 mod help;
-pub(super) mod kubectl;
-pub(super) mod learn;
+mod kubectl;
+mod learn;
 mod list;
 mod man;
-pub(super) mod new;
+mod new;
 mod quiz;
 mod replay;
-pub(super) mod run;
-pub(super) mod serve;
+mod run;
+mod serve;
 mod settings;
 pub(super) mod storm;
 mod sweep;
+mod usage_errors;
 mod version;
 
 use clap::ArgMatches;
 
 use crate::texts::Lang;
 
+use crate::cli::clap_command_tree::root_command;
 use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
 
@@ -85,4 +87,9 @@ impl Verb {
     pub(super) fn definition(&self, lang: Lang) -> clap::Command {
         (self.define)(lang, (self.name, self.alias))
     }
+}
+
+/// The whole tree of commands.
+fn tree(lang: Lang) -> clap::Command {
+    root_command(lang).subcommands(VERBS.iter().map(|verb| verb.definition(lang)))
 }

@@ -9,7 +9,7 @@ use clap::ArgMatches;
 use crate::course::embedded_assets;
 use crate::kernel::OrderedMap;
 use crate::scenario::insert_source_entry::{moved, with_entry, with_field};
-use crate::scenario::load::{is_manifest, load};
+use crate::scenario::load::load;
 use crate::scenario::normalize_windows_paths::portable;
 use crate::scenario::plan::ClusterPlan;
 use crate::scenario::source_from_arguments::written;
@@ -21,12 +21,12 @@ use crate::texts::output_files::Output;
 
 use super::Verb;
 use crate::cli::clap_command_tree::{flag, option, positional, sub};
-use crate::cli::exercises::learner_workspace::trouble;
 use crate::cli::exit_codes::Exit;
-use crate::cli::input_sources::{not_found, short};
+use crate::cli::input_sources::{not_found, short, wrong_ending};
 use crate::cli::load_and_start_run::load_given;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::Screen;
+use crate::cli::output::file_error::trouble;
 use crate::cli::shared_options;
 use crate::cli::tui::session_files::{self, SESSION};
 
@@ -99,16 +99,6 @@ fn create(wishes: &NewArgs, screen: &mut Screen) -> Result<(), Exit> {
     Ok(())
 }
 
-/// Why a scenario cannot have this name: Prova would not read the file as a scenario.
-pub(in crate::cli) fn wrong_ending(file: &str, lang: Lang) -> Option<String> {
-    let better = match is_manifest(file) {
-        Some(false) => return None,
-        Some(true) => Path::new(file).with_extension("ron").display().to_string(),
-        None => format!("{file}.ron"),
-    };
-    Some(Output::NotRon.fill(lang, &[("file", file), ("better", better.as_str())]))
-}
-
 /// Writes a scenario and the manifests beside it, all or none; gives the names of the manifests.
 ///
 /// Errors: the exit code, after the reason was shown.
@@ -166,7 +156,7 @@ fn of_session(session: &str, file: &str, screen: &mut Screen) -> Result<String, 
         return Err(refused(Talk::NoFolderAbove.text(lang), Exit::Usage, screen));
     }
     let kept = crate::cli::read_text_file::read(session).ok();
-    let later = crate::cli::newer_format_files::refuse_session(
+    let later = crate::cli::output::newer_format_files::refuse_session(
         session,
         kept.as_deref().unwrap_or_default().as_bytes(),
     );

@@ -26,7 +26,7 @@ use crate::cli::number_format;
 use crate::cli::output::console::{Paint, Screen};
 use crate::cli::output::io_error_messages::reason;
 use crate::cli::output::progress::Progress;
-use crate::cli::output::recording_format::Recording;
+use crate::cli::reports::recording_format::Recording;
 use crate::cli::run_playback_loop::{Reader, play};
 use crate::cli::shared_options;
 

@@ -13,7 +13,6 @@ use clap::{Arg, ArgMatches};
 use crate::kernel::SimTime;
 use crate::kernel::Span;
 use crate::lab::Run;
-use crate::scenario::Overrides;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli_help_and_errors::{Help, Talk};
@@ -22,33 +21,20 @@ use crate::texts::minor_commands::Commands;
 use super::Verb;
 use crate::cli::clap_command_tree::{flag, option, place, positional, sub};
 use crate::cli::exit_codes::Exit;
-use crate::cli::load_and_start_run::{Prepared, begin, load_given};
+use crate::cli::load_and_start_run::{begin, load_given};
+use crate::cli::number_format;
 use crate::cli::output::console::Screen;
 use crate::cli::output::io_error_messages::reason;
-use crate::cli::output::narrate::Narrator;
 use crate::cli::output::progress::Progress;
-use crate::cli::output::recording_format::Writer;
+use crate::cli::prepared_run::Prepared;
+use crate::cli::reports::narrate::Narrator;
+use crate::cli::reports::output_files::RunArgs;
+use crate::cli::reports::recording_format::Writer;
+use crate::cli::reports::{junit, output_files, print_verdict, run_summary};
 use crate::cli::run_playback_loop::{ForgetFacts, Reader, play};
 use crate::cli::shared_options;
-use crate::cli::{
-    number_format, output::junit, output::output_files, output::print_verdict, output::run_summary,
-};
 
 pub(super) const VERB: Verb = Verb { name: "run", alias: "calistir", define, run };
-
-/// The arguments of `run`.
-#[derive(Debug)]
-pub(in crate::cli) struct RunArgs {
-    pub(in crate::cli) files: Vec<String>,
-    overrides: Overrides,
-    /// Where to write the trace.
-    pub(in crate::cli) trace: Option<String>,
-    /// Where to write the recording.
-    pub(in crate::cli) record: Option<String>,
-    /// Where to write the JUnit report.
-    junit: Option<String>,
-    json: bool,
-}
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let junit = Arg::new("junit").long("junit").value_name(place(lang, "DOSYA"));
@@ -207,7 +193,7 @@ fn unwritable(path: &str, why: &std::io::Error, screen: &mut Screen) -> Exit {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cli::argument_parsing::read;
+    use crate::cli::commands::argument_parsing::read;
 
     fn parsed(line: &str) -> RunArgs {
         let words: Vec<String> = line.split(' ').map(str::to_owned).collect();

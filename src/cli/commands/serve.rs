@@ -1,14 +1,11 @@
 //! `prova serve`: serves a simulated cluster to kubectl and other clients until it is interrupted.
 
-use std::io::IsTerminal as _;
 use std::path::Path;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 
 use clap::{Arg, ArgMatches, value_parser};
 use prova_http::Kubeconfig;
 use serde_json::json;
-use signal_hook::consts::{SIGINT, SIGTERM};
 
 use crate::lab::Timeline;
 use crate::texts::serve_clock_kubectl::Serve;
@@ -22,6 +19,7 @@ use crate::cli::output::io_error_messages::reason;
 use crate::cli::serving::boot_served_cluster::{self, fail};
 use crate::cli::serving::real_time_pacing::{Clock, Speed};
 use crate::cli::serving::save_as_scenario::Session;
+use crate::cli::serving::shutdown_signals::catch_signals;
 use crate::cli::serving::{Serving, kubeconfig_location};
 use crate::cli::shared_options;
 
@@ -92,25 +90,6 @@ fn serve(matches: &ArgMatches, screen: &mut Screen) -> Result<Exit, Exit> {
     // The program ends now; freeing a large cluster piece by piece would take seconds.
     std::mem::forget(timeline);
     Ok(exit)
-}
-
-/// A flag that is set when the server shall end. A second Ctrl-C ends the program at once.
-pub(in crate::cli) fn catch_signals() -> Arc<AtomicBool> {
-    let flag = Arc::new(AtomicBool::new(false));
-    // Without a handler the signal still ends the program, only without saving.
-    let _ = signal_hook::flag::register_conditional_shutdown(SIGINT, 130, flag.clone());
-    let mut signals = vec![SIGINT, SIGTERM];
-    // Closing the window saves the session. `nohup` redirects both streams and stays in force.
-    if std::io::stdout().is_terminal() || std::io::stderr().is_terminal() {
-        #[cfg(unix)]
-        signals.push(signal_hook::consts::SIGHUP);
-        #[cfg(windows)]
-        signals.push(signal_hook::consts::SIGBREAK);
-    }
-    for signal in signals {
-        let _ = signal_hook::flag::register(signal, flag.clone());
-    }
-    flag
 }
 
 fn announce(config: &Kubeconfig, path: &Path, json: bool, screen: &mut Screen) {

@@ -16,7 +16,7 @@ use crate::texts::cli_help_and_errors::{Help, Talk};
 use crate::texts::storm::Storms;
 use crate::texts::{Key as _, Lang};
 
-use super::{Verb, bug_option};
+use super::Verb;
 use crate::cli::clap_command_tree::{flag, number, option, positional, sub};
 use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
@@ -24,6 +24,8 @@ use crate::cli::output::{atomic_write, io_error_messages};
 use crate::cli::shards::{self, Job, Mode};
 use crate::cli::{number_format, shared_options};
 use report::{Found, Summary};
+
+use crate::cli::bug_option;
 pub(in crate::cli) use workers::how_to_repeat;
 
 pub(super) const VERB: Verb = Verb { name: "storm", alias: "firtina", define, run };

@@ -28,13 +28,16 @@ use crate::texts::verdict::Sweeps;
 use super::Verb;
 use crate::cli::clap_command_tree::{flag, many, number, option, place, positional, sub};
 use crate::cli::exit_codes::Exit;
-use crate::cli::load_and_start_run::{Prepared, load_given};
+use crate::cli::load_and_start_run::load_given;
 use crate::cli::output::console::Screen;
-use crate::cli::output::output_files::{self, Destination};
 use crate::cli::shards::{self, Job, Mode, Shard};
 use crate::cli::{number_format, panic_hook, shared_options};
 use input::Input;
 use series::{SeedResult, Series};
+
+use crate::cli::prepared_run::Prepared;
+use crate::cli::reports::output_files;
+use crate::cli::reports::output_files::Destination;
 
 pub(super) const VERB: Verb = Verb { name: "sweep", alias: "tara", define, run };
 

@@ -5,8 +5,8 @@ use clap::ArgMatches;
 use crate::texts::Lang;
 use crate::texts::minor_commands::Commands;
 
-use super::Verb;
-use crate::cli::clap_command_tree::{sub, tree};
+use super::{Verb, tree};
+use crate::cli::clap_command_tree::sub;
 use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
 

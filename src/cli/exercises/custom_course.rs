@@ -8,9 +8,10 @@ use crate::texts::Key as _;
 use crate::texts::cli_help_and_errors::Talk;
 use crate::texts::course::Course;
 
-use crate::cli::exercises::learner_workspace::{self, Trouble};
 use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::Screen;
+use crate::cli::output::file_error;
+use crate::cli::output::file_error::Trouble;
 
 /// What a course is written in; pictures and whatever else lies there are left alone.
 const ENDINGS: [&str; 7] = ["sh", "ron", "md", "yaml", "yml", "json", "rs"];
@@ -37,8 +38,7 @@ pub(in crate::cli) fn open(folder: &str, screen: &mut Screen) -> Result<(), Exit
 
 /// The texts in and below `place`, which ends with a slash, by their paths in the course.
 fn gather(root: &Path, place: &str, texts: &mut OrderedMap<String, String>) -> Result<(), Trouble> {
-    let trouble =
-        |path: &Path, why| learner_workspace::unreadable(&path.display().to_string(), why);
+    let trouble = |path: &Path, why| file_error::unreadable(&path.display().to_string(), why);
     let folder = root.join(place);
     for entry in std::fs::read_dir(&folder).map_err(|why| trouble(&folder, why))? {
         let entry = entry.map_err(|why| trouble(&folder, why))?;

@@ -18,19 +18,20 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::incidents::Incidents;
 
-use crate::cli::commands::{kubectl, serve};
 use crate::cli::exercises::learn_subcommands::broken;
-use crate::cli::exercises::learner_workspace::{self, trouble};
+use crate::cli::exercises::learner_workspace;
 use crate::cli::exit_codes::Exit;
 use crate::cli::input_sources::Shelf;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::Screen;
+use crate::cli::output::file_error::trouble;
 use crate::cli::output::io_error_messages::reason;
 use crate::cli::read_text_file;
 use crate::cli::serving::boot_served_cluster::fail;
 use crate::cli::serving::real_time_pacing::{Clock, Speed, later};
-use crate::cli::serving::{Serving, kubeconfig_location};
-use crate::cli::tui::server;
+use crate::cli::serving::{
+    Serving, kubeconfig_location, kubectl_driver, save_as_scenario, shutdown_signals,
+};
 
 /// How much virtual time a command may wait.
 const WAIT_MAX: Span = Span::mins(5);
@@ -156,7 +157,7 @@ pub(in crate::cli) fn command(
         _ => {
             let read = |name: &str| match input.filter(|_| name == "-") {
                 Some(text) => Ok(vec![("STDIN".to_owned(), text.into())]),
-                None => kubectl::manifests(&located(exercise, name)),
+                None => kubectl_driver::manifests(&located(exercise, name)),
             };
             let mut session = match KubectlSession::new(words) {
                 Ok(session) => session,
@@ -166,7 +167,10 @@ pub(in crate::cli) fn command(
                 }
             };
             let timeline = &mut cluster.timeline;
-            (kubectl::drive(&mut session, timeline, (WAIT_MAX, &read), screen), COMMAND_TAKES)
+            (
+                kubectl_driver::drive(&mut session, timeline, (WAIT_MAX, &read), screen),
+                COMMAND_TAKES,
+            )
         }
     };
     cluster.timeline.seek(later(&cluster.timeline, takes));
@@ -210,7 +214,7 @@ pub(in crate::cli) fn serve(exercise: &Exercise, screen: &mut Screen) -> Result<
     let path = kubeconfig_location::destination(kubeconfig_location::DEFAULT, lang)
         .map_err(|why| fail(screen, &why, Exit::Files))?;
     let mut cluster = Cluster::open(exercise, screen)?;
-    let session = server::session(&exercise.desk_file(), &cluster.timeline);
+    let session = save_as_scenario::session(&exercise.desk_file(), &cluster.timeline);
     let clock = Clock::new(Speed::Times(1), false);
     let (mut serving, config) =
         Serving::start(0, &cluster.timeline, clock, session).map_err(|why| {
@@ -220,7 +224,7 @@ pub(in crate::cli) fn serve(exercise: &Exercise, screen: &mut Screen) -> Result<
                 Exit::Files,
             )
         })?;
-    let is_asked_to_end = serve::catch_signals();
+    let is_asked_to_end = shutdown_signals::catch_signals();
     kubeconfig_location::write(&path, &config, lang)
         .map_err(|why| fail(screen, &why, Exit::Files))?;
     kubeconfig_location::lines_to_paste(&path).iter().for_each(|line| screen.line(line));

@@ -1,148 +1,27 @@
 //! `prova learn`: the exercises. On a terminal they open in the dashboard; this file has the
 //! one-word subcommands (list, hint, reset …) and the text verdict, which the line mode also shows.
 
-use std::io::IsTerminal as _;
-
 use crate::course;
 use crate::course::embedded_assets::{self, Desk};
 use crate::course::exercise_attempt::{MORE_SEEDS, first_seed};
 use crate::course::exercise_schema::{Exercise, spoken};
 
 use crate::course::learner_progress::{Progress, State};
-use crate::course::{exercise_author_checks, judge, more_seeds, ron_loader, work};
-use crate::scenario::did_you_mean::nearest;
-use crate::scenario::limits;
+use crate::course::{judge, more_seeds, ron_loader, work};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::Talk;
 use crate::texts::course::Course;
 use crate::texts::incidents::Incidents;
 
 use crate::texts::learn_line_mode::Learn;
 
-use crate::cli::commands::learn::LearnArgs;
-use crate::cli::exercises::incident_shell;
 use crate::cli::exercises::print_verdict::{debrief, seeds, told};
 use crate::cli::exit_codes::Exit;
 use crate::cli::input_sources::Shelf;
 use crate::cli::output::console::{Paint, Screen};
 use crate::cli::{
-    exercises::grade_workspace, exercises::learner_program_runner, exercises::learner_workspace,
-    exercises::line_mode, exercises::repair_progress, exercises::started_revision, number_format,
-    tui::event_loop,
+    exercises::learner_program_runner, exercises::learner_workspace, exercises::started_revision,
 };
-
-/// Seeds of `--verify`.
-const VERIFY_SEEDS: u64 = 100;
-
-/// Does what the command line wants.
-pub(in crate::cli) fn learn(wishes: &LearnArgs, screen: &mut Screen) -> Exit {
-    begin(wishes, screen).unwrap_or_else(|exit| exit)
-}
-
-fn begin(wishes: &LearnArgs, screen: &mut Screen) -> Result<Exit, Exit> {
-    if wishes.verify {
-        return verify_all(wishes, screen);
-    }
-    if wishes.json {
-        let ids = all_that_begin(wishes.id.as_deref(), screen)?;
-        return grade_workspace::grade(&ids, wishes.class.as_deref(), screen);
-    }
-    if wishes.repair {
-        return repair_progress::repair(screen);
-    }
-    let (mut progress, warning) = learner_workspace::progress(screen)?;
-    if wishes.list {
-        list(&progress, screen);
-        return Ok(Exit::Fine);
-    }
-    let Some(id) = chosen(wishes.id.as_deref(), &progress, screen)? else {
-        let none = embedded_assets::exercise_ids().is_empty();
-        let text = if none { Course::NoExercises } else { Course::AllDone };
-        screen.line(text.text(screen.lang));
-        return Ok(Exit::Fine);
-    };
-    let exercise = open(id, screen)?;
-    if wishes.skip {
-        if progress.state(id) != State::Done {
-            progress.of(id).state = State::Skipped;
-        }
-        learner_workspace::save_one(&progress, id).map_err(|it| it.told(screen))?;
-        screen.line(&Course::WasSkipped.fill(screen.lang, &[("id", id)]));
-        return Ok(Exit::Fine);
-    }
-    if wishes.reset {
-        return reset(&exercise, screen);
-    }
-    if wishes.hint {
-        return hint(&exercise, &mut progress, screen);
-    }
-    if wishes.solution {
-        return Ok(solution(&exercise, &progress, screen));
-    }
-    if !wishes.words.is_empty() {
-        return incident_shell::command(&exercise, &wishes.words, None, screen);
-    }
-    if wishes.serve {
-        incident_shell::serve(&exercise, screen)?;
-        return judged(&exercise, &mut progress, Asked { counts: true, lines: false }, screen);
-    }
-    if let Some(part) = &exercise.program {
-        task(&exercise, screen);
-        learner_program_runner::rehearse(&exercise, part, screen)?;
-        return judged(&exercise, &mut progress, Asked { counts: true, lines: false }, screen);
-    }
-    if !wishes.once && !wishes.lines && !screen.look.plain && on_terminal() {
-        return Ok(event_loop::learn(&exercise.id, warning, &wishes.open, screen));
-    }
-    let person = std::io::stdin().is_terminal();
-    if !wishes.once && (wishes.lines || person) {
-        let sitting = line_mode::Sitting::begin(exercise, &mut progress, person, screen)?;
-        return sitting.listen(&line_mode::stdin(), screen);
-    }
-    learner_workspace::lay_out(&exercise).map_err(|it| it.told(screen))?;
-    task(&exercise, screen);
-    judged(&exercise, &mut progress, Asked { counts: true, lines: false }, screen)
-}
-
-/// Whether a person sits before a whole screen.
-fn on_terminal() -> bool {
-    std::io::stdin().is_terminal() && std::io::stdout().is_terminal()
-}
-
-/// The exercise that is meant: by its id or the beginning of it, or else the next one.
-fn chosen(
-    named: Option<&str>,
-    progress: &Progress,
-    screen: &mut Screen,
-) -> Result<Option<&'static str>, Exit> {
-    let ids = embedded_assets::exercise_ids();
-    let Some(named) = named else {
-        let open = |id: &&str| !matches!(progress.state(id), State::Done | State::Skipped);
-        return Ok(ids.into_iter().find(open));
-    };
-    let exact = ids.iter().find(|id| **id == named);
-    let mut begun = ids.iter().filter(|id| id.starts_with(named));
-    let only = begun.next().filter(|_| begun.next().is_none());
-    if let Some(id) = exact.or(only) {
-        return Ok(Some(id));
-    }
-    let many: Vec<&str> = ids.iter().copied().filter(|id| id.starts_with(named)).collect();
-    let args = [("id", named.to_owned()), ("names", many.join(", "))];
-    let mut text = if many.is_empty() {
-        let none = Course::NoExercise.fill(screen.lang, &[("id", named)]);
-        format!("{none}\n  {}", Course::NoneStarts.text(screen.lang))
-    } else {
-        Course::Several.fill(screen.lang, &args)
-    };
-    let near = nearest(named, ids.iter().copied());
-    if !near.is_empty() {
-        let hint = Talk::DidYouMean.fill(screen.lang, &[("names", near.join(", "))]);
-        text = format!("{text}\n  {hint}");
-    }
-    screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
-    Err(Exit::Usage)
-}
 
 /// Reads an exercise.
 ///
@@ -156,49 +35,10 @@ pub(in crate::cli) fn open(id: &str, screen: &mut Screen) -> Result<Exercise, Ex
     })
 }
 
-/// The exercises whose ids begin so. Without a name: all of a course of one's own, or else all.
-fn all_that_begin(named: Option<&str>, screen: &mut Screen) -> Result<Vec<&'static str>, Exit> {
-    let mut ids = embedded_assets::exercise_ids();
-    let is_own = |id: &&str| embedded_assets::is_own(&embedded_assets::path_of(id, "exercise.ron"));
-    match named {
-        Some(named) => ids.retain(|id| id.starts_with(named)),
-        None if ids.iter().any(is_own) => ids.retain(is_own),
-        None => {}
-    }
-    if ids.is_empty() {
-        // It complains, with the names that are near.
-        chosen(named, &Progress::default(), screen)?;
-    }
-    Ok(ids)
-}
-
 /// Says that an exercise is wrong in itself.
 pub(in crate::cli) fn broken(why: &str, screen: &mut Screen) -> Exit {
     screen.complain(&Course::Broken.fill(screen.lang, &[("why", why)]));
     Exit::Invalid
-}
-
-fn verify_all(wishes: &LearnArgs, screen: &mut Screen) -> Result<Exit, Exit> {
-    let seeds = wishes.seeds.unwrap_or(VERIFY_SEEDS);
-    if seeds > limits::SEEDS {
-        let most = [("most", number_format::count(screen.lang, limits::SEEDS))];
-        let text = Talk::TooManySeeds.fill(screen.lang, &most);
-        screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
-        return Err(Exit::Usage);
-    }
-    let only = all_that_begin(wishes.id.as_deref(), screen)?;
-    let mut wrong = exercise_author_checks::own_lessons(screen.lang);
-    wrong.extend(exercise_author_checks::verify(&only, seeds, screen.lang));
-    for text in &wrong {
-        screen.line(text);
-    }
-    let (key, count) = if wrong.is_empty() {
-        (Course::Verified, only.len())
-    } else {
-        (Course::NotVerified, wrong.len())
-    };
-    screen.line(&key.fill(screen.lang, &[("count", count.to_string())]));
-    Ok(if wrong.is_empty() { Exit::Fine } else { Exit::Failed })
 }
 
 /// The word for how far an exercise is.

@@ -20,6 +20,7 @@ use crate::cli::exercises::grade_workspace::CLASS;
 use crate::cli::exercises::learner_workspace;
 use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::{Screen, whisper};
+use crate::cli::output::file_error;
 
 /// How long a program may think.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -67,7 +68,7 @@ pub(in crate::cli) fn perform(
     let text = play(exercise, part, &mut ask, lang).map_err(|text| (text, Exit::Failed))?;
     let file = exercise.desk_file();
     learner_workspace::put(&file, &text)
-        .map_err(|why| (learner_workspace::trouble(&file)(why).text(lang), Exit::Files))
+        .map_err(|why| (file_error::trouble(&file)(why).text(lang), Exit::Files))
 }
 
 fn folder(exercise: &Exercise) -> String {
@@ -81,18 +82,16 @@ pub(in crate::cli) fn source(exercise: &Exercise) -> String {
 
 /// The program as it was in the beginning; the learner's is kept under another name, which is
 /// returned.
-pub(in crate::cli) fn reset(
-    exercise: &Exercise,
-) -> Result<Option<String>, learner_workspace::Trouble> {
+pub(in crate::cli) fn reset(exercise: &Exercise) -> Result<Option<String>, file_error::Trouble> {
     let kept = learner_workspace::put_away(&source(exercise))?;
     lay_out(exercise)?;
     Ok(kept)
 }
 
 /// The learner's package, where it is not there yet, and the crate that it is written with.
-fn lay_out(exercise: &Exercise) -> Result<(), learner_workspace::Trouble> {
+fn lay_out(exercise: &Exercise) -> Result<(), file_error::Trouble> {
     let write = |name: &str, text: &str| {
-        learner_workspace::put(name, text).map_err(learner_workspace::trouble(name))
+        learner_workspace::put(name, text).map_err(file_error::trouble(name))
     };
     for (embedded, file) in KIT {
         let text = embedded_assets::text(&format!("scenarios/kit/{embedded}")).unwrap_or_default();

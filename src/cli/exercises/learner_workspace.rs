@@ -11,7 +11,6 @@ use crate::dashboard::key_bindings_parser;
 use crate::scenario::render_diagnostics::in_one_line;
 use crate::scenario::source::Sources;
 use crate::texts::Key as _;
-use crate::texts::Lang;
 use crate::texts::cli_help_and_errors::Talk;
 use crate::texts::course::Course;
 
@@ -21,7 +20,8 @@ use crate::cli::input_sources::Shelf;
 use crate::cli::load_and_start_run::show_errors;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::Screen;
-use crate::cli::output::io_error_messages::reason;
+use crate::cli::output::file_error::{Trouble, trouble, unreadable};
+use crate::cli::output::newer_format_files::refuse_progress;
 
 /// Where a reader writes other keys for the dashboard.
 const KEYS: &str = ".prova/tuslar.ron";
@@ -29,44 +29,6 @@ const KEYS: &str = ".prova/tuslar.ron";
 pub(in crate::cli) const PROGRESS: &str = hosting::PROGRESS;
 /// What is put behind its name when it cannot be read.
 const ASIDE: &str = ".bozuk";
-
-/// A file that cannot be read or written, and why.
-#[derive(Debug)]
-pub(in crate::cli) struct Trouble {
-    name: String,
-    /// What was tried: to read, or to write.
-    tried: Talk,
-    why: std::io::Error,
-}
-
-impl Trouble {
-    /// As a sentence.
-    pub(in crate::cli) fn text(&self, lang: Lang) -> String {
-        let args = [("file", self.name.clone()), ("reason", reason(&self.why, lang))];
-        self.tried.fill(lang, &args)
-    }
-
-    /// The reason without the file.
-    pub(in crate::cli) fn cause(self) -> std::io::Error {
-        self.why
-    }
-
-    /// Says it where errors are said.
-    pub(in crate::cli) fn told(&self, screen: &mut Screen) -> Exit {
-        let text = self.text(screen.lang);
-        screen.complain(&format!("{}: {text}", Talk::Error.text(screen.lang)));
-        Exit::Files
-    }
-}
-
-pub(in crate::cli) fn trouble(name: &str) -> impl Fn(std::io::Error) -> Trouble {
-    move |why| Trouble { name: name.to_owned(), tried: Talk::FileUnwritable, why }
-}
-
-/// A file that cannot be read.
-pub(in crate::cli) fn unreadable(name: &str, why: std::io::Error) -> Trouble {
-    Trouble { name: name.to_owned(), tried: Talk::FileUnreadable, why }
-}
 
 /// The current folder.
 pub(super) struct Folder(Shelf);
@@ -158,7 +120,7 @@ fn kept() -> Result<Kept, Trouble> {
         Err(why) if why.kind() == ErrorKind::NotFound => return Ok(Kept::Nothing),
         Err(why) => return Err(unreadable(PROGRESS, why)),
     };
-    crate::cli::newer_format_files::refuse_progress(PROGRESS, &bytes)?;
+    refuse_progress(PROGRESS, &bytes)?;
     let text = String::from_utf8(bytes).ok();
     let known = text.and_then(|text| parse(PROGRESS, &text).value);
     Ok(known.map_or(Kept::Broken, Kept::Known))
@@ -305,4 +267,18 @@ fn inside(name: &str) -> std::io::Result<&Path> {
     } else {
         Err(ErrorKind::InvalidFilename.into())
     }
+}
+
+/// As [`progress`], for the dashboard, which plays scenarios without a progress too: one of a
+/// later version is only a warning.
+pub(in crate::cli) fn progress_or_warning(
+    screen: &mut Screen,
+) -> Result<(Progress, Option<String>), Exit> {
+    let bytes = bytes(PROGRESS).unwrap_or_default();
+    let Err(refused) = refuse_progress(PROGRESS, &bytes) else {
+        return progress(screen);
+    };
+    let warning = refused.text(screen.lang);
+    screen.complain(&warning);
+    Ok((Progress::default(), Some(warning)))
 }

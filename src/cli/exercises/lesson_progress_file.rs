@@ -5,8 +5,8 @@ use std::path::Path;
 use crate::course::lesson_progress::LessonProgress;
 use crate::dashboard::hosting::LESSONS;
 
-use crate::cli::exercises::learner_workspace::{Trouble, trouble};
 use crate::cli::exercises::user_data;
+use crate::cli::output::file_error::{Trouble, trouble};
 use crate::cli::read_text_file;
 
 const NAME: &str = "dersler.ron";

@@ -8,7 +8,6 @@ pub(super) mod learner_program_runner;
 pub(super) mod learner_workspace;
 pub(super) mod lesson_progress_file;
 pub(super) mod line_mode;
-pub(super) mod open_in_editor;
 mod print_verdict;
 pub(super) mod repair_progress;
 pub(super) mod started_revision;

@@ -86,7 +86,7 @@ pub(in crate::cli) fn repair(screen: &mut Screen) -> Result<Exit, Exit> {
     let known = mended.progress.clone();
     for name in learner_workspace::asides().map_err(|it| it.told(screen))? {
         let readable = |bytes: Vec<u8>| {
-            crate::cli::newer_format_files::refuse_progress(&name, &bytes).map(|()| bytes)
+            crate::cli::output::newer_format_files::refuse_progress(&name, &bytes).map(|()| bytes)
         };
         match learner_workspace::bytes(&name).and_then(readable) {
             Ok(bytes) => mended.salvage(&name, &bytes),

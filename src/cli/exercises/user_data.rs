@@ -11,10 +11,10 @@ use crate::course::learner_progress::{Progress, parse};
 use crate::course::progress_recovery::salvage;
 use crate::texts::Lang;
 
-use crate::cli::argument_parsing::variable;
+use crate::cli::environment::variable;
 use crate::cli::exercises::grade_workspace::CLASS;
-use crate::cli::newer_format_files::refuse_progress;
 use crate::cli::output::atomic_write;
+use crate::cli::output::newer_format_files::refuse_progress;
 use crate::cli::read_text_file;
 
 const PROGRESS: &str = "ilerleme.ron";

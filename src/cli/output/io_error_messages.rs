@@ -29,7 +29,7 @@ const KNOWN: &[(ErrorKind, Refusal)] = &[
 
 /// The reason as words.
 pub(in crate::cli) fn reason(why: &Error, lang: Lang) -> String {
-    if let Some(text) = crate::cli::newer_format_files::reason(why, lang) {
+    if let Some(text) = crate::cli::output::newer_format_files::reason(why, lang) {
         return text;
     }
     if let Some(limit) = crate::cli::read_text_file::limit(why, lang) {

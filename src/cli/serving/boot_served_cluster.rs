@@ -13,8 +13,9 @@ use crate::texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::Exit;
 use crate::cli::input_sources::Shelf;
-use crate::cli::load_and_start_run::{Prepared, load_given, load_named};
+use crate::cli::load_and_start_run::{load_given, load_named};
 use crate::cli::output::console::Screen;
+use crate::cli::prepared_run::Prepared;
 use crate::cli::shared_options;
 
 /// The name and the text of the scenario that stands in for no files.

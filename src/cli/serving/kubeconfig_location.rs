@@ -13,10 +13,9 @@ use crate::texts::serve_clock_kubectl::Serve;
 use crate::texts::{Key as _, Lang};
 
 use super::clock_endpoints::CLOCK;
-use super::owner_only_file;
-use crate::cli::argument_parsing::variable;
-use crate::cli::exercises::learner_workspace::trouble;
-use crate::cli::output::atomic_write;
+use crate::cli::environment::variable;
+use crate::cli::output::file_error::trouble;
+use crate::cli::output::{atomic_write, owner_only_file};
 use crate::cli::read_text_file;
 
 /// The kubeconfig when none is named.

@@ -8,7 +8,8 @@
 //! | `mod` | requests between the HTTP server and the timeline; timeouts; the time offset |
 //! | `real_time_pacing` | pacing virtual time against the wall clock |
 //! | `clock_endpoints` | the endpoints under `/prova/v1/` |
-//! | `kubeconfig_location` `owner_only_file` | writing and finding the kubeconfig; files that only their owner reads |
+//! | `kubeconfig_location` | writing and finding the kubeconfig |
+//! | `kubectl_driver` `shutdown_signals` | running the built-in kubectl; signals that stop the server |
 //! | `save_as_scenario` `boot_served_cluster` | saving a session and its branches; a timeline without an end |
 
 #![expect(clippy::disallowed_types, reason = "clients live by the wall clock")]
@@ -16,9 +17,10 @@
 pub(super) mod boot_served_cluster;
 pub(super) mod clock_endpoints;
 pub(super) mod kubeconfig_location;
-pub(super) mod owner_only_file;
+pub(super) mod kubectl_driver;
 pub(super) mod real_time_pacing;
 pub(super) mod save_as_scenario;
+pub(super) mod shutdown_signals;
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant, SystemTime};

@@ -6,7 +6,7 @@ use std::path::{Component, Path};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::kernel::SimTime;
+use crate::kernel::{OrderedMap, SimTime};
 use crate::lab::{Run, Timeline};
 use crate::scenario::Overrides;
 use crate::scenario::insert_source_entry::{moved, with_field};
@@ -17,12 +17,10 @@ use crate::texts::cli_help_and_errors::Talk;
 use crate::texts::serve_clock_kubectl::Serve;
 use crate::texts::{Key as _, Lang};
 
-use super::owner_only_file;
-use crate::cli::commands::new::wrong_ending;
-use crate::cli::exercises::learner_workspace::trouble;
-use crate::cli::input_sources::Shelf;
-use crate::cli::load_and_start_run::Prepared;
-use crate::cli::output::atomic_write;
+use crate::cli::input_sources::{Shelf, wrong_ending};
+use crate::cli::output::file_error::trouble;
+use crate::cli::output::{atomic_write, owner_only_file};
+use crate::cli::prepared_run::Prepared;
 
 /// What a saved session needs besides the timeline.
 #[derive(Debug)]
@@ -192,4 +190,16 @@ fn loads(file: &str, text: &str, lang: Lang) -> bool {
         if name == file { Ok(text.to_owned()) } else { shelf.read(name) }
     };
     load(&[file], &Overrides::default(), &sources).value.is_some()
+}
+
+/// A session that finds the scenario's manifests and refuses to save. Each branch of the dashboard
+/// has a scenario text of its own, so only the dashboard can save the right one.
+pub(in crate::cli) fn session(name: &str, timeline: &Timeline) -> Session {
+    Session::new(&Prepared {
+        plan: timeline.run().plan().clone(),
+        names: vec![name.to_owned()],
+        overrides: Overrides::default(),
+        shelf: Shelf::sealed(OrderedMap::from([(name.to_owned(), String::new())])),
+        remarks: Vec::new(),
+    })
 }

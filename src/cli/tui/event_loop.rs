@@ -22,26 +22,43 @@ use crate::dashboard::key_press::{Key, Press};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::theme::{THEMES, Theme};
 use crate::kernel::Span;
+use crate::scenario::Overrides;
 use crate::scenario::source_from_arguments::written;
 use crate::texts::Key as _;
 use crate::texts::cli_help_and_errors::Talk;
 
-use crate::cli::argument_parsing::{named_language, words};
 use crate::cli::chapter_argument::chapter_named;
-use crate::cli::commands::dashboard::DashboardArgs;
-use crate::cli::exercises::open_in_editor::edit;
+use crate::cli::environment::{named_language, words};
 use crate::cli::exercises::{learner_workspace, lesson_progress_file, user_data};
 use crate::cli::exit_codes::Exit;
 use crate::cli::kubectl_files::edited;
-use crate::cli::load_and_start_run::{Prepared, load_given};
+use crate::cli::load_and_start_run::load_given;
 use crate::cli::output::console::Screen;
 use crate::cli::output::io_error_messages::reason;
 use crate::cli::output::progress::Progress;
+use crate::cli::prepared_run::Prepared;
 use crate::cli::tui::colour_depth::{Depth, depth};
 use crate::cli::tui::exit_signals::Ending;
 use crate::cli::tui::file_effects::{Host, Next};
+use crate::cli::tui::open_in_editor::edit;
 use crate::cli::tui::plain_text_mode;
 use crate::cli::tui::terminal_setup::{Held, press};
+
+/// The arguments of `dashboard`, which `frame` and `learn` share.
+pub(in crate::cli) struct DashboardArgs {
+    /// None opens the guided path.
+    pub(in crate::cli) files: Vec<String>,
+    pub(in crate::cli) overrides: Overrides,
+    /// The time to begin at, as written.
+    pub(in crate::cli) at: Option<String>,
+    pub(in crate::cli) theme: Option<String>,
+    pub(in crate::cli) ascii: bool,
+    pub(in crate::cli) mouse: bool,
+    /// The chapter to show beside the run.
+    pub(in crate::cli) lesson: Option<String>,
+    /// Columns and rows, where there is no terminal to ask.
+    pub(in crate::cli) size: Option<(u16, u16)>,
+}
 
 /// Two frames have at least this between them.
 const FRAME: Duration = Duration::from_millis(33);
@@ -152,7 +169,7 @@ pub(in crate::cli) fn begin(wishes: &DashboardArgs, screen: &mut Screen) -> Resu
         size,
     };
     let lesson = wishes.lesson.as_deref().map(|named| chapter_named(named, screen)).transpose()?;
-    let (progress, warning) = crate::cli::newer_format_files::progress_or_warning(screen)?;
+    let (progress, warning) = learner_workspace::progress_or_warning(screen)?;
     let mut app = App::new(look, progress);
     app.set_lessons(lesson_progress_file::read());
     if let Some(warning) = warning {

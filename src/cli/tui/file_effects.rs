@@ -15,14 +15,15 @@ use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::output_files::Output;
 use crate::texts::version_compatibility::Compatibility;
 
-use crate::cli::commands::new;
-use crate::cli::exercises::learner_workspace::{self, Trouble, trouble};
+use crate::cli::exercises::learner_workspace;
 use crate::cli::exercises::watch_and_grade::Watch;
 use crate::cli::exercises::{lesson_progress_file, user_data};
 use crate::cli::exit_codes::Exit;
+use crate::cli::input_sources;
 use crate::cli::input_sources::Shelf;
 use crate::cli::kubectl_files;
 use crate::cli::output::console::Screen;
+use crate::cli::output::file_error::{Trouble, trouble};
 use crate::cli::tui::server::Server;
 use crate::cli::tui::session_files::{self, SESSION, Session};
 
@@ -176,7 +177,7 @@ impl Host {
 
     fn save(&mut self, app: &mut App, name: &str, text: &str) {
         let lang = app.look().lang;
-        if let Some(why) = new::wrong_ending(name, lang) {
+        if let Some(why) = input_sources::wrong_ending(name, lang) {
             return app.tell(Role::Bad, why);
         }
         let written = session_files::create(Path::new(name), text.as_bytes());

@@ -2,17 +2,12 @@
 
 use crate::dashboard::app::App;
 use crate::dashboard::page_model::Role;
-use crate::kernel::OrderedMap;
-use crate::lab::Timeline;
-use crate::scenario::Overrides;
 use crate::texts::Key as _;
 use crate::texts::dashboard::kubectl::Kubectl;
 
-use crate::cli::input_sources::Shelf;
-use crate::cli::load_and_start_run::Prepared;
 use crate::cli::output::io_error_messages::reason;
 use crate::cli::serving::real_time_pacing::{Clock, Speed};
-use crate::cli::serving::save_as_scenario::Session;
+use crate::cli::serving::save_as_scenario::session;
 use crate::cli::serving::{Serving, kubeconfig_location};
 
 /// So many servers can run in one folder, each with its own kubeconfig.
@@ -99,16 +94,4 @@ fn listen(app: &mut App) -> Result<Option<Serving>, String> {
     kubeconfig_location::write(&path, &config, lang)?;
     app.serving_began(&config.server, &file, kubeconfig_location::lines_to_paste(&path));
     Ok(Some(serving))
-}
-
-/// A session that finds the scenario's manifests and refuses to save. Each branch of the dashboard
-/// has a scenario text of its own, so only the dashboard can save the right one.
-pub(in crate::cli) fn session(name: &str, timeline: &Timeline) -> Session {
-    Session::new(&Prepared {
-        plan: timeline.run().plan().clone(),
-        names: vec![name.to_owned()],
-        overrides: Overrides::default(),
-        shelf: Shelf::sealed(OrderedMap::from([(name.to_owned(), String::new())])),
-        remarks: Vec::new(),
-    })
 }

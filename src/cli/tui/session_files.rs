@@ -8,9 +8,8 @@ use std::path::Path;
 
 use crate::dashboard::app::App;
 
-use crate::cli::exercises::learner_workspace::{Trouble, trouble};
-use crate::cli::output::atomic_write;
-use crate::cli::serving::owner_only_file;
+use crate::cli::output::file_error::{Trouble, trouble};
+use crate::cli::output::{atomic_write, owner_only_file};
 
 /// Where the session that changed last is kept.
 pub(in crate::cli) const SESSION: &str = ".prova/oturum.ron";
@@ -72,7 +71,7 @@ impl Session {
         let former = former();
         let number = former.last().map_or(2, |(number, _)| number.saturating_add(1));
         let aside = numbered(number);
-        if let Err(why) = crate::cli::newer_format_files::refuse_session(SESSION, &other) {
+        if let Err(why) = crate::cli::output::newer_format_files::refuse_session(SESSION, &other) {
             let own = self.beside.take().filter(|_| self.written.is_some());
             let (file, _) = self.beside.insert(own.unwrap_or((aside, why)));
             replace(Path::new(file), text.as_bytes())?;

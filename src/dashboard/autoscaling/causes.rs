@@ -19,15 +19,15 @@ use super::scale_target;
 
 /// A link of a causal chain.
 #[derive(Clone, Debug)]
-pub(crate) struct Cause {
+pub struct Cause {
     /// The fact that it tells of or was read from, and its depth.
-    pub(crate) reason: Reason,
+    pub reason: Reason,
     /// Its moment and sentence, where they are not those of the fact.
-    pub(crate) told: Option<(SimTime, String)>,
+    pub told: Option<(SimTime, String)>,
 }
 
 /// The same chain; behind a scaling that an autoscaler decided, that decision and its causes.
-pub(crate) fn behind_scaling(run: &Run, reasons: &[Reason], lang: Lang) -> Vec<Cause> {
+pub fn behind_scaling(run: &Run, reasons: &[Reason], lang: Lang) -> Vec<Cause> {
     let plain = |reason: &Reason| Cause { reason: *reason, told: None };
     let found = run.seen().and_then(|seen| {
         reasons.iter().find_map(|reason| Some((reason.depth, decided(run, seen, reason)?)))

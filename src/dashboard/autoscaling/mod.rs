@@ -17,7 +17,7 @@ mod load;
 mod metric;
 mod sentences;
 
-pub(crate) use causes::{Cause, behind_scaling};
+pub use causes::{Cause, behind_scaling};
 pub(crate) use decision::{Decision, decisions};
 pub(crate) use load::Load;
 pub(crate) use metric::Reading;

@@ -54,7 +54,7 @@ pub use layer_model::{
     Birth, BirthStep, Card, Chain, Chains, Components, Layer, Link, State, Tile, Topic,
 };
 pub use pod_model::{Ailing, Held, Lack, Pod, PodLook, Rollout, Scaler, Short, Waiting};
-pub(crate) use process_model::{Process, StoredKey};
+pub use process_model::{Process, StoredKey};
 pub use raft_election_model::{Ballot, Seat, Ticket, Word};
 pub use route_model::Route;
 pub use zone_model::Zone;

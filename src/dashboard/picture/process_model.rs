@@ -6,24 +6,24 @@ use crate::kernel::SimTime;
 
 /// A process of Kubernetes, or kubectl.
 #[derive(Clone, Debug)]
-pub(crate) struct Process {
-    pub(crate) role: Role,
+pub struct Process {
+    pub role: Role,
     /// `scheduler-1`, `kubelet@n2`.
-    pub(crate) name: Str,
+    pub name: Str,
     /// Empty for what runs outside the cluster.
-    pub(crate) machine: Str,
-    pub(crate) runs: bool,
+    pub machine: Str,
+    pub runs: bool,
     /// When its last recent message reached the API server; for a runtime, its kubelet.
-    pub(crate) sent: Option<SimTime>,
+    pub sent: Option<SimTime>,
     /// When the last recent message from there reached it.
-    pub(crate) received: Option<SimTime>,
+    pub received: Option<SimTime>,
 }
 
 /// A key of etcd.
 #[derive(Clone, Debug)]
-pub(crate) struct StoredKey {
-    pub(crate) key: String,
+pub struct StoredKey {
+    pub key: String,
     /// The object's kind and the most telling columns of `kubectl get`.
-    pub(crate) value: String,
-    pub(crate) revision: i64,
+    pub value: String,
+    pub revision: i64,
 }

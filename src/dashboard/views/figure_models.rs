@@ -12,15 +12,15 @@ use crate::runtime::Runtime;
 use super::{api_call_diagram, autoscaler_chart, map, raft_election, time_series};
 
 /// The map with this layer; none where machines without Kubernetes are too many to be drawn.
-pub(crate) fn cluster(scene: &Scene<'_>, layer: Topic) -> Option<Cluster> {
+pub fn cluster(scene: &Scene<'_>, layer: Topic) -> Option<Cluster> {
     map::model(scene, Some(layer))
 }
 
-pub(crate) fn ballot(scene: &Scene<'_>) -> Ballot {
+pub fn ballot(scene: &Scene<'_>) -> Ballot {
     raft_election::ballot(scene)
 }
 
-pub(crate) fn chart(scene: &Scene<'_>) -> Chart {
+pub fn chart(scene: &Scene<'_>) -> Chart {
     autoscaler_chart::chart(scene).unwrap_or_else(|| time_series::chart(scene))
 }
 
@@ -31,14 +31,14 @@ fn recent<'s>(scene: &Scene<'s>, span: Span) -> impl Iterator<Item = &'s Deliver
 }
 
 /// What etcd's members sent each other in the last `span`, the newest first.
-pub(crate) fn raft_messages(scene: &Scene<'_>, span: Span) -> Vec<(SimTime, Ticket)> {
+pub fn raft_messages(scene: &Scene<'_>, span: Span) -> Vec<(SimTime, Ticket)> {
     let slots = raft_election::slots(scene);
     let ticket = |one: &Delivery| Some((one.at, raft_election::ticket(one, &slots, 1_000)?));
     recent(scene, span).filter_map(ticket).collect()
 }
 
 /// Whether the network drops messages between two members of etcd, which are given by place.
-pub(crate) fn is_severed(scene: &Scene<'_>, places: [usize; 2]) -> bool {
+pub fn is_severed(scene: &Scene<'_>, places: [usize; 2]) -> bool {
     let (slots, links) = (raft_election::slots(scene), scene.run.sim().links());
     let [Some(one), Some(other)] = places.map(|place| slots.get(place).copied()) else {
         return false;
@@ -47,7 +47,7 @@ pub(crate) fn is_severed(scene: &Scene<'_>, places: [usize; 2]) -> bool {
 }
 
 /// The last call of a person who is not the administrator, and its way through the checks.
-pub(crate) fn last_call<'s>(scene: &Scene<'s>) -> Option<(&'s Call, Diagram)> {
+pub fn last_call<'s>(scene: &Scene<'s>) -> Option<(&'s Call, Diagram)> {
     let is_personal = |call: &&Call| {
         let user = &call.note.user;
         call.note.denial.is_some() || !user.starts_with("system:") && user != "kubernetes-admin"
@@ -57,7 +57,7 @@ pub(crate) fn last_call<'s>(scene: &Scene<'s>) -> Option<(&'s Call, Diagram)> {
 }
 
 /// Every process, with its messages of the last `span`.
-pub(crate) fn processes(scene: &Scene<'_>, span: Span) -> Vec<Process> {
+pub fn processes(scene: &Scene<'_>, span: Span) -> Vec<Process> {
     let (sim, directory) = (scene.run.sim(), &scene.seen.directory);
     let talk: Vec<&Delivery> = recent(scene, span).filter(|one| one.lost.is_none()).collect();
     let process = |slot: Slot| {
@@ -84,7 +84,7 @@ pub(crate) fn processes(scene: &Scene<'_>, span: Span) -> Vec<Process> {
 }
 
 /// The first `most` keys of etcd that begin like one of `prefixes`.
-pub(crate) fn stored_keys(scene: &Scene<'_>, prefixes: &[String], most: usize) -> Vec<StoredKey> {
+pub fn stored_keys(scene: &Scene<'_>, prefixes: &[String], most: usize) -> Vec<StoredKey> {
     // The columns of `kubectl get` that tell how an object is.
     const KINDS: [(&str, Kind, usize); 4] = [
         ("/registry/pods/", Kind::Pod, 2),

@@ -48,7 +48,7 @@ mod compare;
 mod controllers;
 mod etcd;
 mod events;
-pub(crate) mod figure_models;
+pub mod figure_models;
 mod format_fact_fields;
 pub(super) mod headline;
 mod map;

@@ -27,13 +27,13 @@ use crate::kernel::Sim;
 use crate::kernel::SiteId;
 use crate::kernel::Slot;
 use crate::kernel::{Links, OrderedMap};
-use crate::kubectl::Kubectl;
 use crate::metrics::MetricsServer;
 use crate::proxy::Learned;
 use crate::scheduler::Scheduler;
 use crate::traffic::Client;
 use crate::traffic::Origin;
 use crate::traffic::Traffic;
+use crate::user_commands::Kubectl;
 use crate::wire::node_machine_messages::EntryPoint;
 
 use super::actor_directory::{Counts, Directory, Machine, Role};

@@ -11,19 +11,15 @@
 //! | `load` | the entry point: from file names to a plan and diagnostics |
 //! | `schema` `target` `scalar_types` | the scenario language |
 //! | `faults` `steps` `expect` | its words, one file each |
-//! | `format_version` | recognizes a file of a later format version |
 //! | `context` | what a step can do to a running cluster |
 //! | `check` | names, moments, contradictions |
 //! | `plan` `default_scenario_and_overrides` | what the laboratory gets; a scenario for manifests that come alone |
 //! | `dump` | a cluster that was there before, as `kubectl get` prints it |
 //! | `settings` | a name from a scenario finds its constant |
 //! | `manifest` | Kubernetes YAML, strictly |
-//! | `yaml` `ron` `syntax_tree` | texts become trees with places, trees become values |
-//! | `text_encoding` `lookalike_characters` `limits` | bytes become text; characters that look like others; all limits on input |
+//! | `yaml` `ron` `syntax_tree` `source` `diagnostic` | parsers and diagnostics, re-exported from `prova-syntax` |
 //! | `insert_source_entry` `remove_source_entry` | one more entry in a text, and one less |
 //! | `source_from_arguments` | the text of a scenario that plays what the command line named |
-//! | `normalize_windows_paths` | file names of Windows |
-//! | `source` `diagnostic` `did_you_mean` `render_diagnostics` | places, findings, did-you-mean, how they are shown |
 //! | `caveats` | what is not simulated and could change a verdict |
 //!
 //! Imports: api, programs, cluster, controllers, hosts, kernel, runtime, texts, wire, etcd
@@ -33,36 +29,20 @@ pub mod caveats;
 pub mod check;
 pub mod context;
 pub mod default_scenario_and_overrides;
-pub mod diagnostic;
-pub mod did_you_mean;
 pub mod dump;
 pub mod expect;
 pub mod faults;
-#[doc(hidden)]
-pub mod format_version;
 pub mod insert_source_entry;
-#[doc(hidden)]
-pub mod limits;
 pub mod load;
-mod lookalike_characters;
 pub mod manifest;
-#[doc(hidden)]
-pub mod normalize_windows_paths;
 pub mod plan;
 pub mod remove_source_entry;
-pub mod render_diagnostics;
-pub mod ron;
 pub mod scalar_types;
 pub mod schema;
 pub mod settings;
-pub mod source;
 pub mod source_from_arguments;
 pub mod steps;
-pub mod syntax_tree;
 pub mod target;
-#[doc(hidden)]
-pub mod text_encoding;
-pub mod yaml;
 
 #[doc(hidden)]
 pub use crate::aliases::scenario::*;
@@ -71,6 +51,13 @@ pub use load::{
     Besides, Loaded, Overrides, action, action_now, action_with_objects, findings, load, manifests,
 };
 pub use plan::Plan;
+use prova_syntax::lookalike_characters;
+#[doc(inline)]
+pub use prova_syntax::{
+    diagnostic, did_you_mean, render_diagnostics, ron, source, syntax_tree, yaml,
+};
+#[doc(hidden)]
+pub use prova_syntax::{format_version, limits, normalize_windows_paths, text_encoding};
 
 /// A commented scenario to begin with; what `prova new` writes.
 #[must_use]

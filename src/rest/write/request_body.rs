@@ -5,14 +5,14 @@
 use prova_engine::api::json_deserializer::remove_nulls;
 use prova_engine::api::{Kind, Object};
 use prova_engine::wire::api::{Status, StatusReason};
-use prova_intake::scenario::diagnostic::{Diagnostics, Severity};
-use prova_intake::scenario::render_diagnostics::in_one_line;
-use prova_intake::scenario::source::Files;
-use prova_intake::scenario::syntax_tree::{self, Node};
-use prova_intake::scenario::{text_encoding, yaml};
-use prova_intake::texts::Lang;
+use prova_i18n::Lang;
 use prova_protocol::message::{JSON, Request, Response};
 use prova_protocol::protobuf;
+use prova_syntax::diagnostic::{Diagnostics, Severity};
+use prova_syntax::render_diagnostics::in_one_line;
+use prova_syntax::source::Files;
+use prova_syntax::syntax_tree::{self, Node};
+use prova_syntax::{text_encoding, yaml};
 use serde_json::Value;
 
 use super::{bad_request, enum_errors};

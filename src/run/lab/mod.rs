@@ -92,6 +92,8 @@ pub use state_diff::{Difference as FieldDifference, ObjectDifference, compare, d
 pub use sweep::{Distribution, Sample, Sweep, quantiles, sweep};
 pub use sweep_measurements::{MEASURES, Measure, measure};
 pub use timeline::{Mark, MarkKind, Moment, Timeline};
+#[doc(hidden)]
+pub use verdict::expectation_subject::narrowed;
 pub use verdict::{Assumption, Cause, Reason, Status, Verdict, standing_caveat};
 
 #[doc(hidden)]

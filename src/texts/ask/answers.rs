@@ -2,7 +2,7 @@
 
 crate::texts! {
     /// What follows "Yes" or "No".
-    pub(crate) enum Summing {
+    pub enum Summing {
         AllServe { tr: "Her iş yükünün hep hazır bir podu kalıyor.", en: "Every workload keeps a ready pod." },
         StayShort {
             tr: "{count} iş yükü eksik kopyayla çalışıyor: {names}.",
@@ -80,7 +80,7 @@ crate::texts! {
 
 crate::texts! {
     /// What breaks, and why.
-    pub(crate) enum Finding {
+    pub enum Finding {
         NoReadyPod { tr: "hazır podsuz kalıyor", en: "has no ready pod" },
         OnlyPod {
             tr: "hazır olan tek podu {nodes} üzerinde",
@@ -236,7 +236,7 @@ crate::texts! {
 
 crate::texts! {
     /// Notes of an answer, and of the expectations of its scenario.
-    pub(crate) enum Noting {
+    pub enum Noting {
         KeepsServing { tr: "{object} hep hazır bir poda sahip", en: "{object} keeps a ready pod" },
         ServesElsewhere {
             tr: "{object} için {place} dışında da hazır bir pod var",
@@ -316,7 +316,7 @@ crate::texts! {
 
 crate::texts! {
     /// The changes that may help.
-    pub(crate) enum Changing {
+    pub enum Changing {
         Nodes { tr: "{count} düğüm ekleyin (örnek: {likes})", en: "add {count} node(s) like {likes}" },
         LikeInZone { tr: "{node}, ama {zone} bölgesinde", en: "{node}, but in zone {zone}" },
         Replicas { tr: "{object} için kopya sayısını {count} yapın", en: "scale {object} to {count} replicas" },

@@ -2,7 +2,7 @@
 
 crate::texts! {
     /// The help and the errors.
-    pub(crate) enum Command {
+    pub enum Command {
         About {
             tr: "kümenizin dökümüne hazır sorular sorar; yanıtı, nedenini ve çaresini söyler",
             en: "Ask predefined questions about a dump of your cluster: the answer, its cause and a fix",
@@ -145,7 +145,7 @@ crate::texts! {
 
 crate::texts! {
     /// The questions.
-    pub(crate) enum Asking {
+    pub enum Asking {
         LoseNode {
             tr: "bir düğüm giderse hangi iş yükleri ne kadar süre durur?",
             en: "Which workloads go down when a node is lost, and for how long?",
@@ -207,7 +207,7 @@ crate::texts! {
 
 crate::texts! {
     /// The frame of a report.
-    pub(crate) enum Labelling {
+    pub enum Labelling {
         Cluster { tr: "{file}: {nodes} düğüm, {pods} pod", en: "{file}: {nodes} node(s), {pods} pod(s)" },
         Yes { tr: "Evet.", en: "Yes." },
         No { tr: "Hayır.", en: "No." },
@@ -241,7 +241,7 @@ crate::texts! {
 
 crate::texts! {
     /// What an answer takes for granted.
-    pub(crate) enum Assuming {
+    pub enum Assuming {
         Judged {
             tr: "Bir iş yükü, tek bir podu hazır olduğu sürece hizmet veriyor sayılır; çoğunluk (quorum) gereksinimleri ve iş yükleri arasındaki çağrılar bilinmez. Job'lar ve Service'i olmayan düğüm ajanları değerlendirilmez.",
             en: "A workload serves as long as one pod is ready; quorums and calls between workloads are unknown. Jobs, and node agents without a Service, are not judged.",

@@ -3,8 +3,8 @@
 mod answers;
 mod command;
 
-pub(crate) use answers::{Changing, Finding, Noting, Summing};
-pub(crate) use command::{Asking, Assuming, Command, Labelling};
+pub use answers::{Changing, Finding, Noting, Summing};
+pub use command::{Asking, Assuming, Command, Labelling};
 
 #[cfg(test)]
 mod tests {

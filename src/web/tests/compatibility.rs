@@ -1,7 +1,7 @@
 //! Links and browser storage written by release 0.2.0 open with their content intact.
 
-use prova::course::{State, learner_progress};
-use prova::dashboard::hosting::PROGRESS;
+use prova_course::{State, learner_progress};
+use prova_dashboard::hosting::PROGRESS;
 use serde_json::json;
 
 use crate::page::{Files, Page, upload};

@@ -2,10 +2,10 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use prova::course::embedded_assets::Shelf;
-use prova::lab::{Options, Run};
-use prova::scenario::source::Sources as _;
-use prova::scenario::{Overrides, load};
+use prova_course::embedded_assets::Shelf;
+use prova_run::lab::{Options, Run};
+use prova_run::scenario::source::Sources as _;
+use prova_run::scenario::{Overrides, load};
 use prova_web::Engine;
 use serde_json::{Value, json};
 

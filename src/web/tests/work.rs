@@ -1,9 +1,9 @@
 //! The learner's work: exercises, kubectl's files, and the stored progress.
 
-use prova::course::learner_progress::parse;
-use prova::course::lesson_progress::LessonProgress;
-use prova::course::{Progress, State, embedded_assets};
-use prova::dashboard::hosting::{LESSONS, PROGRESS};
+use prova_course::learner_progress::parse;
+use prova_course::lesson_progress::LessonProgress;
+use prova_course::{Progress, State, embedded_assets};
+use prova_dashboard::hosting::{LESSONS, PROGRESS};
 use serde_json::json;
 
 use crate::page::{Files, MANIFEST, Page, text, upload};

@@ -7,7 +7,6 @@ use std::io::Read as _;
 use std::path::{Component, Path, PathBuf};
 
 use crate::ask::{Answer, Help, Inputs, SIGNATURE, Script, Study, say};
-use crate::cli::exercises::learner_workspace::trouble;
 use crate::cli::exit_codes::Exit;
 use crate::cli::input_sources::{Shelf, short};
 use crate::cli::output::atomic_write;
@@ -19,6 +18,7 @@ use crate::scenario::source::{Sources as _, join};
 use crate::texts::ask::Command;
 
 use super::fail;
+use crate::cli::output::file_error::trouble;
 
 /// How the copy of a dump begins.
 const DUMP_SIGNATURE: &str = "# prova ask\n";

@@ -3,7 +3,6 @@
 use crate::api::Kind;
 use crate::ask::{Answer, Assumed, Help, Study, duration, say};
 use crate::cli::exit_codes::Exit;
-use crate::cli::output::junit;
 use crate::kernel::Span;
 use crate::lab::Status;
 use crate::texts::Lang;
@@ -11,6 +10,7 @@ use crate::texts::ask::{Changing, Labelling};
 use crate::texts::terminal_and_shell_escaping::shell_word;
 
 use super::keep::Kept;
+use crate::cli::reports::junit;
 
 pub(super) struct Report {
     pub(super) lang: Lang,

@@ -14,8 +14,9 @@ use super::{SweepArgs, VERB};
 use crate::cli::catalog_option;
 use crate::cli::exit_codes::Exit;
 use crate::cli::input_sources::Shelf;
-use crate::cli::load_and_start_run::{Prepared, command_line, load_named};
+use crate::cli::load_and_start_run::load_named;
 use crate::cli::output::console::Screen;
+use crate::cli::prepared_run::{Prepared, command_line};
 use crate::cli::shards::Job;
 
 /// Everything but the seeds that decides the results of a sweep.

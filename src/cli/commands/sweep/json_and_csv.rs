@@ -10,7 +10,7 @@ use super::series::Series;
 use super::text_report::written;
 use crate::cli::expectations;
 use crate::cli::output::console::Screen;
-use crate::cli::output::run_summary;
+use crate::cli::reports::run_summary;
 
 /// One object for one measure of one series, else a list of them, series by series.
 pub(super) fn to_json(all: &[Series], measures: &[&Measure], lang: Lang) -> Value {

@@ -11,7 +11,7 @@ use crate::tell::verdict::assumption;
 use crate::texts::Lang;
 
 use crate::cli::exit_codes::Exit;
-use crate::cli::load_and_start_run::Prepared;
+use crate::cli::prepared_run::Prepared;
 
 /// The verdict of a seed. A later variant outweighs an earlier one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

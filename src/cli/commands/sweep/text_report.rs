@@ -7,9 +7,10 @@ use crate::texts::{Key as _, Lang};
 
 use super::about;
 use super::series::{SeedResult, Series};
-use crate::cli::load_and_start_run::Prepared;
 use crate::cli::output::console::{Paint, Screen};
-use crate::cli::{expectations, number_format, output::print_verdict};
+use crate::cli::prepared_run::Prepared;
+use crate::cli::reports::print_verdict;
+use crate::cli::{expectations, number_format};
 
 /// So many seeds are named in a line.
 const SHOWN_MAX: usize = 12;

@@ -56,7 +56,7 @@ pub fn service_of(expectation: &Expectation) -> Option<(&str, &str)> {
 
 /// A broken expectation with only the part of its `all` or `any` that decided. `seen` is what its
 /// finding saw, which begins with that part's label.
-pub(crate) fn narrowed(expectation: &Expectation, seen: &str) -> Expectation {
+pub fn narrowed(expectation: &Expectation, seen: &str) -> Expectation {
     let mut own = expectation.clone();
     let that = match &mut own {
         Expectation::Always(it) | Expectation::Never(it) => &mut it.that,

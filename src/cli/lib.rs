@@ -1,0 +1,102 @@
+//! The command-line interface: takes arguments and produces a narration, a verdict and an exit
+//! code.
+//!
+//! The only module that accesses the terminal, files and the environment. Results go to stdout,
+//! talk to stderr; nothing here decides anything of a run.
+//!
+//! A module imports only modules that come after it in this table. `tests/architecture.rs` checks this.
+//!
+//! | Module | Subject |
+//! |---|---|
+//! | `commands` | argument parsing, and one file for each command |
+//! | `panic_hook` | reports of internal errors |
+//! | `tui` | the dashboard in a terminal |
+//! | `exercises` | the learner's files, and grading |
+//! | `serving` | a timeline behind the HTTP server or the built-in kubectl |
+//! | `kubectl_files` `editor_command` | the files that kubectl reads; the user's editor |
+//! | `load_and_start_run` | loading a plan and starting its run |
+//! | `reports` | narration, verdicts, JUnit files and recordings |
+//! | `prepared_run` `run_playback_loop` | a loaded plan; the loop that runs it |
+//! | `shards` | `--shard` and `--merge`: one job on many machines |
+//! | `shared_options` `clap_command_tree` | options that commands share; builders for clap |
+//! | `bug_option` `catalog_option` `chapter_argument` | `--bug`, `--catalog` and chapter names |
+//! | `input_sources` | files, stdin, folders and the built-in scenarios |
+//! | `output` | stdout, stderr, atomic writes and I/O errors |
+//! | `read_text_file` `environment` | text encodings; process arguments and environment variables |
+//! | `engine_fingerprint` `exit_codes` | the build that wrote a recording; the exit codes |
+//! | `windows_support` | wildcards, consoles and commands on Windows |
+//!
+//! Layer: 7
+//! Imports: kernel, ask, book, api, wire, scenario, observe, lab, tell, course, texts, dashboard, figures, storm, etcd
+
+// Modules have the same `crate::` path in every package.
+extern crate self as cli;
+use prova_ask as ask;
+use prova_book_builder as book;
+use prova_course as course;
+use prova_dashboard as dashboard;
+use prova_figures as figures;
+use prova_run::{api, etcd, kernel, lab, observe, scenario, tell, wire};
+use prova_storm as storm;
+use prova_texts as texts;
+
+mod bug_option;
+mod catalog_option;
+mod chapter_argument;
+mod clap_command_tree;
+mod commands;
+mod editor_command;
+mod engine_fingerprint;
+mod environment;
+mod exercises;
+mod exit_codes;
+mod input_sources;
+mod kubectl_files;
+mod load_and_start_run;
+mod output;
+mod panic_hook;
+mod prepared_run;
+mod read_text_file;
+mod reports;
+mod run_playback_loop;
+mod serving;
+mod shards;
+mod shared_options;
+mod tui;
+mod windows_support;
+
+use std::process::ExitCode;
+
+use crate::tell::{expectations, number_format, object_state, observed_values};
+use crate::texts::Lang;
+
+use commands::argument_parsing::{self, Words};
+use exit_codes::Exit;
+use output::console::Screen;
+
+/// Reads the command line, does what it says, gives the exit code.
+#[must_use]
+pub fn main() -> ExitCode {
+    let words: Vec<String> = environment::words();
+    let lang = environment::language(&words);
+    panic_hook::install_hook(lang, commands::storm::how_to_repeat);
+    tui::exit_signals::survive_file_size_limit();
+    windows_support::with_usual_stack(|| begin(&words, lang)).into()
+}
+
+fn begin(words: &[String], lang: Lang) -> Exit {
+    let Words { verb, matches, look, course, catalog } = match argument_parsing::read(words, lang) {
+        Ok(read) => read,
+        Err(exit) => return exit,
+    };
+    let mut screen = Screen::new(lang, look);
+    screen.catalog = catalog;
+    screen.course.clone_from(&course);
+    if let Some(Err(exit)) =
+        course.map(|folder| exercises::custom_course::open(&folder, &mut screen))
+    {
+        return exit;
+    }
+    let exit = (verb.run)(&matches, &mut screen);
+    screen.finish(exit)
+}

@@ -1,0 +1,146 @@
+//! The JUnit XML report of `run --junit` and `ask --junit`.
+//!
+//! Invariant: only what passed is a test case without a child element. The report has no wall time,
+//! so the same run gives the same bytes.
+
+use crate::lab::{Cause, Report, Run, Status};
+use crate::tell::{expectations, verdict as words};
+use crate::texts::Lang;
+use crate::texts::terminal_and_shell_escaping::printable;
+
+use crate::cli::exit_codes::Exit;
+use crate::cli::prepared_run::Prepared;
+
+/// How every report begins. Only a file that begins like this is overwritten.
+pub(super) const SIGNATURE: &str =
+    "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"prova\"";
+
+const FAILURE: &str = "failure";
+const ERROR: &str = "error";
+const SKIPPED: &str = "skipped";
+
+struct TestCase {
+    name: String,
+    /// The child element and its text, unless it passed.
+    problem: Option<(&'static str, String)>,
+}
+
+/// The report of a finished run: its expectations, then the other reasons of its verdict.
+pub(in crate::cli) fn of_run(staged: &Prepared, run: &Run, report: &Report, lang: Lang) -> String {
+    let verdict = &report.verdict;
+    let sentence = |cause: &Cause| words::sentence(cause, run, report, lang);
+    let mut cases = Vec::new();
+    for (number, expectation) in run.plan().expect.iter().enumerate() {
+        let why = || {
+            let open = words::why_open(number, run, report, lang);
+            open.unwrap_or_else(|| sentence(&Cause::Expectation(number)))
+        };
+        // CI systems merge test cases of the same name, and titles may repeat.
+        let name = format!("{}. {}", number + 1, expectations::title(&expectation.value, lang));
+        let problem = element(verdict.expectation(number)).map(|element| (element, why()));
+        cases.push(TestCase { name, problem });
+    }
+    for reason in verdict.reasons.iter().filter(|own| !matches!(own.cause, Cause::Expectation(_))) {
+        let is_bug = matches!(reason.cause, Cause::Invariant(_));
+        let element = if is_bug { Some(ERROR) } else { element(reason.status) };
+        let text = sentence(&reason.cause);
+        let name = format!("{}. {}", cases.len() + 1, first_line(&text));
+        cases.push(TestCase { name, problem: element.map(|element| (element, text)) });
+    }
+    // Some CI systems reject a report without test cases. With no reasons, the run has passed.
+    if cases.is_empty() {
+        cases.push(TestCase { name: words::headline(run, report, lang), problem: None });
+    }
+    let mut properties = vec![
+        ("status".to_owned(), verdict.status.word().to_owned()),
+        ("seed".to_owned(), report.seed.to_string()),
+        ("digest".to_owned(), report.digest.to_string()),
+        ("command".to_owned(), staged.again(report.seed)),
+    ];
+    for (number, assumption) in verdict.assumptions.iter().enumerate() {
+        properties
+            .push((format!("assumption.{}", number + 1), words::assumption(assumption, lang)));
+    }
+    document(&run.plan().title, &properties, &cases)
+}
+
+/// The report of a run that gave no verdict: one test case with the errors that were shown.
+pub(in crate::cli) fn of_error(files: &[String], exit: Exit, errors: &[String]) -> String {
+    of_failed_command("prova run", files, exit, errors)
+}
+
+/// The same for any command.
+pub(in crate::cli) fn of_failed_command(
+    command: &str,
+    files: &[String],
+    exit: Exit,
+    errors: &[String],
+) -> String {
+    let case = TestCase { name: command.to_owned(), problem: Some((ERROR, errors.join("\n"))) };
+    document(&files.join(" "), &[("exit-code".to_owned(), exit.code().to_string())], &[case])
+}
+
+/// The report of these test cases: the name, the status, and the text for one that did not pass.
+pub(in crate::cli) fn of_cases(
+    suite: &str,
+    properties: &[(String, String)],
+    cases: Vec<(String, Status, String)>,
+) -> String {
+    let case =
+        |(name, status, text)| TestCase { name, problem: element(status).map(|own| (own, text)) };
+    document(suite, properties, &cases.into_iter().map(case).collect::<Vec<_>>())
+}
+
+fn element(status: Status) -> Option<&'static str> {
+    (status != Status::Passed).then_some(if status == Status::Inconclusive {
+        SKIPPED
+    } else {
+        FAILURE
+    })
+}
+
+fn document(suite: &str, properties: &[(String, String)], cases: &[TestCase]) -> String {
+    let count = |wanted: &str| {
+        let problems = cases.iter().filter_map(|case| case.problem.as_ref());
+        problems.filter(|(element, _)| *element == wanted).count()
+    };
+    let (tests, failures, errors) = (cases.len(), count(FAILURE), count(ERROR));
+    let totals = format!(r#"tests="{tests}" failures="{failures}" errors="{errors}""#);
+    let suite = attribute(suite);
+    let mut lines = vec![
+        format!("{SIGNATURE} {totals}>"),
+        format!(r#"  <testsuite name="{suite}" {totals} skipped="{}">"#, count(SKIPPED)),
+        "    <properties>".to_owned(),
+    ];
+    for (name, value) in properties {
+        lines.push(format!(r#"      <property name="{name}" value="{}"/>"#, attribute(value)));
+    }
+    lines.push("    </properties>".to_owned());
+    for case in cases {
+        let start =
+            format!(r#"    <testcase classname="{suite}" name="{}""#, attribute(&case.name));
+        let Some((element, text)) = &case.problem else {
+            lines.push(format!("{start}/>"));
+            continue;
+        };
+        let (message, text) = (attribute(first_line(text)), escaped(text));
+        lines.push(format!("{start}>"));
+        lines.push(format!(r#"      <{element} message="{message}">{text}</{element}>"#));
+        lines.push("    </testcase>".to_owned());
+    }
+    lines.join("\n") + "\n  </testsuite>\n</testsuites>\n"
+}
+
+fn first_line(text: &str) -> &str {
+    text.trim_start().lines().next().unwrap_or_default()
+}
+
+/// Text as XML. Most control characters have no form in XML 1.0, so they are spelled out.
+fn escaped(text: &str) -> String {
+    printable(text).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+}
+
+/// Text as the value of an attribute, where a parser would turn tabs and line feeds into spaces.
+fn attribute(text: &str) -> String {
+    escaped(text).replace('"', "&quot;").replace('\n', "&#10;").replace('\t', "&#9;")
+}

@@ -1,0 +1,8 @@
+//! Reports of a run: narration, verdicts, JUnit files and recordings.
+
+pub(super) mod junit;
+pub(super) mod narrate;
+pub(super) mod output_files;
+pub(super) mod print_verdict;
+pub(super) mod recording_format;
+pub(super) mod run_summary;

@@ -1,0 +1,91 @@
+//! The course: chapters, exercises and quizzes as data, and the grading of a learner's solutions.
+//!
+//! | file | what lives there |
+//! |---|---|
+//! | `embedded_assets` | the embedded assets, and the learner's files that override them |
+//! | `ron_loader` | deserialization from RON, with the diagnostics of the scenario language |
+//! | `chapter_front_matter_passages`, `markdown_to_blocks` | a chapter: front matter, timed passages, plain text |
+//! | `chapter_pieces` `lesson_steps` | a chapter split at its directives; as the steps of the guided path |
+//! | `glossary` | the row of a term; the English term beside its first use |
+//! | `lesson_progress` | the learner's place in the lessons, predictions and quiz results |
+//! | `course_note_corrections` | corrections of the course notes |
+//! | `topic_to_run_table` | course topics and the runs that demonstrate them |
+//! | `quiz` | questions with known answers |
+//! | `exercise_schema` | the schema of `exercise.ron` |
+//! | `exercise_translation` | the English translation of an exercise |
+//! | `scenario_translations` | English translations of the scenarios |
+//! | `learner_answers` | the learner's answers |
+//! | `grading` | the learner's file against its exercise: runs, sentences, causes |
+//! | `exercise_files` `incident_journal` | the learner's manifests on a hidden scenario; the journal of an incident |
+//! | `grading_runs` `grading_cases` `grading_texts` | the runs of one seed; how they vary; the grader's sentences |
+//! | `object_rules` `object_fields` `access_rules` | rules on the learner's objects, their fields and their permissions |
+//! | `built_in_rules` | the rules that every incident and exercise of manifests has |
+//! | `exercise_attempt` | one save: its verdict, and the runs to look at |
+//! | `learner_program` | a program of the learner's that takes part in a run |
+//! | `prediction_checks` | predictions beside outcomes |
+//! | `common_mistakes` | errors that many make |
+//! | `exercise_author_checks` `solution_variants` | what an author is told about an exercise; its near-misses |
+//! | `learner_progress` | what the learner has done, as text |
+//! | `exercise_revision` | whether an exercise has changed since a learner began it |
+//! | `progress_recovery` | what can still be read of a progress file that is broken |
+//!
+//! This module opens no file: the learner's texts come in through
+//! [`Sources`](crate::scenario::source::Sources).
+//!
+//! Layer: 6
+//! Imports: api, kernel, observe, scenario, lab, tell, texts, wire
+
+// Modules have the same `crate::` path in every package.
+extern crate self as course;
+use prova_run::{api, kernel, lab, observe, scenario, tell, texts, wire};
+
+mod access_rules;
+mod aliases;
+mod built_in_rules;
+pub mod chapter_front_matter_passages;
+mod chapter_pieces;
+mod common_mistakes;
+pub mod course_note_corrections;
+pub mod embedded_assets;
+pub mod exercise_attempt;
+pub mod exercise_author_checks;
+mod exercise_files;
+#[doc(hidden)]
+pub mod exercise_revision;
+pub mod exercise_schema;
+pub mod exercise_translation;
+#[doc(hidden)]
+pub mod glossary;
+pub mod grading;
+mod grading_cases;
+mod grading_runs;
+#[doc(hidden)]
+pub mod grading_texts;
+#[doc(hidden)]
+pub mod incident_journal;
+pub mod learner_answers;
+pub mod learner_program;
+pub mod learner_progress;
+#[doc(hidden)]
+pub mod lesson_progress;
+#[doc(hidden)]
+pub mod lesson_steps;
+mod markdown_to_blocks;
+mod object_fields;
+mod object_rules;
+pub mod prediction_checks;
+pub mod progress_recovery;
+pub mod quiz;
+pub mod ron_loader;
+pub mod scenario_translations;
+pub mod solution_variants;
+pub mod topic_to_run_table;
+
+#[doc(hidden)]
+pub use crate::aliases::course::*;
+
+pub use chapter_front_matter_passages::{Chapter, chapter};
+pub use exercise_attempt::{Attempt, Stretch, attempt};
+pub use exercise_schema::{Exercise, exercise};
+pub use grading::{Line, Verdict, Work, judge, more_seeds, work};
+pub use learner_progress::{Progress, Record, State};

@@ -1,0 +1,85 @@
+//! The book's live figures: the dashboard's models drawn as SVG, and what a reader can break in them.
+//!
+//! A figure is a pure function of a scenario, the reader's actions and a time. The book's build draws
+//! its still, and the browser's module draws every later frame, with the same code.
+//!
+//! To add a kind: write its file with a `KIND`, and add it to `KINDS`.
+//!
+//! | file | what lives there |
+//! |---|---|
+//! | `spec` | what a figure shows, as its page carries it |
+//! | `player` | the run behind a figure, with the reader's actions; its frames |
+//! | `requests` | the JSON interface for the browser |
+//! | `breaks` | what can be broken and repaired, as steps of a scenario |
+//! | `canvas` `text_fit` | SVG elements; fitting text into boxes |
+//! | `parts` `machines` | what several kinds draw: processes, pods and requests; nodes and their links |
+//! | `map` `map_chains` | the cluster map; its layers for Services, configuration and volumes |
+//! | `architecture` `runtime` `store` | the components; a node's runtime stack; etcd's keys |
+//! | `raft` `chart` `request` | an election and the logs; an autoscaler; a request's three checks |
+//! | `distribution` | cumulative curves and histograms, for `prova sweep --plot` |
+//!
+//! Layer: 7
+//! Imports: api, cluster, course, dashboard, kernel, lab, observe, scenario, tell, texts
+
+// Modules have the same `crate::` path in every package.
+extern crate self as figures;
+use prova_course as course;
+use prova_dashboard as dashboard;
+use prova_run::{api, cluster, kernel, lab, observe, scenario, tell};
+use prova_texts as texts;
+
+mod architecture;
+mod breaks;
+mod canvas;
+mod chart;
+pub mod distribution;
+mod machines;
+mod map;
+mod map_chains;
+mod parts;
+mod player;
+mod raft;
+mod request;
+mod requests;
+mod runtime;
+mod spec;
+mod store;
+mod text_fit;
+
+pub use breaks::Break;
+pub use player::{Frame, Player, View};
+pub use requests::Figures;
+pub use spec::{Spec, Switch, TimedStep};
+
+use crate::dashboard::picture::Headline;
+use crate::dashboard::view_context::Scene;
+use crate::scenario::plan::Plan;
+
+/// A kind of figure.
+struct Kind {
+    name: &'static str,
+    /// The dashboard's view that shows the same.
+    view: &'static str,
+    /// Whether a scenario's cluster can be drawn this way, on a phone too.
+    fits: fn(&Plan) -> bool,
+    draw: fn(&mut canvas::Canvas, &Scene<'_>, &Spec) -> Drawn,
+}
+
+/// What a kind says about the picture that it has drawn.
+#[derive(Default)]
+struct Drawn {
+    height: i32,
+    head: Headline,
+    /// The picture in sentences.
+    text: Vec<String>,
+}
+
+const KINDS: &[Kind] = &[
+    map::KIND,
+    architecture::KIND,
+    runtime::KIND,
+    store::KIND,
+    raft::KIND,
+    chart::KIND,
+    request::KIND,
+];

@@ -1,0 +1,42 @@
+//! Parsers for RON, YAML and JSON, their common syntax tree, and diagnostics with source spans.
+//!
+//! The library exposes these modules under `prova::scenario`.
+//!
+//! | File | Subject |
+//! |---|---|
+//! | `ron` `yaml` | the parsers |
+//! | `syntax_tree` | the tree that both produce, and its deserializer |
+//! | `source` `normalize_windows_paths` | source files, spans and file names |
+//! | `text_encoding` `lookalike_characters` | decoding of bytes; easily confused characters |
+//! | `diagnostic` `did_you_mean` `render_diagnostics` | errors and warnings, suggestions, rendering |
+//! | `format_version` | detection of files in a newer format |
+//! | `limits` | all limits on input |
+//!
+//! Layer: 2
+//! Imports: kernel, api, programs, texts
+
+#![warn(missing_docs)]
+
+use prova_api as api;
+use prova_i18n as texts;
+use prova_kernel as kernel;
+use prova_programs as programs;
+
+mod aliases;
+pub mod diagnostic;
+pub mod did_you_mean;
+#[doc(hidden)]
+pub mod format_version;
+#[doc(hidden)]
+pub mod limits;
+#[doc(hidden)]
+pub mod lookalike_characters;
+#[doc(hidden)]
+pub mod normalize_windows_paths;
+pub mod render_diagnostics;
+pub mod ron;
+pub mod source;
+pub mod syntax_tree;
+#[doc(hidden)]
+pub mod text_encoding;
+pub mod yaml;

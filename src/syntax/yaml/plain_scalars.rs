@@ -1,0 +1,131 @@
+//! Resolves plain (unquoted) YAML scalars as Kubernetes does.
+//!
+//! `kubectl` and the API server read YAML through a reader that still knows YAML 1.1, so `yes` is a
+//! boolean and `0644` is octal. Reading it any other way would hide the classic mistakes.
+//!
+//! Source: kubernetes-sigs/yaml:goyaml.v2/resolve.go
+
+use crate::syntax_tree::Value;
+
+/// The value of an unquoted scalar; `None` when it is a number without a JSON form.
+pub(super) fn plain(text: &str) -> Option<Value> {
+    Some(match text {
+        "" | "~" | "null" | "Null" | "NULL" => Value::Null,
+        "true" | "True" | "TRUE" | "yes" | "Yes" | "YES" | "on" | "On" | "ON" | "y" | "Y" => {
+            Value::Bool(true)
+        }
+        "false" | "False" | "FALSE" | "no" | "No" | "NO" | "off" | "Off" | "OFF" | "n" | "N" => {
+            Value::Bool(false)
+        }
+        ".nan" | ".NaN" | ".NAN" | ".inf" | ".Inf" | ".INF" | "+.inf" | "+.Inf" | "+.INF"
+        | "-.inf" | "-.Inf" | "-.INF" => return None,
+        _ => number(text).unwrap_or_else(|| Value::Str(text.to_owned())),
+    })
+}
+
+/// A value as the key of a JSON object; `None` for a list, a mapping and null.
+///
+/// Source: kubernetes-sigs/yaml:yaml.go `convertToJSONableObject`.
+pub(super) fn key(value: &Value) -> Option<String> {
+    match value {
+        Value::Str(text) => Some(text.clone()),
+        Value::Bool(it) => Some(it.to_string()),
+        Value::Int(it) => Some(it.to_string()),
+        Value::Float(it) => float_key(*it),
+        Value::Null
+        | Value::Seq(_)
+        | Value::Map(_)
+        | Value::Word(_)
+        | Value::Tuple(..)
+        | Value::Fields(..) => None,
+    }
+}
+
+/// Go's format `g` with the precision of 32 bits.
+fn float_key(number: f64) -> Option<String> {
+    let short: f32 = number.to_string().parse().ok()?;
+    let scientific = format!("{short:e}");
+    let (digits, power) = scientific.split_once('e').unwrap_or((&scientific, "0"));
+    let power: i32 = power.parse().ok()?;
+    Some(if (-4..6).contains(&power) { short.to_string() } else { format!("{digits}e{power:+03}") })
+}
+
+/// A whole number beyond 64 bits is a float; one beyond the range of floats is text.
+fn number(text: &str) -> Option<Value> {
+    let first = text.bytes().next()?;
+    if !first.is_ascii_digit() && !matches!(first, b'+' | b'-' | b'.') || text.starts_with("._") {
+        return None;
+    }
+    // UIDs begin as numbers do; no number has more signs than `-1.5e-3`.
+    if text.bytes().filter(|byte| matches!(byte, b'.' | b'-')).nth(3).is_some() {
+        return None;
+    }
+    let plain = text.replace('_', "");
+    let (sign, digits) = match plain.strip_prefix('-') {
+        Some(rest) => (-1, rest),
+        None => (1, plain.strip_prefix('+').unwrap_or(&plain)),
+    };
+    if let Some(whole) = whole(digits).map(|number| sign * number).filter(fits) {
+        return Some(Value::Int(whole));
+    }
+    // Rust's floats are those of YAML, and the words `inf` and `nan`, which are not finite.
+    let float = plain.parse::<f64>().ok().filter(|number| number.is_finite())?;
+    // `kubectl` sends `1e3` as `1000`, which a schema takes as an integer.
+    let whole = float.to_string().parse::<i64>().ok().filter(|_| plain.contains(['e', 'E']));
+    Some(whole.map_or(Value::Float(float), |whole| Value::Int(whole.into())))
+}
+
+fn fits(number: &i128) -> bool {
+    *number >= i128::from(i64::MIN) && *number <= i128::from(u64::MAX)
+}
+
+fn whole(digits: &str) -> Option<i128> {
+    let radixes = [("0x", 16), ("0X", 16), ("0b", 2), ("0B", 2), ("0o", 8), ("0O", 8)];
+    let prefixed =
+        radixes.into_iter().find_map(|(prefix, radix)| Some((digits.strip_prefix(prefix)?, radix)));
+    let (digits, radix) = match prefixed {
+        Some(pair) => pair,
+        None if digits.len() > 1 && digits.starts_with('0') => (&digits[1..], 8),
+        None => (digits, 10),
+    };
+    let all_digits = digits.chars().all(|digit| digit.is_digit(radix));
+    i128::from_str_radix(digits, radix).ok().filter(|_| all_digits)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn words_mean_what_kubectl_reads() {
+        let rows = [
+            ("", Some(Value::Null)),
+            ("~", Some(Value::Null)),
+            ("yes", Some(Value::Bool(true))),
+            ("Off", Some(Value::Bool(false))),
+            ("8080", Some(Value::Int(8080))),
+            ("-1", Some(Value::Int(-1))),
+            ("0644", Some(Value::Int(420))),
+            ("0o644", Some(Value::Int(420))),
+            ("0x1F", Some(Value::Int(31))),
+            ("1_000", Some(Value::Int(1000))),
+            ("0899", Some(Value::Float(899.0))),
+            ("1.5", Some(Value::Float(1.5))),
+            (".5", Some(Value::Float(0.5))),
+            ("1e+3", Some(Value::Int(1000))),
+            ("1e3", Some(Value::Int(1000))),
+            ("12e34", Some(Value::Float(12e34))),
+            ("1.", Some(Value::Float(1.0))),
+            ("-inf", Some(Value::Str("-inf".to_owned()))),
+            ("1.33.0", Some(Value::Str("1.33.0".to_owned()))),
+            ("100m", Some(Value::Str("100m".to_owned()))),
+            ("-", Some(Value::Str("-".to_owned()))),
+            (".inf", None),
+            ("99999999999999999999", Some(Value::Float(1e20))),
+            ("1e+999", Some(Value::Str("1e+999".to_owned()))),
+        ];
+        for (text, expected) in rows {
+            assert_eq!(plain(text), expected, "{text}");
+        }
+    }
+}

@@ -1,0 +1,35 @@
+//! Texts of the front ends in Turkish and English: the command line, the dashboard and the book.
+//!
+//! They are in this package so that rewording a label recompiles only the front ends. The mechanism of the table
+//! and the texts of diagnostics, narration and verdicts are re-exported from `prova-i18n`.
+//!
+//! Layer: 0
+//! Imports: nothing
+
+extern crate self as texts;
+
+mod aliases;
+pub mod ask;
+pub mod book_command;
+pub mod book_listings;
+pub mod book_pages;
+pub mod cli_help_and_errors;
+pub mod dashboard;
+pub mod figures;
+pub mod grade_command;
+#[doc(hidden)]
+pub mod incidents;
+pub mod learn_line_mode;
+pub mod minor_commands;
+pub mod output_files;
+pub mod serve_clock_kubectl;
+pub mod settings_command;
+pub mod shards;
+pub mod storm;
+pub mod sweep_panics;
+pub mod sweep_plots;
+
+#[doc(hidden)]
+pub use crate::aliases::texts::*;
+
+pub use prova_i18n::*;
