@@ -52,7 +52,7 @@ pub use prova_run::{api, kernel, lab, observe, raft, scenario};
 #[doc(hidden)]
 pub use prova_run::{
     apiserver, autoscaler, client, cluster, controllers, etcd, hosts, kubectl, kubelet, metrics,
-    programs, proxy, runtime, scheduler, tell, traffic, wire,
+    narration, narration as tell, programs, proxy, runtime, scheduler, traffic, wire,
 };
 
 // `texts` is both a module and a macro.

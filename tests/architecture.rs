@@ -35,7 +35,7 @@ const LAYERS: &[(&str, u32)] = &[
     ("scenario", 5),
     ("observe", 5),
     ("lab", 6),
-    ("tell", 6),
+    ("narration", 6),
     ("course", 6),
     ("cli", 7),
     ("ask", 7),
@@ -52,9 +52,9 @@ const NEIGHBOURS: &[(&str, &str)] = &[
     ("wire", "programs"),
     // As upstream's, it asks the scheduler's own code where pods would fit.
     ("autoscaler", "scheduler"),
-    ("tell", "lab"),
+    ("narration", "lab"),
     ("course", "lab"),
-    ("course", "tell"),
+    ("course", "narration"),
     ("cli", "dashboard"),
     ("cli", "book"),
     ("cli", "storm"),
@@ -304,8 +304,7 @@ fn texts_that_only_front_ends_use_are_not_in_i18n() {
     for file in sources.iter().filter_map(|source| source.path.strip_prefix("i18n/")) {
         let name = file.split(['/', '.']).next().unwrap();
         let is_mechanism =
-            ["lib", "aliases", "argument", "terminal_and_shell_escaping", "english_plurals"]
-                .contains(&name);
+            ["lib", "aliases", "argument", "escaping", "english_plurals"].contains(&name);
         let path = format!("texts::{name}");
         let is_used = sources.iter().filter(is_below).any(|source| source.text.contains(&path));
         assert!(is_mechanism || is_used, "src/i18n/{name} belongs in src/texts");

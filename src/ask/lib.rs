@@ -13,24 +13,24 @@
 //! | `script` | the text of a scenario |
 //! | `trial` `watch` | a run that is steered; its ready pods, and whether it has settled |
 //! | `outcome` `shortage` | what one run found; why a workload lacks pods |
-//! | `remedy` `room` | the changes that may help; the free capacity of nodes |
+//! | `remedy` `capacity` | the changes that may help; the free capacity of nodes |
 //! | `manifest_values` | keeps the values of manifests out of messages |
 //! | `answer` | plays an experiment with all seeds, and looks for a change that turns it |
 //!
 //! Layer: 7
-//! Imports: kernel, api, cluster, scenario, observe, lab, tell, texts
+//! Imports: kernel, api, cluster, scenario, observe, lab, narration, texts
 
 // Modules have the same `crate::` path in every package.
 extern crate self as ask;
-use prova_run::{api, cluster, kernel, lab, observe, scenario, tell};
+use prova_run::{api, cluster, kernel, lab, narration, observe, scenario};
 use prova_texts as texts;
 
 mod answer;
+mod capacity;
 mod manifest_values;
 mod outcome;
 mod questions;
 mod remedy;
-mod room;
 mod script;
 mod shortage;
 mod study;
@@ -45,7 +45,7 @@ pub use script::{FIRST_BREAK, SIGNATURE, Script};
 pub use study::{Inputs, Options, Progress, Refusal, Study};
 
 use crate::kernel::Span;
-use crate::tell::number_format::rough;
+use crate::narration::number_format::rough;
 use crate::texts::Lang;
 use crate::texts::verdict::Results;
 

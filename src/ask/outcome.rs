@@ -3,9 +3,9 @@
 use crate::api::{Pod, PodPhase};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Assumption, Report, Status, halt, holds};
+use crate::narration::verdict as words;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::load::predicate;
-use crate::tell::verdict as words;
 use crate::texts::Lang;
 use crate::texts::ask::{Assuming, Finding, Noting};
 

@@ -11,7 +11,7 @@ use crate::observe::Model;
 use crate::texts::Lang;
 use crate::texts::ask::Changing;
 
-use super::room::{self, Amounts};
+use super::capacity::{self, Amounts};
 use super::script::{Script, node_group, patch, reference};
 use super::shortage::{Shortage, UNBOUND_CLAIM, hard_spread_rules};
 use super::survey::{self, Owner, Workload, is_control_plane, natural, zone_of};
@@ -284,7 +284,7 @@ impl Needs {
         let is_spread = shortage.message.contains("topology spread") && !rules.is_empty();
         let can_patch =
             trial.survey.workloads.contains_key(owner) && survey::SCALABLE.contains(&owner.0);
-        if is_spread && can_patch && room::places_for(&pod.spec, trial) >= count {
+        if is_spread && can_patch && capacity::places_for(&pod.spec, trial) >= count {
             self.push([Change::Spread { of: owner.clone(), rules }]);
         } else if owner.0 != Kind::DaemonSet && !shortage.message.contains(UNBOUND_CLAIM) {
             self.homeless.push((pod.clone(), count.max(1)));
@@ -313,8 +313,8 @@ impl Needs {
         }
         for (likes, pods, least) in groups {
             let Some((like, _)) = likes.first() else { continue };
-            let empty = Amounts::left_on(like, trial.model(), room::is_daemon);
-            let count = room::nodes_for(&empty, pods).max(least);
+            let empty = Amounts::left_on(like, trial.model(), capacity::is_daemon);
+            let count = capacity::nodes_for(&empty, pods).max(least);
             self.push([Change::Nodes { likes, count }]);
         }
         self.changes
@@ -327,8 +327,8 @@ impl Needs {
             |node: &Node| node.metadata.creation_timestamp.is_some_and(|at| !at.is_past());
         let takes = |node: &&Arc<Node>| {
             !is_added(node)
-                && room::suits(node, &pod.spec)
-                && Amounts::left_on(node, model, room::is_daemon).holds(&asked) > 0
+                && capacity::suits(node, &pod.spec)
+                && Amounts::left_on(node, model, capacity::is_daemon).holds(&asked) > 0
         };
         let mut all: Vec<&Arc<Node>> = survey::nodes(model).filter(takes).collect();
         // A pod that keeps its name keeps its volume, too, and that stays in its zone.
@@ -361,8 +361,9 @@ impl Needs {
         {
             likes.retain(is_open);
         }
-        let elsewhere =
-            room::open_nodes(trial).find(|node| !is_lost(node)).map(|node| zone_of(node).cloned());
+        let elsewhere = capacity::open_nodes(trial)
+            .find(|node| !is_lost(node))
+            .map(|node| zone_of(node).cloned());
         let moved = all.first().zip(elsewhere).filter(|_| likes.is_empty());
         likes.extend(moved.map(|(node, zone)| (Arc::clone(node), zone)));
         likes

@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use crate::api::well_known_constants::{CPU, EPHEMERAL_STORAGE, LABEL_ZONE, MEMORY, PODS};
 use crate::api::{Kind, Node, ObjectKey, Quantity, Str};
 use crate::kernel::{OrderedMap, SimTime};
-use crate::texts::terminal_and_shell_escaping::is_unprintable;
+use crate::texts::escaping::is_unprintable;
 
 /// How every kept scenario begins. Only a file that begins like this is overwritten.
 pub const SIGNATURE: &str = "// prova ask\n";
@@ -179,7 +179,7 @@ pub(super) fn node_group(name: &str, like: &Node, zone: Option<&Str>, size: &str
         [quoted(key), quoted(value)].join(": ")
     });
     fields.push(format!("labels: {{{}}}", labels.collect::<Vec<_>>().join(", ")));
-    let taints = like.spec.taints.iter().filter(|own| !super::room::is_transient(own));
+    let taints = like.spec.taints.iter().filter(|own| !super::capacity::is_transient(own));
     let taints = taints.map(|own| {
         let (key, value) = (quoted(&own.key), quoted(&own.value));
         format!("(key: {key}, value: {value}, effect: {})", own.effect.name())

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use crate::api::well_known_constants::POD_SCHEDULED;
 use crate::api::{Event, Kind, ObjectKey, Pod, PodSpec, Resource as _, Str};
 use crate::kernel::SimTime;
+use crate::narration::object_state::why_not_ready;
+use crate::narration::shorten_messages::bounded;
 use crate::observe::Model;
-use crate::tell::object_state::why_not_ready;
-use crate::tell::shorten_messages::bounded;
 use crate::texts::Lang;
 use crate::texts::ask::Finding;
 

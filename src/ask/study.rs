@@ -18,7 +18,7 @@ use crate::scenario::source::{Files, Place, ReadError, Sources};
 use crate::scenario::{Overrides, Plan};
 use crate::texts::Lang;
 use crate::texts::ask::{Assuming, Command, Finding};
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 
 use super::answer::Assumed;
 use super::script::{Script, Step, Words, node_group, quoted};
@@ -373,7 +373,9 @@ fn point_at_manifests(loaded: &mut Loaded<Plan>, manifests: &[String]) {
 
 fn is_under_pressure(node: &Node) -> bool {
     let taints = node.spec.taints.iter();
-    taints.filter(|own| super::room::is_transient(own)).any(|own| own.key.ends_with("-pressure"))
+    taints
+        .filter(|own| super::capacity::is_transient(own))
+        .any(|own| own.key.ends_with("-pressure"))
 }
 
 /// The options as parts of a scenario. A simulated kubelet would report its node healthy, so the nodes that

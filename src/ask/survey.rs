@@ -7,8 +7,8 @@ use crate::api::well_known_constants::{LABEL_ZONE, NS_KUBE_SYSTEM, READY};
 use crate::api::{Kind, Node, Object, ObjectKey, Pod, Resource as _, Service, Str, Uid};
 use crate::cluster::Snapshot;
 use crate::kernel::{OrderedMap, OrderedSet};
+use crate::narration::object_state;
 use crate::observe::Model;
-use crate::tell::object_state;
 
 use super::script::reference;
 

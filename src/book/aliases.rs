@@ -14,8 +14,8 @@ pub(crate) mod book {
     pub use crate::book::html_postprocess as finish;
     pub use crate::book::interactive_widgets as show;
     pub use crate::book::minify as lean;
-    pub use crate::book::precompute_chapter_runs as playbill;
     pub use crate::book::quiz_html as question;
+    pub use crate::book::run_cache as playbill;
     pub use crate::book::scenario_input_values as input;
     pub use crate::book::scenario_measurements as play;
     pub use crate::book::sequence_diagram as talk;

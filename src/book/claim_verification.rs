@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use crate::lab::{Options, Outcome, Run};
+use crate::narration::{number_format, observed_values, verdict};
 use crate::scenario::Overrides;
 use crate::scenario::insert_source_entry::with_entries;
 use crate::scenario::load;
 use crate::scenario::render_diagnostics;
 use crate::scenario::source::{ReadError, Sources};
-use crate::tell::{number_format, observed_values, verdict};
 use crate::texts::Lang;
 
 /// What became of a claim.

@@ -8,6 +8,7 @@ use crate::dashboard::default_key_bindings::BINDINGS;
 use crate::dashboard::views::VIEWS;
 use crate::texts::book_listings::Listing;
 use crate::texts::book_pages::Page;
+pub use crate::texts::escaping::escape_xml as escape;
 use crate::texts::{Key as _, Lang, fold};
 
 use super::directive_parser::{Directive, Part, parts, words};
@@ -342,13 +343,6 @@ fn sentence(line: &str) -> String {
     }
 }
 
-/// Text for HTML.
-#[must_use]
-pub fn escape(text: &str) -> String {
-    let text = crate::texts::terminal_and_shell_escaping::printable(text);
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -364,9 +358,7 @@ mod tests {
             why: "çünkü".to_owned(),
         };
         let shelf = Shelf { questions: vec![ask], ..Shelf::default() };
-        let parsed = crate::course::chapter_front_matter_passages::parse("x.md", text)
-            .value
-            .expect("readable");
+        let parsed = crate::course::chapter::parse("x.md", text).value.expect("readable");
         let (file, front) = ("x.md".to_owned(), parsed.head);
         let chapter = Chapter { file, front, text: text.to_owned() };
         let out = page(&chapter, &shelf);

@@ -12,7 +12,7 @@ use super::Fault;
 use super::chapter_ron_schema::Stages;
 use super::directive_expansion::escape;
 use super::interactive_widgets::figure;
-use super::precompute_chapter_runs::Played;
+use super::run_cache::Played;
 use super::scenario_measurements::plan;
 use super::source_loader::{Disk, Shelf, scenario_file};
 

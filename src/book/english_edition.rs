@@ -7,7 +7,7 @@ use crate::texts::{Key as _, Lang};
 
 use super::animation_model::Scene;
 use super::chapter_ron_schema::{self, Stages};
-use super::precompute_chapter_runs::Played;
+use super::run_cache::Played;
 use super::source_loader::{Shelf, names, page_name};
 use super::topic_coverage::carried;
 use super::translation_overlay::{self, Overlay, number_names, of_correction, sentences};

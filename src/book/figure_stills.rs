@@ -10,7 +10,7 @@ use crate::texts::{Key as _, Lang};
 use super::Fault;
 use super::chapter_ron_schema::Stages;
 use super::figure_html;
-use super::precompute_chapter_runs::Played;
+use super::run_cache::Played;
 use super::scenario_measurements::plan;
 use super::source_loader::{Disk, Shelf, scenario_file};
 

@@ -12,7 +12,7 @@
 //! | `topic_coverage` `chapter_structure_check` | coverage of the course's topics; the required structure of a chapter |
 //! | `claim_verification` | verifies a claim against a run of its scenario |
 //! | `chapter_ron_schema` | a chapter's numbers, animations and sliders (`book/stages/NN.ron`) |
-//! | `scenario_measurements` `animation_model` `animation_lane_state` `precompute_chapter_runs` | computes them with as few runs as possible |
+//! | `scenario_measurements` `animation_model` `animation_lane_state` `run_cache` | computes them with as few runs as possible |
 //! | `scenario_input_values` `hardcoded_number_check` | a run's input values; hard-coded quantities |
 //! | `turkish_numbers` `interactive_widgets` | number formatting; animations, predictions and sliders as HTML |
 //! | `static_cluster_picture` `sequence_diagram` `dashboard_view_tables` | static pictures; sequence diagrams; dashboard tables |
@@ -35,14 +35,14 @@
 //! Proving needs no mdBook: `tests/course/book.rs` and `prova book check` do it in any build.
 //!
 //! Layer: 7
-//! Imports: api, cluster, course, dashboard, figures, kernel, lab, observe, raft, scenario, tell, texts, wire
+//! Imports: api, cluster, course, dashboard, figures, kernel, lab, observe, raft, scenario, narration, texts, wire
 
 // Modules have the same `crate::` path in every package.
 extern crate self as book;
 use prova_course as course;
 use prova_dashboard as dashboard;
 use prova_figures as figures;
-use prova_run::{api, cluster, kernel, lab, observe, raft, scenario, tell, wire};
+use prova_run::{api, cluster, kernel, lab, narration, observe, raft, scenario, wire};
 use prova_texts as texts;
 
 mod aliases;
@@ -80,8 +80,8 @@ mod manifest_check;
 pub mod minify;
 #[doc(hidden)]
 pub mod page_selection;
-pub mod precompute_chapter_runs;
 pub mod quiz_html;
+pub mod run_cache;
 pub mod scenario_input_values;
 pub mod scenario_measurements;
 pub mod search;

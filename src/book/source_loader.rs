@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use crate::course::chapter_front_matter_passages::{self, Head};
+use crate::course::chapter::{self, Head};
 use crate::course::course_note_corrections::{self, Correction};
 use crate::course::quiz::{self, Quiz};
 use crate::course::topic_to_run_table::{self, Row};
@@ -23,7 +23,7 @@ use super::directive_parser::{Directive, directives, words};
 use super::hardcoded_number_check::{REASONS, typed_in};
 use super::listings::Listings;
 use super::page_selection::RunCounter;
-use super::precompute_chapter_runs::Played;
+use super::run_cache::Played;
 use super::search;
 use super::topic_coverage::{uncovered, unshown, untaught};
 
@@ -163,8 +163,7 @@ impl Shelf {
 
     fn chapter(&mut self, file: String) {
         let Some(text) = self.text(&file) else { return };
-        if let Some(chapter) = self.value(&file, chapter_front_matter_passages::parse(&file, &text))
-        {
+        if let Some(chapter) = self.value(&file, chapter::parse(&file, &text)) {
             self.chapters.push(Chapter { file, front: chapter.head, text });
         }
     }

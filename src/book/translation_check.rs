@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::course::chapter_front_matter_passages::Head;
+use crate::course::chapter::Head;
 use crate::scenario::syntax_tree::Node;
 use crate::texts::book_pages::Check;
 use crate::texts::{Key as _, Lang};

@@ -4,9 +4,9 @@ use std::path::Path;
 
 use clap::{Arg, ArgAction, ArgMatches};
 
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::diagnostics::program_catalog::CatalogOption;
-use crate::texts::terminal_and_shell_escaping::shell_word;
+use crate::texts::escaping::shell_word;
 use crate::texts::{Key as _, Lang};
 
 use super::input_sources::{Unusable, inside};

@@ -1,7 +1,7 @@
 //! Finds the chapter that an argument names: by its number, its id or the beginning of its id.
 
 use crate::scenario::did_you_mean::nearest;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::dashboard::guided_path::Path;
 use crate::texts::{Key, fold};
 

@@ -4,7 +4,7 @@
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::{Arg, ArgAction, value_parser};
 
-use crate::texts::cli_help_and_errors::Help;
+use crate::texts::cli::Help;
 use crate::texts::{Key, Lang};
 
 /// The top-level command, without subcommands.

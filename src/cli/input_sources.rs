@@ -22,7 +22,7 @@ use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::text_encoding::{Decoded, decode};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::output_files::Output;
 
 use super::output::io_error_messages::reason;

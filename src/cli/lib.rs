@@ -14,7 +14,7 @@
 //! | `exercises` | the learner's files, and grading |
 //! | `serving` | a timeline behind the HTTP server or the built-in kubectl |
 //! | `kubectl_files` `editor_command` | the files that kubectl reads; the user's editor |
-//! | `load_and_start_run` | loading a plan and starting its run |
+//! | `run_setup` | loading a plan and starting its run |
 //! | `reports` | narration, verdicts, JUnit files and recordings |
 //! | `prepared_run` `run_playback_loop` | a loaded plan; the loop that runs it |
 //! | `shards` | `--shard` and `--merge`: one job on many machines |
@@ -27,7 +27,7 @@
 //! | `windows_support` | wildcards, consoles and commands on Windows |
 //!
 //! Layer: 7
-//! Imports: kernel, ask, book, api, wire, scenario, observe, lab, tell, course, texts, dashboard, figures, storm, etcd
+//! Imports: kernel, ask, book, api, wire, scenario, observe, lab, narration, course, texts, dashboard, figures, storm, etcd
 
 // Modules have the same `crate::` path in every package.
 extern crate self as cli;
@@ -36,7 +36,7 @@ use prova_book_builder as book;
 use prova_course as course;
 use prova_dashboard as dashboard;
 use prova_figures as figures;
-use prova_run::{api, etcd, kernel, lab, observe, scenario, tell, wire};
+use prova_run::{api, etcd, kernel, lab, narration, observe, scenario, wire};
 use prova_storm as storm;
 use prova_texts as texts;
 
@@ -52,13 +52,13 @@ mod exercises;
 mod exit_codes;
 mod input_sources;
 mod kubectl_files;
-mod load_and_start_run;
 mod output;
 mod panic_hook;
 mod prepared_run;
 mod read_text_file;
 mod reports;
 mod run_playback_loop;
+mod run_setup;
 mod serving;
 mod shards;
 mod shared_options;
@@ -67,7 +67,7 @@ mod windows_support;
 
 use std::process::ExitCode;
 
-use crate::tell::{expectations, number_format, object_state, observed_values};
+use crate::narration::{expectations, number_format, object_state, observed_values};
 use crate::texts::Lang;
 
 use commands::argument_parsing::{self, Words};

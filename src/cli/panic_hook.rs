@@ -7,7 +7,7 @@ use crate::lab::running_seed;
 use crate::scenario::Overrides;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::sweep_panics::Panics;
 
 use super::exit_codes::Exit;

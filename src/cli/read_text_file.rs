@@ -7,7 +7,7 @@ use std::path::Path;
 
 use crate::scenario::limits::{FILE_BYTES, OBJECT_BYTES, mebibytes};
 use crate::scenario::text_encoding::{Decoded, decode};
-use crate::texts::diagnostics::encoding_and_limits::Input;
+use crate::texts::diagnostics::input::Input;
 use crate::texts::{Key as _, Lang};
 
 /// The limit that ended a reading, inside an [`Error`].

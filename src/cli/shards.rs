@@ -18,7 +18,7 @@ use clap::{Arg, ArgMatches};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::shards::Shards;
 use crate::texts::{Key as _, Lang};
 

@@ -7,7 +7,7 @@ use clap::{Arg, ArgAction, ArgMatches};
 
 use crate::scenario::Overrides;
 use crate::scenario::load::KUSTOMIZED;
-use crate::texts::cli_help_and_errors::Help;
+use crate::texts::cli::Help;
 use crate::texts::{Key as _, Lang};
 
 use super::clap_command_tree::{choices, described, flag, many, number, option, place};

@@ -3,7 +3,6 @@
 //! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
 
 pub(crate) mod course {
-    pub use crate::course::chapter_front_matter_passages as chapter;
     pub use crate::course::course_note_corrections as correction;
     pub use crate::course::embedded_assets as shelf;
     pub use crate::course::exercise_attempt as attempt;

@@ -2,7 +2,7 @@
 
 use crate::scenario::source::Span;
 
-use super::chapter_front_matter_passages::Moment;
+use super::chapter::Moment;
 
 /// A part of a chapter's body.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -121,7 +121,7 @@ mod tests {
     use super::*;
     use crate::course::{exercise, grading::shelved};
     use crate::lab::{Options, Timeline};
-    use crate::tell::failure_cause;
+    use crate::narration::failure_cause;
 
     fn tried(id: &str, file: &str) -> Attempt {
         let exercise = exercise(id).and_then(|loaded| loaded.value).expect("an exercise");

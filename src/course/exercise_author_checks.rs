@@ -24,10 +24,7 @@ use super::grading::{self, Work, judge, on_seeds};
 use super::grading_cases::trials;
 use super::grading_texts::Grading;
 use super::incident_journal;
-use super::{
-    chapter_front_matter_passages, embedded_assets, prediction_checks, quiz, ron_loader,
-    solution_variants,
-};
+use super::{chapter, embedded_assets, prediction_checks, quiz, ron_loader, solution_variants};
 
 /// Rungs of a hint.
 const HINTS: usize = 4;
@@ -74,9 +71,8 @@ pub fn own_lessons(lang: Lang) -> Vec<String> {
         let paths = paths.into_iter().filter(|path| embedded_assets::is_own(path));
         paths.filter_map(|path| Some((embedded_assets::text(&path)?, path)))
     };
-    let lessons = own(embedded_assets::chapters()).map(|(text, path)| {
-        ron_loader::errors(&chapter_front_matter_passages::parse(&path, text), lang)
-    });
+    let lessons = own(embedded_assets::chapters())
+        .map(|(text, path)| ron_loader::errors(&chapter::parse(&path, text), lang));
     let quizzes = own(embedded_assets::quizzes())
         .map(|(text, path)| ron_loader::errors(&quiz::parse(&path, text), lang));
     lessons.chain(quizzes).filter(|wrong| !wrong.trim().is_empty()).collect()

@@ -6,13 +6,15 @@ use std::sync::Arc;
 use crate::kernel::SimTime;
 use crate::lab::narrowed;
 use crate::lab::{Finding, Options, Outcome, Run, each};
+use crate::narration::{
+    expectations, fact_sentence, failure_cause, number_format, observed_values,
+};
 use crate::observe::FactId;
 use crate::scenario::expect::{Demand as _, Expectation};
 use crate::scenario::plan::Plan;
 use crate::scenario::schema::{Scenario, Step};
 use crate::scenario::source::Sources;
 use crate::scenario::{Loaded, Overrides, load};
-use crate::tell::{expectations, fact_sentence, failure_cause, number_format, observed_values};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::course::Course;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use crate::api::Object;
 use crate::kernel::OrderedMap;
 use crate::lab::Run;
+use crate::narration::verdict;
 use crate::scenario::plan::Plan;
-use crate::tell::verdict;
 use crate::texts::{Key as _, Lang};
 
 use super::built_in_rules::{Baseline, are_at_stake};

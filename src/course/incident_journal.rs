@@ -17,7 +17,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::{self, Place, ReadError, Sources};
 use crate::scenario::steps::Action;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::diagnostics::times_and_contradictions::BAD_KUBECTL;
+use crate::texts::diagnostics::contradictions::BAD_KUBECTL;
 use crate::texts::{Key as _, Lang};
 use crate::wire::Note;
 

@@ -6,7 +6,7 @@ use crate::kernel::SimTime;
 use crate::scenario::scalar_types::Duration;
 use crate::texts::Lang;
 
-use super::chapter_front_matter_passages::{Head, Moment, body_of, parse, source};
+use super::chapter::{Head, Moment, body_of, parse, source};
 use super::chapter_pieces::{Piece, pieces, unmarked};
 use super::markdown_to_blocks::{Block, blocks_with_code as blocks};
 use super::quiz::{self, Quiz};

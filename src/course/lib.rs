@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `embedded_assets` | the embedded assets, and the learner's files that override them |
 //! | `ron_loader` | deserialization from RON, with the diagnostics of the scenario language |
-//! | `chapter_front_matter_passages`, `markdown_to_blocks` | a chapter: front matter, timed passages, plain text |
+//! | `chapter`, `markdown_to_blocks` | a chapter: front matter, timed passages, plain text |
 //! | `chapter_pieces` `lesson_steps` | a chapter split at its directives; as the steps of the guided path |
 //! | `glossary` | the row of a term; the English term beside its first use |
 //! | `lesson_progress` | the learner's place in the lessons, predictions and quiz results |
@@ -33,16 +33,16 @@
 //! [`Sources`](crate::scenario::source::Sources).
 //!
 //! Layer: 6
-//! Imports: api, kernel, observe, scenario, lab, tell, texts, wire
+//! Imports: api, kernel, observe, scenario, lab, narration, texts, wire
 
 // Modules have the same `crate::` path in every package.
 extern crate self as course;
-use prova_run::{api, kernel, lab, observe, scenario, tell, texts, wire};
+use prova_run::{api, kernel, lab, narration, observe, scenario, texts, wire};
 
 mod access_rules;
 mod aliases;
 mod built_in_rules;
-pub mod chapter_front_matter_passages;
+pub mod chapter;
 mod chapter_pieces;
 mod common_mistakes;
 pub mod course_note_corrections;
@@ -84,7 +84,7 @@ pub mod topic_to_run_table;
 #[doc(hidden)]
 pub use crate::aliases::course::*;
 
-pub use chapter_front_matter_passages::{Chapter, chapter};
+pub use chapter::{Chapter, chapter};
 pub use exercise_attempt::{Attempt, Stretch, attempt};
 pub use exercise_schema::{Exercise, exercise};
 pub use grading::{Line, Verdict, Work, judge, more_seeds, work};

@@ -81,7 +81,7 @@ impl Fields {
 
     /// `deployment/web`, `role/shop/reader`.
     pub(super) fn name(&self) -> String {
-        crate::tell::fact_sentence::object(self.kind, &self.key)
+        crate::narration::fact_sentence::object(self.kind, &self.key)
     }
 
     /// Whether a pattern selects it: `*`, `deployment/web`, `role/shop/*`, or `role/*` in any namespace.

@@ -116,7 +116,7 @@ impl Rule {
             Rule::MayOnly(it) => it.objection(&run.seen()?.model, lang),
             Rule::Holds(predicate) => {
                 let (held, seen) = holds(predicate, run.seen()?);
-                (!held).then(|| crate::tell::observed_values::sentence(&seen, lang))
+                (!held).then(|| crate::narration::observed_values::sentence(&seen, lang))
             }
             Rule::All(rules) => rules.iter().find_map(|rule| rule.objection(evidence, lang)),
             Rule::Any(rules) => {

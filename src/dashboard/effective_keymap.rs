@@ -154,9 +154,9 @@ fn spoken_of(hole: &str) -> Option<Command> {
 mod tests {
     use super::*;
     use crate::dashboard::key_press::named;
-    use crate::texts::cli_help_and_errors::Talk;
+    use crate::texts::cli::Talk;
     use crate::texts::dashboard::exercise_panel::Task;
-    use crate::texts::dashboard::prompts_and_notices::Say;
+    use crate::texts::dashboard::general::Say;
 
     fn map(command: Command, keys: &[&str]) -> Keymap {
         Keymap::default().with(command, keys.iter().filter_map(|key| named(key)).collect())

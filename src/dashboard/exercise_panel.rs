@@ -10,7 +10,7 @@ use crate::course::exercise_schema::{Question, spoken};
 use crate::course::grading::{Line, Work};
 use crate::course::learner_answers::Answer;
 use crate::course::{Attempt, Exercise, Record, State, embedded_assets};
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::exercise_panel::Task as Say;

@@ -1,14 +1,14 @@
 //! The lesson panel beside the run: its passages, with the one for the current time highlighted.
 
 use crate::course::Chapter;
-use crate::course::chapter_front_matter_passages::{Head, Passage as Told, ProseBlock, source};
+use crate::course::chapter::{Head, Passage as Told, ProseBlock, source};
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::lab::Mark;
+use crate::narration::number_format;
 use crate::scenario::schema::Bookmark;
-use crate::tell::number_format;
 use crate::texts::Key as _;
+use crate::texts::dashboard::general::Say;
 use crate::texts::dashboard::guided_path::Path;
-use crate::texts::dashboard::prompts_and_notices::Say;
 use crate::texts::{Lang, fold};
 
 use super::effective_keymap::Words;

@@ -2,7 +2,7 @@
 
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::course::chapter_front_matter_passages::ProseBlock;
+use crate::course::chapter::ProseBlock;
 use crate::course::lesson_steps::FILE_NAME_LEVEL;
 
 use super::lesson_card::Paragraph;

@@ -34,14 +34,14 @@
 //! | `screen_export` | a screen as text, with ANSI colours, as SVG |
 //!
 //! Layer: 7
-//! Imports: hosts, controllers, kernel, api, lab, observe, texts, tell, cluster, raft, wire, course, scenario, runtime, traffic, etcd
+//! Imports: hosts, controllers, kernel, api, lab, observe, texts, narration, cluster, raft, wire, course, scenario, runtime, traffic, etcd
 
 // Modules have the same `crate::` path in every package.
 extern crate self as dashboard;
 use prova_course as course;
 use prova_run::{
-    api, cluster, controllers, etcd, hosts, kernel, lab, observe, raft, runtime, scenario, tell,
-    traffic, wire,
+    api, cluster, controllers, etcd, hosts, kernel, lab, narration, observe, raft, runtime,
+    scenario, traffic, wire,
 };
 use prova_texts as texts;
 

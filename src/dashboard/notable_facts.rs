@@ -1,9 +1,9 @@
 //! Selects the facts that are important enough to show.
 
 use crate::kernel::{OrderedMap, SimTime, Span};
+use crate::narration::Tone;
+use crate::narration::fact_sentence::one_sentence;
 use crate::observe::{FactFields, FactId, Observation, tell};
-use crate::tell::Tone;
-use crate::tell::fact_sentence::one_sentence;
 use crate::texts::Lang;
 
 /// Facts before the first one that is looked at which may belong to the same streak.

@@ -3,13 +3,13 @@
 //! It is the same screen: every page that is seen is said, whole. A number chooses what its
 //! sentence speaks of.
 
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
+use crate::texts::dashboard::general::Say;
 use crate::texts::dashboard::guided_path::Path;
 use crate::texts::dashboard::kubectl::Kubectl;
-use crate::texts::dashboard::prompts_and_notices::Say;
-use crate::texts::terminal_and_shell_escaping::printable;
+use crate::texts::escaping::printable;
 
 use super::lesson_card::{LessonCard, Place};
 use super::screen_model::{Focus, Screen};

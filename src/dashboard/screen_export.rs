@@ -6,12 +6,11 @@ use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};
 
-use crate::texts::terminal_and_shell_escaping::printable;
-
 use super::cells::draw;
 use super::plain_text_renderer;
 use super::screen_model::Screen;
 use super::theme::{Theme, rgb};
+use crate::texts::escaping::escape_xml;
 
 /// A screen drawn into cells of its own.
 #[must_use]
@@ -83,8 +82,8 @@ const CELL: (usize, usize) = (9, 19);
 #[must_use]
 pub fn svg(screen: &Screen, theme: &Theme) -> String {
     let said = plain_text_renderer::sentences(screen);
-    let title = escaped(said.first().map(String::as_str).unwrap_or_default());
-    let about = escaped(&said.join(" "));
+    let title = escape_xml(said.first().map(String::as_str).unwrap_or_default());
+    let about = escape_xml(&said.join(" "));
     let head = format!("<title>{title}</title>\n<desc>{about}</desc>");
     let buffer = cells(screen, theme);
     // A page that shows the file as an image knows its size from here.
@@ -98,7 +97,7 @@ pub fn svg(screen: &Screen, theme: &Theme) -> String {
 #[doc(hidden)]
 #[must_use]
 pub fn svg_inline(screen: &Screen, theme: &Theme, id: &str, title: &str) -> String {
-    let (id, title) = (escaped(id), escaped(title));
+    let (id, title) = (escape_xml(id), escape_xml(title));
     let head = format!("<title id=\"{id}\">{title}</title>");
     picture(&cells(screen, theme), &format!("aria-labelledby=\"{id}\""), &head)
 }
@@ -186,7 +185,7 @@ fn run(out: &mut String, cells: &[Cell], (column, line): (usize, usize), buffer:
          xml:space=\"preserve\" fill=\"{}\"{weight}>{}</text>",
         y + 14,
         hex(fg),
-        escaped(&letters)
+        escape_xml(&letters)
     );
 }
 
@@ -234,12 +233,4 @@ fn blocks(out: &mut String, cells: &[Cell], (x, y): (usize, usize), colour: (u8,
 
 fn hex((red, green, blue): (u8, u8, u8)) -> String {
     format!("#{red:02x}{green:02x}{blue:02x}")
-}
-
-fn escaped(text: &str) -> String {
-    printable(text)
-        .replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('>', "&gt;")
-        .replace('"', "&quot;")
 }

@@ -115,7 +115,7 @@ pub(crate) mod wire {
     pub use crate::wire::cloud_provider_messages as cloud;
     pub use crate::wire::controller_manager_messages as controllers;
     pub use crate::wire::credentials as login;
-    pub use crate::wire::dns_records_and_queries as dns;
+    pub use crate::wire::dns as dns_records_and_queries;
     pub use crate::wire::etcd_restore_losses as restored;
     pub use crate::wire::etcdctl_commands as etcdctl;
     pub use crate::wire::gateway_routing_table as gateway;

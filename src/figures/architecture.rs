@@ -8,7 +8,7 @@ use crate::texts::Key as _;
 use crate::texts::figures::FigureLabel as W;
 
 use super::canvas::{Canvas, Point, Rect, Tone};
-use super::{Drawn, Kind, Spec, breaks, machines, parts};
+use super::{Drawn, Kind, Spec, fault_controls, machines, parts};
 
 pub(super) const KIND: Kind =
     Kind { name: "architecture", view: "map", fits: machines::fits_with_one_control_plane, draw };
@@ -161,7 +161,7 @@ fn worker(
         wire(canvas, own, is_open, [(left, kubelet.y), (left, hub.bottom())]);
         parts::process(canvas, kubelet, own, "");
     }
-    canvas.open(Tone::Warning, Some(breaks::uplink(canvas, scene, node)));
+    canvas.open(Tone::Warning, Some(fault_controls::uplink(canvas, scene, node)));
     canvas.rect("hit", Rect::new(left - 22, place.y - 32, 44, 32));
     if node.fault == Some(Fault::Cut) {
         canvas.scissors((left, place.y - 16));

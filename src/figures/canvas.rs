@@ -4,8 +4,9 @@ use std::fmt::Write as _;
 
 use crate::dashboard::picture::State;
 use crate::texts::Lang;
+pub(super) use crate::texts::escaping::escape_xml as escape;
 
-use super::breaks::Break;
+use super::fault_controls::Break;
 use super::player::View;
 use super::text_fit::{LINE, shortened, width, wrapped};
 
@@ -24,12 +25,6 @@ pub(super) fn int(count: impl TryInto<i32>) -> i32 {
 pub(super) fn share(length: i32, part: u64, whole: u64) -> i32 {
     let length = u128::from(length.unsigned_abs());
     int(length * u128::from(part.min(whole)) / u128::from(whole.max(1)))
-}
-
-/// Text for SVG.
-pub(super) fn escape(text: &str) -> String {
-    let text = crate::texts::terminal_and_shell_escaping::printable(text);
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
 
 #[derive(Clone, Copy, Debug)]

@@ -7,7 +7,7 @@ use crate::dashboard::picture::{Curve, Picture, Plot, Subject, Topic};
 use crate::dashboard::view_context::Scene;
 use crate::dashboard::views::figure_models;
 use crate::kernel::SimTime;
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 

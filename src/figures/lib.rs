@@ -10,7 +10,7 @@
 //! | `spec` | what a figure shows, as its page carries it |
 //! | `player` | the run behind a figure, with the reader's actions; its frames |
 //! | `requests` | the JSON interface for the browser |
-//! | `breaks` | what can be broken and repaired, as steps of a scenario |
+//! | `fault_controls` | what can be broken and repaired, as steps of a scenario |
 //! | `canvas` `text_fit` | SVG elements; fitting text into boxes |
 //! | `parts` `machines` | what several kinds draw: processes, pods and requests; nodes and their links |
 //! | `map` `map_chains` | the cluster map; its layers for Services, configuration and volumes |
@@ -19,20 +19,20 @@
 //! | `distribution` | cumulative curves and histograms, for `prova sweep --plot` |
 //!
 //! Layer: 7
-//! Imports: api, cluster, course, dashboard, kernel, lab, observe, scenario, tell, texts
+//! Imports: api, cluster, course, dashboard, kernel, lab, observe, scenario, narration, texts
 
 // Modules have the same `crate::` path in every package.
 extern crate self as figures;
 use prova_course as course;
 use prova_dashboard as dashboard;
-use prova_run::{api, cluster, kernel, lab, observe, scenario, tell};
+use prova_run::{api, cluster, kernel, lab, narration, observe, scenario};
 use prova_texts as texts;
 
 mod architecture;
-mod breaks;
 mod canvas;
 mod chart;
 pub mod distribution;
+mod fault_controls;
 mod machines;
 mod map;
 mod map_chains;
@@ -46,7 +46,7 @@ mod spec;
 mod store;
 mod text_fit;
 
-pub use breaks::Break;
+pub use fault_controls::Break;
 pub use player::{Frame, Player, View};
 pub use requests::Figures;
 pub use spec::{Spec, Switch, TimedStep};

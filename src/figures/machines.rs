@@ -7,8 +7,8 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 use crate::texts::figures::FigureLabel as W;
 
-use super::breaks;
 use super::canvas::{Canvas, Rect, Tone};
+use super::fault_controls;
 use super::text_fit::width;
 
 /// The height of what Kubernetes believes of a node.
@@ -91,7 +91,7 @@ pub(super) fn uplink(canvas: &mut Canvas, scene: &Scene<'_>, node: &Node, place:
         is_down(node) || matches!(node.fault, Some(Fault::KubeletDead | Fault::KubeletFrozen));
     let is_cut = node.fault == Some(Fault::Cut);
     let tone = if is_cut || is_silent { Tone::Warning } else { Tone::Plain };
-    canvas.open(tone, (!is_down(node)).then(|| breaks::uplink(canvas, scene, node)));
+    canvas.open(tone, (!is_down(node)).then(|| fault_controls::uplink(canvas, scene, node)));
     canvas.rect("hit", Rect::new(x - 22, place.y, 44, place.h));
     canvas.line(if tone == Tone::Plain { "wire" } else { "gap" }, top, bottom);
     if is_cut {
@@ -121,7 +121,7 @@ pub(super) fn machine(canvas: &mut Canvas, node: &Node, place: Rect, note: &str)
         _ if note.is_empty() => Tone::Plain,
         Some(_) | None => Tone::Warning,
     };
-    canvas.open(tone, Some(breaks::node(canvas, node)));
+    canvas.open(tone, Some(fault_controls::node(canvas, node)));
     canvas.rect(if tone == Tone::Lost { "box" } else { "card" }, place);
     canvas.text("s", (place.x + 8, place.y + 19), place.w - 38, &node.name);
     // The power symbol says that the machine can be switched.

@@ -116,7 +116,7 @@ fn on_duty(canvas: &mut Canvas, person: &Person, columns: &[Rect]) -> i32 {
 fn booking(canvas: &mut Canvas, node: &Node, birth: Option<&Birth>, place: Rect) {
     let lang = canvas.lang;
     let [taken, cpu] = [node.taken, node.cpu].map(|own| u64::try_from(own).unwrap_or(0));
-    let cores = |milli| crate::tell::number_format::cores(lang, milli);
+    let cores = |milli| crate::narration::number_format::cores(lang, milli);
     let text = format!("{} {}/{}", W::Reserved.text(lang), cores(node.taken), cores(node.cpu));
     canvas.open(Tone::Well, None);
     canvas.text("q", (place.x, place.y + 41), place.w, &text);

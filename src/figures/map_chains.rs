@@ -10,7 +10,7 @@ use crate::texts::figures::FigureLabel as W;
 
 use super::canvas::{Canvas, Point, Rect, Tone, int};
 use super::text_fit::{LINE, wrapped};
-use super::{breaks, machines, parts};
+use super::{fault_controls, machines, parts};
 
 /// The most chains, and the most tiles on each side of one.
 const CHAINS_MAX: usize = 3;
@@ -119,7 +119,8 @@ fn chain(canvas: &mut Canvas, scene: &Scene<'_>, (chain, topic): (&Chain, Topic)
     for (item, place) in sides.iter().flatten().zip(places.iter().flatten()) {
         match item {
             Item::Tile(tile) => {
-                let offered = tile.target.as_ref().and_then(|own| breaks::pod(canvas, scene, own));
+                let offered =
+                    tile.target.as_ref().and_then(|own| fault_controls::pod(canvas, scene, own));
                 canvas.open(Tone::of(tile.state), offered);
                 parts::tile(canvas, *place, Tone::of(tile.state), [&tile.name, &tile.note]);
                 canvas.close();

@@ -5,8 +5,8 @@ use crate::dashboard::picture::{
     Birth, Cluster, Lack, Node, Picture, Pod, PodLook, Process, Route, State, text_description,
 };
 use crate::dashboard::view_context::Scene;
-use crate::tell::client_names::client_name;
-use crate::tell::number_format;
+use crate::narration::client_names::client_name;
+use crate::narration::number_format;
 use crate::texts::dashboard::views::cluster_picture::Label;
 use crate::texts::dashboard::views::map_layers::LayerLabel;
 use crate::texts::figures::FigureLabel as W;
@@ -14,7 +14,7 @@ use crate::texts::{Key as _, Lang};
 
 use super::canvas::{Canvas, Rect, Tone, int, share};
 use super::text_fit::{LINE, width, wrapped};
-use super::{Drawn, breaks};
+use super::{Drawn, fault_controls};
 
 /// The most pods that are drawn in one place.
 const PODS_MAX: usize = 8;
@@ -53,7 +53,7 @@ pub(super) fn process(canvas: &mut Canvas, place: Rect, process: &Process, note:
         None => name.to_owned(),
     };
     let tone = if process.runs { Tone::Plain } else { Tone::Lost };
-    canvas.open(tone, breaks::process(canvas, process, &called));
+    canvas.open(tone, fault_controls::process(canvas, process, &called));
     canvas.rect("box", place);
     let note = if process.runs { note } else { W::Stopped.text(lang) };
     let (x, y, most) = (place.middle(), place.y + place.h / 2, place.w - 6);
@@ -143,7 +143,8 @@ pub(super) fn pods(
     for (pod, place) in node.pods.iter().zip(places) {
         let (tone, note) = pod_state(pod, cluster, canvas.lang);
         // On a dead machine a click is for the machine.
-        let offered = (pod.look != PodLook::Gone).then(|| breaks::pod(canvas, scene, &pod.target));
+        let offered =
+            (pod.look != PodLook::Gone).then(|| fault_controls::pod(canvas, scene, &pod.target));
         canvas.open(tone, offered.flatten());
         let name = match &pod.version {
             Some(version) if cluster.person.is_none() => format!("{version} {}", pod.name),

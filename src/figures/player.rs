@@ -7,15 +7,15 @@ use crate::dashboard::page_model::Tier;
 use crate::dashboard::view_context::{Filter, Scene};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Goal, Options, Timeline, UserAction, UserActions};
+use crate::narration::number_format;
 use crate::scenario::action_now;
 use crate::scenario::check::Now;
 use crate::scenario::plan::Plan;
-use crate::tell::number_format;
 use crate::texts::figures::FigureError;
 use crate::texts::{Key as _, Lang};
 
-use super::breaks::{self, Break};
 use super::canvas::Canvas;
+use super::fault_controls::{self, Break};
 use super::spec::{Spec, TimedStep};
 
 /// The most actions of one figure, and the most bytes of one.
@@ -167,7 +167,7 @@ impl Player {
         let past: Vec<&TimedStep> = self.actions.iter().filter(|(own, _)| *own <= at).collect();
         let mut canvas = Canvas::new(view, past.iter().map(|(_, words)| words.clone()).collect());
         for switch in &spec.switches {
-            canvas.offer(breaks::switch(&canvas, switch));
+            canvas.offer(fault_controls::switch(&canvas, switch));
         }
         let drawn = (kind.draw)(&mut canvas, &scene, spec);
         let (room, breaks) = (canvas.room, std::mem::take(&mut canvas.breaks));

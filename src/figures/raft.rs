@@ -9,8 +9,8 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 use crate::texts::figures::{FigureControl, FigureLabel as W};
 
-use super::breaks::{self, Break};
 use super::canvas::{Canvas, Point, Rect, Tone, int};
+use super::fault_controls::{self, Break};
 use super::text_fit::width;
 use super::{Drawn, Kind, Spec, parts};
 
@@ -72,7 +72,7 @@ fn links(canvas: &mut Canvas, scene: &Scene<'_>, centres: &[Point]) {
             let [a, b] = [one, other].map(|place| format!("etcd({})", place + 1));
             let name = format!("etcd-{}–{}", one + 1, other + 1);
             let tone = if is_cut { Tone::Warning } else { Tone::Plain };
-            canvas.open(tone, Some(breaks::link(canvas, &name, [&a, &b], is_cut)));
+            canvas.open(tone, Some(fault_controls::link(canvas, &name, [&a, &b], is_cut)));
             canvas.line("hit", *from, *to);
             canvas.line(if is_cut { "gap" } else { "wire" }, *from, *to);
             if is_cut {
@@ -87,7 +87,7 @@ fn power(canvas: &Canvas, seat: &Seat, place: usize) -> Break {
     let is_down = seat.standing == Standing::Dead;
     let label = if is_down { FigureControl::Start } else { FigureControl::Stop };
     let label = label.fill(canvas.lang, &[("name", seat.name.as_str())]);
-    breaks::power(&seat.name, label, &format!("etcd({})", place + 1), is_down)
+    fault_controls::power(&seat.name, label, &format!("etcd({})", place + 1), is_down)
 }
 
 /// The buttons `leader` and `isolate`, which find the leader wherever it is.
@@ -96,7 +96,7 @@ fn offer_leader(canvas: &mut Canvas, ballot: &Ballot) {
         return;
     };
     let (lang, own) = (canvas.lang, format!("etcd({})", place + 1));
-    canvas.offer(breaks::power(
+    canvas.offer(fault_controls::power(
         "leader",
         FigureControl::KillLeader.text(lang).to_owned(),
         &own,

@@ -9,7 +9,7 @@ use crate::texts::dashboard::views::cluster_picture::Label;
 use crate::texts::figures::FigureLabel as W;
 
 use super::canvas::{Canvas, Rect, Tone, int};
-use super::{Drawn, Kind, Spec, breaks, parts, raft};
+use super::{Drawn, Kind, Spec, fault_controls, parts, raft};
 
 pub(super) const KIND: Kind = Kind { name: "store", view: "etcd", fits: raft::fits, draw };
 
@@ -61,7 +61,8 @@ fn members(canvas: &mut Canvas, cluster: &Cluster, all: &[Process], band: Rect) 
         let (tone, word) = raft::standing(member.standing);
         let word = if member.is_slow { Label::SlowDisk } else { word }.text(lang);
         let process = all.iter().find(|own| own.name == member.name);
-        canvas.open(tone, process.and_then(|own| breaks::process(canvas, own, &member.name)));
+        canvas
+            .open(tone, process.and_then(|own| fault_controls::process(canvas, own, &member.name)));
         canvas.rect("hit", cell);
         let (x, y) = (cell.middle(), cell.y + 11);
         canvas.path(

@@ -20,12 +20,12 @@ pub mod course;
 pub mod diagnostics;
 mod english_plurals;
 #[doc(hidden)]
+pub mod escaping;
+#[doc(hidden)]
 pub mod etcd_properties;
 pub mod learner_program;
 pub mod narration;
-pub mod request_path_and_dns;
-#[doc(hidden)]
-pub mod terminal_and_shell_escaping;
+pub mod network;
 pub mod verdict;
 #[doc(hidden)]
 pub mod version_compatibility;
@@ -119,9 +119,7 @@ pub fn fill<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> String {
         let value = found.map(|(_, value)| value.as_ref());
         number = number.after(value.unwrap_or_default());
         match value {
-            Some(value) if word.is_some() => {
-                out.push_str(&terminal_and_shell_escaping::shell_word(value))
-            }
+            Some(value) if word.is_some() => out.push_str(&escaping::shell_word(value)),
             Some(value) => out.push_str(value),
             None => {
                 // Writing to a String cannot fail.

@@ -5,7 +5,8 @@
 pub(crate) mod scenario {
     pub use crate::scenario::caveats as doubt;
     pub use crate::scenario::context as hands;
-    pub use crate::scenario::default_scenario_and_overrides as bare;
+    pub use crate::scenario::default_scenario as bare;
+    pub use crate::scenario::default_scenario as default_scenario_and_overrides;
     pub use crate::scenario::did_you_mean as suggest;
     pub use crate::scenario::insert_source_entry as splice;
     pub use crate::scenario::remove_source_entry as cut;

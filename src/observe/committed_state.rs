@@ -291,14 +291,11 @@ impl Model {
 
     /// What the cluster's DNS says of a Service, once it has heard of everything that is stored.
     #[must_use]
-    pub fn records(
-        &self,
-        service: &ObjectKey,
-    ) -> Vec<crate::wire::dns_records_and_queries::Record> {
+    pub fn records(&self, service: &ObjectKey) -> Vec<crate::wire::dns::Record> {
         let Some(Object::Service(own)) = self.get(Kind::Service, service) else {
             return Vec::new();
         };
-        crate::wire::dns_records_and_queries::records(own, self.slices_of(service))
+        crate::wire::dns::records(own, self.slices_of(service))
     }
 
     /// The EndpointSlices of a Service, by name.

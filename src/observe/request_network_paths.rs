@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::kernel::{Noted, OrderedMap, SimTime, Slot};
 use crate::wire::Note;
-use crate::wire::dns_records_and_queries::Answer;
+use crate::wire::dns::Answer;
 use crate::wire::observer_notes::{RequestLost, RequestNote};
 use crate::wire::request_hop::Hop;
 

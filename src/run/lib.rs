@@ -5,7 +5,7 @@
 mod aliases;
 #[warn(missing_docs)]
 pub mod lab;
-pub mod tell;
+pub mod narration;
 
 pub use prova_observe as observe;
 

@@ -49,7 +49,7 @@ impl FaultMix {
         setup: Arc<dyn Setup>,
         weight: impl Fn(&str) -> usize,
     ) -> FaultMix {
-        let calm = super::play::load(&Plan::new(setup, Vec::new()));
+        let calm = super::runner::load(&Plan::new(setup, Vec::new()));
         let targets = Targets::of(&calm.unwrap_or_else(|why| panic!("an invalid setup: {why}")));
         let words = Action::WORDS.iter().take(Action::FAULTS.len()).enumerate();
         let weighted = |(place, word): (usize, &&str)| std::iter::repeat_n(place, weight(word));

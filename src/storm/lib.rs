@@ -10,7 +10,7 @@
 //! | `plan` | what a kind draws: a setup, steps, and the checks at the end |
 //! | `draw` | random choices; a mix of all registered faults |
 //! | `scenario_text` | a plan as a commented scenario |
-//! | `play` | plays a plan, and finds its violations and rare situations |
+//! | `runner` | plays a plan, and finds its violations and rare situations |
 //! | `shrink` | the smallest plan that violates the same property |
 //! | `cluster` | the kind that checks Kubernetes' own guarantees |
 //! | `etcd` | the kind that checks Raft and etcd |
@@ -27,7 +27,7 @@ mod cluster;
 mod draw;
 mod etcd;
 mod plan;
-mod play;
+mod runner;
 mod scenario_text;
 mod shrink;
 
@@ -36,7 +36,7 @@ use crate::lab::Run;
 use crate::texts::Pair;
 
 pub use plan::Plan;
-pub use play::{Played, Violation};
+pub use runner::{Played, Violation};
 pub use shrink::{Counterexample, shrink};
 
 /// All kinds, in the order of the help.
@@ -96,6 +96,6 @@ impl Storm {
     /// Draws and plays a seed.
     #[must_use]
     pub fn play(&self, seed: u64) -> Played {
-        play::drawn(self.draw(seed), self.kind.situations).1
+        runner::drawn(self.draw(seed), self.kind.situations).1
     }
 }

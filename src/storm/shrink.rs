@@ -10,7 +10,7 @@ use crate::texts::{Key as _, Lang};
 
 use super::Storm;
 use super::plan::{Patience, Plan, Step};
-use super::play::{self, Violation};
+use super::runner::{self, Violation};
 use super::scenario_text::{self, Remarks};
 
 /// The most plans that are tried. It is a count and not a time, so every machine gives the same result.
@@ -40,7 +40,7 @@ struct Shrinker<'p> {
 /// Shrinks the first violation of a seed; none if it has none.
 #[must_use]
 pub fn shrink(storm: &Storm, seed: u64, progress: &dyn Fn(usize)) -> Option<Counterexample> {
-    let (trial, played) = play::drawn(storm.draw(seed), &[]);
+    let (trial, played) = runner::drawn(storm.draw(seed), &[]);
     let (plan, violation) = (trial.plan, played.violation?);
     let best = Counterexample { drawn: plan.clone(), plan, violation, trials: 0 };
     let mut shrinker = Shrinker { best, is_hasty: false, progress };
@@ -81,7 +81,7 @@ impl Shrinker<'_> {
     fn accepts(&mut self, plan: Plan) -> bool {
         self.best.trials += 1;
         (self.progress)(self.best.plan.steps.len());
-        let trial = if self.is_hasty { play::once(plan) } else { play::trial(plan) };
+        let trial = if self.is_hasty { runner::once(plan) } else { runner::trial(plan) };
         let Ok(trial) = trial else { return false };
         let same =
             trial.violations.into_iter().find(|it| it.property == self.best.violation.property);

@@ -4,7 +4,7 @@
 
 use crate::diagnostic::Diagnostic;
 use crate::source::{FileId, Place, Span};
-use crate::texts::diagnostics::encoding_and_limits::{self, Character};
+use crate::texts::diagnostics::input::{self, Character};
 use crate::texts::diagnostics::yaml_syntax;
 
 /// What a character is mistaken for.
@@ -57,12 +57,12 @@ pub(crate) fn code_point(letter: char) -> String {
 pub fn error(letter: char, (file, at): (FileId, usize)) -> Option<Diagnostic> {
     let place = Place { file, span: Span::new(at, at + letter.len_utf8()) };
     Some(match classify(letter)? {
-        _ if letter == '\0' => Diagnostic::error(&encoding_and_limits::ZERO_BYTE, place),
+        _ if letter == '\0' => Diagnostic::error(&input::ZERO_BYTE, place),
         (_, Character::NoBreakSpace) => Diagnostic::error(&yaml_syntax::YAML_NO_BREAK_SPACE, place),
-        (Lookalike::Quote, _) => Diagnostic::error(&encoding_and_limits::CURLY_QUOTES, place),
-        (Lookalike::Dash, _) => Diagnostic::error(&encoding_and_limits::DASH, place),
+        (Lookalike::Quote, _) => Diagnostic::error(&input::CURLY_QUOTES, place),
+        (Lookalike::Dash, _) => Diagnostic::error(&input::DASH, place),
         (Lookalike::Space | Lookalike::Invisible, name) => {
-            let found = Diagnostic::error(&encoding_and_limits::INVISIBLE, place);
+            let found = Diagnostic::error(&input::INVISIBLE, place);
             found.arg("name", name).arg("code", code_point(letter))
         }
     })

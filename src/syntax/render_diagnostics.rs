@@ -12,7 +12,7 @@ use crate::diagnostic::{Diagnostic, Severity};
 use crate::limits;
 use crate::source::{Files, Place, Position, SourceFile, Span};
 use crate::texts::diagnostics::Frame;
-use crate::texts::diagnostics::encoding_and_limits::Input;
+use crate::texts::diagnostics::input::Input;
 use crate::texts::{Key as _, Lang};
 
 /// A tab in an excerpt reaches to the next multiple of this many columns.

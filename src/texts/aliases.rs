@@ -5,17 +5,15 @@
 pub(crate) mod texts_dashboard {
     pub use crate::texts::dashboard::command_labels as keys;
     pub use crate::texts::dashboard::exercise_panel as task;
-    pub use crate::texts::dashboard::prompts_and_notices as screen;
+    pub use crate::texts::dashboard::general as screen;
     pub use crate::texts::dashboard::screen_reader as speech;
 }
 
 pub(crate) mod texts {
     pub use crate::texts::book_command as book;
-    pub use crate::texts::cli_help_and_errors as cli;
     pub use crate::texts::learn_line_mode as learn;
     pub use crate::texts::minor_commands as commands;
     pub use crate::texts::output_files as output;
-    pub use crate::texts::serve_clock_kubectl as serve;
     pub use crate::texts::settings_command as settings;
 }
 

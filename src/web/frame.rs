@@ -7,7 +7,7 @@ use prova_dashboard::plain_text_renderer;
 use prova_dashboard::screen_model::{Hint, Screen};
 use prova_dashboard::screen_reader::spoken;
 use prova_dashboard::theme::rgb;
-use prova_run::tell::number_format;
+use prova_run::narration::number_format;
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};

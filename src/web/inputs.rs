@@ -18,7 +18,7 @@ use prova_run::scenario::source_from_arguments::written;
 use prova_run::scenario::text_encoding::decode;
 use prova_run::scenario::{Overrides, load};
 use prova_texts::Key as _;
-use prova_texts::terminal_and_shell_escaping::shell_word;
+use prova_texts::escaping::shell_word;
 
 use crate::effects::EDITED;
 use crate::host::Host;

@@ -3,9 +3,7 @@
 
 use crate::side_by_side;
 
-use prova::course::{
-    chapter_front_matter_passages, embedded_assets, exercise_author_checks, quiz, ron_loader,
-};
+use prova::course::{chapter, embedded_assets, exercise_author_checks, quiz, ron_loader};
 use prova::texts::Lang;
 
 /// Seeds of every solution.
@@ -27,10 +25,7 @@ fn every_chapter_and_quiz_can_be_read() {
     let mut wrong = String::new();
     for path in embedded_assets::chapters() {
         let text = embedded_assets::text(&path).unwrap_or_default();
-        wrong.push_str(&ron_loader::errors(
-            &chapter_front_matter_passages::parse(&path, text),
-            Lang::Tr,
-        ));
+        wrong.push_str(&ron_loader::errors(&chapter::parse(&path, text), Lang::Tr));
     }
     for path in embedded_assets::quizzes() {
         let text = embedded_assets::text(&path).unwrap_or_default();

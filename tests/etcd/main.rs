@@ -5,9 +5,9 @@ mod checked_properties;
 mod dialogue;
 mod election_times;
 mod etcd_dialogues;
+#[path = "../etcd_harness/mod.rs"]
+mod etcd_harness;
 mod etcd_scenarios;
-#[path = "../etcd_stage/mod.rs"]
-mod etcd_stage;
 mod etcd_storm;
 mod raft_dialogues;
 mod raft_interactions;

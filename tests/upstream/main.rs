@@ -14,8 +14,8 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 mod cases;
-#[path = "../etcd_stage/mod.rs"]
-mod etcd_stage;
+#[path = "../etcd_harness/mod.rs"]
+mod etcd_harness;
 
 use cases::case::Case;
 

@@ -4,17 +4,17 @@ use std::sync::Arc;
 
 use crate::api::{IntOrString, Kind, Pod, PodDisruptionBudget, Resource as _, Str};
 use crate::ask::answer::Assumed;
+use crate::ask::capacity::is_daemon;
 use crate::ask::outcome::{Outcome, State, all_recover, with_pending};
 use crate::ask::remedy::{Change, Needs, replicas};
-use crate::ask::room::is_daemon;
 use crate::ask::script::quoted;
 use crate::ask::study::{Refusal, Study};
 use crate::ask::survey::{Class, Workload, owner_of};
 use crate::ask::trial::{PATIENCE, QUIET, Subject, TICK, Trial};
 use crate::ask::{listed, say, shortage};
 use crate::kernel::SimTime;
+use crate::narration::shorten_messages::bounded;
 use crate::observe::Model;
-use crate::tell::shorten_messages::bounded;
 use crate::texts::Lang;
 use crate::texts::ask::{Assuming, Finding, Noting, Summing};
 

@@ -12,11 +12,11 @@ use crate::ask::script::{Script, Step, Words, quoted, reference};
 use crate::ask::study::{Refusal, Study};
 use crate::ask::survey::{self, Class, SCALABLE, Workload};
 use crate::ask::trial::{Claim, PATIENCE, QUIET, Subject, TICK, Trial};
-use crate::ask::{listed, room, say, shortage};
+use crate::ask::{capacity, listed, say, shortage};
 use crate::kernel::{OrderedSet, Span};
 use crate::lab::{Status, each};
+use crate::narration::shorten_messages::bounded;
 use crate::scenario::plan::APPLY_AT;
-use crate::tell::shorten_messages::bounded;
 use crate::texts::Lang;
 use crate::texts::ask::{Asking, Assuming, Finding, Noting, Summing};
 
@@ -307,7 +307,7 @@ fn headroom(study: &Study, trial: &Trial, own: &Workload) -> Result<Option<Strin
     else {
         return Ok(None);
     };
-    let room = room::places_for(&pod.spec, trial).min(HEADROOM_MAX.1);
+    let room = capacity::places_for(&pod.spec, trial).min(HEADROOM_MAX.1);
     let placed = |trial: &Trial| {
         shortage::pods_of(own, trial.model())
             .iter()

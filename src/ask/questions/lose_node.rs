@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::api::{Node, Pod, Str};
 use crate::ask::answer::{Answer, Assumed, answers, find_help, play_all};
-use crate::ask::room::Amounts;
+use crate::ask::capacity::Amounts;
 use crate::ask::study::{Refusal, Study};
 use crate::ask::survey::{
     Class, Owner, Survey, Workload, is_control_plane, is_ready, natural, zone_of,

@@ -8,9 +8,9 @@ use std::sync::Arc;
 use crate::api::well_known_constants::{CPU, MEMORY};
 use crate::api::{Node, Pod, Str};
 use crate::ask::answer::{Answer, Assumed, Experiment, answers};
+use crate::ask::capacity::{self, Amounts};
 use crate::ask::outcome::{Measure, Outcome, State, must_recover, row};
 use crate::ask::remedy::Change;
-use crate::ask::room::{self, Amounts};
 use crate::ask::script::quoted;
 use crate::ask::study::{Refusal, Study};
 use crate::ask::survey::{self, Class, is_control_plane, is_ready, natural};
@@ -91,14 +91,14 @@ fn fullness(node: &Node, trial: &Trial) -> i128 {
 /// Whether the other nodes together have the room, and some node for each pod; saves hopeless attempts.
 fn may_go(node: &Str, trial: &Trial) -> bool {
     let model = trial.model();
-    let others = room::open_nodes(trial).filter(|own| own.metadata.name != *node);
+    let others = capacity::open_nodes(trial).filter(|own| own.metadata.name != *node);
     let others: Vec<_> = others.map(|own| (own, Amounts::left_on(own, model, |_| true))).collect();
     let (mut free, mut asked) = (Amounts::default(), Amounts::default());
     others.iter().for_each(|(_, left)| free.add(left, 1));
     let each_fits = movable(node, model).into_iter().all(|pod| {
         let own = Amounts::of_pod(&pod.spec);
         asked.add(&own, 1);
-        others.iter().any(|(other, left)| left.holds(&own) > 0 && room::suits(other, &pod.spec))
+        others.iter().any(|(other, left)| left.holds(&own) > 0 && capacity::suits(other, &pod.spec))
     });
     !others.is_empty() && each_fits && free.holds(&asked) > 0
 }
@@ -141,7 +141,8 @@ fn remove_together(
     before: Trial,
     nodes: &[Str],
 ) -> Result<(Trial, Vec<Str>), Refusal> {
-    let open: Vec<Str> = room::open_nodes(&before).map(|own| own.metadata.name.clone()).collect();
+    let open: Vec<Str> =
+        capacity::open_nodes(&before).map(|own| own.metadata.name.clone()).collect();
     let each_open = |trial: &mut Trial, step: &str, nodes: &[Str]| -> Result<(), Refusal> {
         for node in nodes.iter().filter(|node| open.contains(node)) {
             trial.act(study, format!("{step}({})", quoted(node)), String::new())?;
@@ -170,7 +171,7 @@ impl Removal {
         let model = trial.model();
         let left = |node| (node, Amounts::left_on(node, model, |_| true));
         let mut others: Vec<(&Node, Amounts)> =
-            room::open_nodes(trial).map(|own| left(&**own)).collect();
+            capacity::open_nodes(trial).map(|own| left(&**own)).collect();
         let place = |node: &Node| self.nodes.iter().position(|own| *own == node.metadata.name);
         others.sort_by_cached_key(|(node, _)| Reverse(place(node).unwrap_or(usize::MAX)));
         let (mut likely, mut takers) = (Vec::new(), OrderedSet::new());
@@ -182,7 +183,7 @@ impl Removal {
             for pod in movable(node, model) {
                 let asked = Amounts::of_pod(&pod.spec);
                 let takes = |(own, left): &&mut (&Node, Amounts)| {
-                    left.holds(&asked) > 0 && room::suits(own, &pod.spec)
+                    left.holds(&asked) > 0 && capacity::suits(own, &pod.spec)
                 };
                 let Some((taker, left)) = others.iter_mut().find(takes) else { return likely };
                 left.add(&asked, -1);

@@ -11,8 +11,8 @@ use crate::ask::trial::{Claim, PATIENCE, QUIET, Subject, TICK, Trial};
 use crate::ask::{duration, say, shortage};
 use crate::kernel::{SimTime, Span};
 use crate::lab::holds;
+use crate::narration::shorten_messages::bounded;
 use crate::scenario::load::predicate;
-use crate::tell::shorten_messages::bounded;
 use crate::texts::Lang;
 use crate::texts::ask::{Asking, Assuming, Finding, Noting, Summing};
 

@@ -3,8 +3,9 @@
 mod arguments;
 mod json;
 mod keep;
+mod markdown;
 mod report;
-mod text_and_markdown;
+mod text;
 
 use std::io::{IsTerminal as _, Write as _};
 use std::sync::mpsc;
@@ -16,15 +17,15 @@ use crate::api::Kind;
 use crate::ask::{Answer, Assumed, Inputs, Progress, QUESTIONS, Question, Refusal, Study, say};
 use crate::cli::exit_codes::Exit;
 use crate::cli::input_sources::Shelf;
-use crate::cli::load_and_start_run::show_errors;
 use crate::cli::output::console::Screen;
 use crate::cli::output::{folded_diagnostics, progress};
+use crate::cli::run_setup::show_errors;
 use crate::cli::{catalog_option, windows_support};
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::load::LoadedDump;
 use crate::scenario::source::{Files, Sources as _};
 use crate::texts::ask::Command;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::diagnostics::cluster_dump::VALUES_DROPPED;
 use crate::texts::{Key as _, Lang};
 
@@ -219,14 +220,14 @@ fn ask(args: &AskArgs, screen: &mut Screen) -> Result<Report, Exit> {
             report.entries.push(Entry { answer, kept: kept.unwrap_or_default(), counts });
         }
         if args.form == Form::Text {
-            bar.suspend(|| text_and_markdown::print_answers(&report, known, screen));
+            bar.suspend(|| text::print_answers(&report, known, screen));
         }
         Ok(())
     })?;
     bar.finish_and_clear();
     match args.form {
-        Form::Text => text_and_markdown::print_closing(&report, screen),
-        Form::Markdown => screen.write(&text_and_markdown::markdown(&report, screen.look.verbose)),
+        Form::Text => text::print_closing(&report, screen),
+        Form::Markdown => screen.write(&markdown::markdown(&report, screen.look.verbose)),
         Form::Json => screen.line(&json::of(&report).to_string()),
     }
     Ok(report)

@@ -12,7 +12,7 @@ use crate::cli::exit_codes::Exit;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::Screen;
 use crate::texts::book_command::{BookTalk, SiteTalk};
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::output_files::Output;
 use crate::texts::{Key as _, Lang};
 

@@ -5,14 +5,14 @@ use serde_json::json;
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::{Help, Talk};
+use crate::texts::cli::{Help, Talk};
 
 use super::Verb;
 use crate::cli::clap_command_tree::{flag, positional, sub};
 use crate::cli::exit_codes::Exit;
-use crate::cli::load_and_start_run::load_given;
 use crate::cli::output::console::Screen;
 use crate::cli::prepared_run::Prepared;
+use crate::cli::run_setup::load_given;
 use crate::cli::shared_options;
 
 pub(super) const VERB: Verb = Verb { name: "check", alias: "denetle", define, run };

@@ -7,8 +7,8 @@ use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 use crate::kernel::SimTime;
-use crate::texts::cli_help_and_errors::{Help, Talk};
-use crate::texts::serve_clock_kubectl::Serve;
+use crate::texts::cli::{Help, Talk};
+use crate::texts::serve::Serve;
 use crate::texts::{Key as _, Lang};
 
 use super::Verb;

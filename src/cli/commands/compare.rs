@@ -7,25 +7,25 @@ use serde_json::{Value, json};
 
 use crate::kernel::{OrderedSet, Span};
 use crate::lab::{OperatingCost, Run, Verdict};
+use crate::narration::verdict as words;
 use crate::scenario::Overrides;
 use crate::scenario::Plan;
 use crate::scenario::plan::PlannedStep;
-use crate::tell::verdict as words;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::{Help, Talk};
+use crate::texts::cli::{Help, Talk};
 use crate::texts::verdict::{Compares, Results};
 
 use super::Verb;
 use crate::cli::clap_command_tree::{flag, positional, sub};
 use crate::cli::exit_codes::Exit;
-use crate::cli::load_and_start_run::{begin, load_given};
 use crate::cli::number_format;
 use crate::cli::output::console::{Paint, Screen};
 use crate::cli::output::progress::Progress;
 use crate::cli::prepared_run::Prepared;
 use crate::cli::reports::run_summary;
 use crate::cli::run_playback_loop::play;
+use crate::cli::run_setup::{begin, load_given};
 use crate::cli::shared_options;
 
 pub(super) const VERB: Verb = Verb { name: "compare", alias: "karsilastir", define, run };

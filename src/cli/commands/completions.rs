@@ -4,7 +4,7 @@ use clap::ArgMatches;
 use clap_complete::Shell;
 
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::Help;
+use crate::texts::cli::Help;
 
 use super::{Verb, tree};
 use crate::cli::clap_command_tree::{positional, sub};

@@ -3,7 +3,7 @@
 use clap::ArgMatches;
 
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::Help;
+use crate::texts::cli::Help;
 
 use super::Verb;
 use crate::cli::clap_command_tree::{positional, sub};

@@ -7,7 +7,7 @@ use crate::kernel::SimTime;
 use crate::lab::Run;
 use crate::observe::audit_json;
 use crate::texts::Key as _;
-use crate::texts::cli_help_and_errors::Trail;
+use crate::texts::cli::Trail;
 use crate::wire::audit_event::AuditEvent;
 
 use crate::cli::exit_codes::Exit;

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use serde_json::json;
 
 use crate::lab::Run;
-use crate::tell::etcd_key_tree::{self, Leaf};
+use crate::narration::etcd_key_tree::{self, Leaf};
 use crate::texts::Key as _;
-use crate::texts::cli_help_and_errors::Keys;
+use crate::texts::cli::Keys;
 use crate::wire::etcd::{KeyValue, NO_LEASE, stored_bytes};
 
 use crate::cli::exit_codes::Exit;

@@ -10,7 +10,7 @@ use crate::dashboard::screen_export::{ansi, cells, svg, text};
 use crate::dashboard::views::{VIEWS, view_named};
 use crate::kernel::Span;
 use crate::scenario::limits::{FRAME_COLUMNS, FRAME_ROWS};
-use crate::texts::cli_help_and_errors::{Help, Talk};
+use crate::texts::cli::{Help, Talk};
 use crate::texts::{Key as _, Lang};
 
 use super::Verb;

@@ -10,7 +10,7 @@ use indicatif::ProgressBar;
 use serde_json::Value;
 
 use crate::course::embedded_assets;
-use crate::texts::cli_help_and_errors::{Help, Talk};
+use crate::texts::cli::{Help, Talk};
 use crate::texts::grade_command::Grading;
 use crate::texts::{Key as _, Lang};
 

@@ -6,8 +6,8 @@ use clap::{Arg, ArgMatches};
 
 use crate::kernel::{SimTime, Span};
 use crate::lab::KubectlSession;
-use crate::texts::cli_help_and_errors::Help;
-use crate::texts::serve_clock_kubectl::Serve;
+use crate::texts::cli::Help;
+use crate::texts::serve::Serve;
 use crate::texts::{Key as _, Lang};
 
 use super::Verb;

@@ -8,7 +8,7 @@ use crate::course::learner_progress::{Progress, State};
 use crate::course::{embedded_assets, exercise_author_checks};
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::limits;
-use crate::texts::cli_help_and_errors::{Help, Talk};
+use crate::texts::cli::{Help, Talk};
 use crate::texts::course::Course;
 use crate::texts::incidents::Incidents;
 use crate::texts::{Key as _, Lang};

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use crate::course::embedded_assets;
 use crate::course::scenario_translations::Texts;
-use crate::texts::cli_help_and_errors::Help;
+use crate::texts::cli::Help;
 use crate::texts::minor_commands::Commands;
 use crate::texts::{Key as _, Lang};
 

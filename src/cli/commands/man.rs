@@ -2,7 +2,7 @@
 
 use clap::ArgMatches;
 
-use crate::texts::cli_help_and_errors::Help;
+use crate::texts::cli::Help;
 use crate::texts::minor_commands::Commands;
 use crate::texts::{Key as _, Lang};
 

@@ -13,7 +13,7 @@ mod dashboard;
 mod explain;
 mod explain_audit_log;
 mod explain_etcd_keys;
-mod explain_request_and_dns;
+mod explain_network;
 mod explain_who_can;
 mod frame;
 mod grade;

@@ -16,17 +16,17 @@ use crate::scenario::source_from_arguments::written;
 use crate::scenario::{Overrides, template};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::{Help, Talk};
+use crate::texts::cli::{Help, Talk};
 use crate::texts::output_files::Output;
 
 use super::Verb;
 use crate::cli::clap_command_tree::{flag, option, positional, sub};
 use crate::cli::exit_codes::Exit;
 use crate::cli::input_sources::{not_found, short, wrong_ending};
-use crate::cli::load_and_start_run::load_given;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::Screen;
 use crate::cli::output::file_error::trouble;
+use crate::cli::run_setup::load_given;
 use crate::cli::shared_options;
 use crate::cli::tui::session_files::{self, SESSION};
 

@@ -7,11 +7,11 @@ use std::io::{BufRead as _, IsTerminal as _};
 
 use clap::ArgMatches;
 
-use crate::course::chapter_front_matter_passages::chapter_in;
+use crate::course::chapter::chapter_in;
 use crate::course::lesson_progress::{LessonProgress, Outcome};
 use crate::course::quiz::{Quiz, QuizKind, of_chapter, spoken};
 use crate::course::ron_loader;
-use crate::texts::cli_help_and_errors::Help;
+use crate::texts::cli::Help;
 use crate::texts::course::Course;
 use crate::texts::{Key as _, Lang};
 

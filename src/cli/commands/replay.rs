@@ -12,7 +12,7 @@ use crate::lab::{Checkpoint, Difference, Run, first_difference};
 use crate::observe::{FactId, Observation, TRACE_SCHEMA, trace_lines};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::{Help, Talk};
+use crate::texts::cli::{Help, Talk};
 use crate::texts::verdict::Replays;
 use crate::texts::version_compatibility::Compatibility;
 
@@ -21,13 +21,13 @@ use crate::cli::clap_command_tree::{flag, positional, sub};
 use crate::cli::engine_fingerprint::Build;
 use crate::cli::exit_codes::Exit;
 use crate::cli::input_sources::Shelf;
-use crate::cli::load_and_start_run::{begin, load_named};
 use crate::cli::number_format;
 use crate::cli::output::console::{Paint, Screen};
 use crate::cli::output::io_error_messages::reason;
 use crate::cli::output::progress::Progress;
 use crate::cli::reports::recording_format::Recording;
 use crate::cli::run_playback_loop::{Reader, play};
+use crate::cli::run_setup::{begin, load_named};
 use crate::cli::shared_options;
 
 pub(super) const VERB: Verb = Verb { name: "replay", alias: "oynat", define, run };

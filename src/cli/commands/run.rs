@@ -15,13 +15,12 @@ use crate::kernel::Span;
 use crate::lab::Run;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::{Help, Talk};
+use crate::texts::cli::{Help, Talk};
 use crate::texts::minor_commands::Commands;
 
 use super::Verb;
 use crate::cli::clap_command_tree::{flag, option, place, positional, sub};
 use crate::cli::exit_codes::Exit;
-use crate::cli::load_and_start_run::{begin, load_given};
 use crate::cli::number_format;
 use crate::cli::output::console::Screen;
 use crate::cli::output::io_error_messages::reason;
@@ -32,6 +31,7 @@ use crate::cli::reports::output_files::RunArgs;
 use crate::cli::reports::recording_format::Writer;
 use crate::cli::reports::{junit, output_files, print_verdict, run_summary};
 use crate::cli::run_playback_loop::{ForgetFacts, Reader, play};
+use crate::cli::run_setup::{begin, load_given};
 use crate::cli::shared_options;
 
 pub(super) const VERB: Verb = Verb { name: "run", alias: "calistir", define, run };

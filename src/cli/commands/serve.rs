@@ -8,7 +8,7 @@ use prova_http::Kubeconfig;
 use serde_json::json;
 
 use crate::lab::Timeline;
-use crate::texts::serve_clock_kubectl::Serve;
+use crate::texts::serve::Serve;
 use crate::texts::{Key as _, Lang};
 
 use super::Verb;

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use crate::scenario::settings::printed_catalog::{self, RealName};
 use crate::scenario::settings::{Setting, SettingError, find};
-use crate::texts::cli_help_and_errors::{Help, Talk};
+use crate::texts::cli::{Help, Talk};
 use crate::texts::diagnostics::component_flags::Origin;
 use crate::texts::settings_command::Listing;
 use crate::texts::{Key as _, Lang};

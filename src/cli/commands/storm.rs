@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::kernel::Span;
 use crate::scenario::limits::SEEDS;
 use crate::storm::{self, KINDS, Played, Storm};
-use crate::texts::cli_help_and_errors::{Help, Talk};
+use crate::texts::cli::{Help, Talk};
 use crate::texts::storm::Storms;
 use crate::texts::{Key as _, Lang};
 

@@ -1,7 +1,7 @@
 //! `prova sweep`: runs many seeds and reports the distribution of the results.
 
+mod export;
 mod input;
-mod json_and_csv;
 mod plot;
 mod series;
 mod text_report;
@@ -19,17 +19,17 @@ use crate::scenario::Overrides;
 use crate::scenario::did_you_mean::nearest;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::{Help, Talk};
+use crate::texts::cli::{Help, Talk};
+use crate::texts::escaping::shell_word;
 use crate::texts::shards::Shards;
 use crate::texts::sweep_plots::Plots;
-use crate::texts::terminal_and_shell_escaping::shell_word;
 use crate::texts::verdict::Sweeps;
 
 use super::Verb;
 use crate::cli::clap_command_tree::{flag, many, number, option, place, positional, sub};
 use crate::cli::exit_codes::Exit;
-use crate::cli::load_and_start_run::load_given;
 use crate::cli::output::console::Screen;
+use crate::cli::run_setup::load_given;
 use crate::cli::shards::{self, Job, Mode, Shard};
 use crate::cli::{number_format, panic_hook, shared_options};
 use input::Input;
@@ -288,8 +288,8 @@ fn report(
                 plot::to_terminal(&all, measures, screen);
             }
         }
-        Form::Json => screen.line(&json_and_csv::to_json(&all, measures, screen.lang).to_string()),
-        Form::Csv => json_and_csv::to_csv(&all, measures, screen),
+        Form::Json => screen.line(&export::to_json(&all, measures, screen.lang).to_string()),
+        Form::Csv => export::to_csv(&all, measures, screen),
     }
     if let Some(file) = args.svg.as_deref().zip(file) {
         output_files::write_plot(file, &plot::to_svg(&all, measures, screen.lang), screen)?;

@@ -4,9 +4,9 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
+use crate::texts::escaping::shell_word;
 use crate::texts::minor_commands::Commands;
-use crate::texts::terminal_and_shell_escaping::shell_word;
 
 use crate::cli::exit_codes::Exit;
 use crate::cli::input_sources::built_in_names;

@@ -5,7 +5,7 @@ use std::path::Path;
 use crate::course::embedded_assets;
 use crate::kernel::OrderedMap;
 use crate::texts::Key as _;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::course::Course;
 
 use crate::cli::exit_codes::Exit;

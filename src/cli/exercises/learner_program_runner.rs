@@ -13,7 +13,7 @@ use crate::course::exercise_schema::Exercise;
 use crate::course::learner_program::{Part, play};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::learner_program::Program;
 
 use crate::cli::exercises::grade_workspace::CLASS;

@@ -11,17 +11,17 @@ use crate::dashboard::key_bindings_parser;
 use crate::scenario::render_diagnostics::in_one_line;
 use crate::scenario::source::Sources;
 use crate::texts::Key as _;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::course::Course;
 
 use crate::cli::exercises::user_data;
 use crate::cli::exit_codes::Exit;
 use crate::cli::input_sources::Shelf;
-use crate::cli::load_and_start_run::show_errors;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::Screen;
 use crate::cli::output::file_error::{Trouble, trouble, unreadable};
 use crate::cli::output::newer_format_files::refuse_progress;
+use crate::cli::run_setup::show_errors;
 
 /// Where a reader writes other keys for the dashboard.
 const KEYS: &str = ".prova/tuslar.ron";

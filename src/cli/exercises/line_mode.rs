@@ -22,7 +22,7 @@ use crate::cli::exercises::incident_shell;
 use crate::cli::exercises::learn_subcommands::{self, Asked};
 use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::{Paint, Screen};
-use crate::cli::{exercises::learner_workspace, exercises::watch_and_grade};
+use crate::cli::{exercises::learner_workspace, exercises::watcher};
 
 /// How often the learner's file is looked at.
 const LOOK_EVERY: Duration = Duration::from_millis(300);
@@ -108,7 +108,7 @@ pub(in crate::cli) struct Sitting<'p> {
     exercise: Exercise,
     progress: &'p mut Progress,
     /// The save that was judged last.
-    judged: Option<watch_and_grade::Mark>,
+    judged: Option<watcher::Mark>,
     exit: Exit,
     /// Who types is a person: to look in and leave is no failure.
     person: bool,
@@ -161,7 +161,7 @@ impl<'p> Sitting<'p> {
                 Err(RecvTimeoutError::Timeout) => {}
             }
             // A save just before the end is judged, too.
-            let now = watch_and_grade::modified(&self.exercise);
+            let now = watcher::modified(&self.exercise);
             // While an editor replaces the file there is none for a moment.
             // An incident is judged when that is asked for, and at the end of a script.
             let is_due = self.exercise.incident.is_none() || ended && !self.person;
@@ -217,7 +217,7 @@ impl<'p> Sitting<'p> {
         learner_workspace::lay_out(&self.exercise).map_err(|it| it.told(screen))?;
         learn_subcommands::task(&self.exercise, screen);
         // Who has just come has not tried yet.
-        self.judged = watch_and_grade::modified(&self.exercise);
+        self.judged = watcher::modified(&self.exercise);
         if self.exercise.incident.is_some() {
             screen.line(Incidents::AtPrompt.text(screen.lang));
             screen.line(Incidents::InLines.text(screen.lang));
@@ -233,7 +233,7 @@ impl<'p> Sitting<'p> {
     }
 
     fn judge(&mut self, screen: &mut Screen) -> Result<(), Exit> {
-        let now = watch_and_grade::modified(&self.exercise);
+        let now = watcher::modified(&self.exercise);
         // To ask twice about one save is no second attempt.
         let asked = Asked { counts: now != self.judged, lines: true };
         self.judged = now;
@@ -272,7 +272,7 @@ impl<'p> Sitting<'p> {
     fn reset(&mut self, screen: &mut Screen) -> Result<(), Exit> {
         learn_subcommands::reset(&self.exercise, screen)?;
         // The start is no attempt; it is judged when it is saved or asked about.
-        self.judged = watch_and_grade::modified(&self.exercise);
+        self.judged = watcher::modified(&self.exercise);
         Ok(())
     }
 }

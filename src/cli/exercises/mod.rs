@@ -12,4 +12,4 @@ mod print_verdict;
 pub(super) mod repair_progress;
 pub(super) mod started_revision;
 pub(super) mod user_data;
-pub(super) mod watch_and_grade;
+pub(super) mod watcher;

@@ -18,9 +18,9 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
+use crate::texts::escaping::printable;
 use crate::texts::output_files::Output;
-use crate::texts::terminal_and_shell_escaping::printable;
 use crate::texts::verdict::Verdict;
 
 use crate::cli::exit_codes::Exit;

@@ -1,6 +1,6 @@
 //! An I/O error with the name of its file.
 
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::Exit;

@@ -1,11 +1,11 @@
 //! Shows the findings of a load briefly: many findings of one code are folded.
 
 use crate::kernel::OrderedMap;
+use crate::narration::shorten_messages::bounded;
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::render_diagnostics;
 use crate::scenario::source::Files;
-use crate::tell::shorten_messages::bounded;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::diagnostics::Frame;
 use crate::texts::narration::Summary;
 use crate::texts::{Key as _, Lang};

@@ -6,7 +6,7 @@ use std::io::{Error, ErrorKind};
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::Refusal;
+use crate::texts::cli::Refusal;
 
 const KNOWN: &[(ErrorKind, Refusal)] = &[
     (ErrorKind::NotFound, Refusal::NotFound),

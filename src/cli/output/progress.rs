@@ -12,7 +12,7 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use super::console::Screen;
 use crate::cli::number_format;
 use crate::kernel::SimTime;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::{Key as _, Lang};
 
 /// Work that ends sooner shows nothing.

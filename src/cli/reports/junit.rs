@@ -4,12 +4,12 @@
 //! so the same run gives the same bytes.
 
 use crate::lab::{Cause, Report, Run, Status};
-use crate::tell::{expectations, verdict as words};
+use crate::narration::{expectations, verdict as words};
 use crate::texts::Lang;
-use crate::texts::terminal_and_shell_escaping::printable;
 
 use crate::cli::exit_codes::Exit;
 use crate::cli::prepared_run::Prepared;
+use crate::texts::escaping::{escape_xml, escape_xml_content};
 
 /// How every report begins. Only a file that begins like this is overwritten.
 pub(super) const SIGNATURE: &str =
@@ -123,7 +123,7 @@ fn document(suite: &str, properties: &[(String, String)], cases: &[TestCase]) ->
             lines.push(format!("{start}/>"));
             continue;
         };
-        let (message, text) = (attribute(first_line(text)), escaped(text));
+        let (message, text) = (attribute(first_line(text)), escape_xml_content(text));
         lines.push(format!("{start}>"));
         lines.push(format!(r#"      <{element} message="{message}">{text}</{element}>"#));
         lines.push("    </testcase>".to_owned());
@@ -135,12 +135,7 @@ fn first_line(text: &str) -> &str {
     text.trim_start().lines().next().unwrap_or_default()
 }
 
-/// Text as XML. Most control characters have no form in XML 1.0, so they are spelled out.
-fn escaped(text: &str) -> String {
-    printable(text).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
-}
-
 /// Text as the value of an attribute, where a parser would turn tabs and line feeds into spaces.
 fn attribute(text: &str) -> String {
-    escaped(text).replace('"', "&quot;").replace('\n', "&#10;").replace('\t', "&#9;")
+    escape_xml(text).replace('\n', "&#10;").replace('\t', "&#9;")
 }

@@ -13,7 +13,7 @@ use crate::figures::distribution::SVG_SIGNATURE;
 use crate::scenario::Overrides;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::minor_commands::Commands;
 use crate::texts::output_files::Output;
 use crate::texts::sweep_plots::Plots;

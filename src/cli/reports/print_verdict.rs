@@ -6,13 +6,13 @@ use crate::api::well_known_constants::READY;
 use crate::api::{ConditionStatus, Kind, Node, ObjectKey, OwnerReference, Pod, Resource as _};
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::lab::{Finding, Outcome, Report, Run, Status};
+use crate::narration::client_names::client_name;
+use crate::narration::verdict as words;
 use crate::observe::{Observation, is_of_system};
 use crate::scenario::Plan;
 use crate::scenario::expect::{Demand as _, Expectation};
-use crate::tell::client_names::client_name;
-use crate::tell::verdict as words;
 use crate::texts::Key as _;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::etcd_properties::EtcdWords;
 use crate::texts::verdict::{Compares, Results, Verdict};
 

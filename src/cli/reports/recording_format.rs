@@ -20,8 +20,8 @@ use crate::observe::{FactId, Observation, trace_lines};
 use crate::scenario::Overrides;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::Talk;
-use crate::texts::terminal_and_shell_escaping::{printable, restored_json};
+use crate::texts::cli::Talk;
+use crate::texts::escaping::{printable, restored_json};
 
 use crate::cli::engine_fingerprint::Build;
 use crate::cli::prepared_run::Prepared;

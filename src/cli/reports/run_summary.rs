@@ -14,8 +14,8 @@ use crate::texts::verdict::Verdict;
 
 use crate::cli::exit_codes::Exit;
 use crate::cli::expectations;
-pub(in crate::cli) use crate::tell::failure_cause::{nearest_cause, sentence};
-use crate::tell::{unfinished_drains, verdict as words};
+pub(in crate::cli) use crate::narration::failure_cause::{nearest_cause, sentence};
+use crate::narration::{unfinished_drains, verdict as words};
 
 use crate::cli::prepared_run::Prepared;
 

@@ -8,14 +8,14 @@ use crate::api::Kind;
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::lab::{Options, Run, Timeline};
 use crate::scenario::Plan;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::Exit;
 use crate::cli::input_sources::Shelf;
-use crate::cli::load_and_start_run::{load_given, load_named};
 use crate::cli::output::console::Screen;
 use crate::cli::prepared_run::Prepared;
+use crate::cli::run_setup::{load_given, load_named};
 use crate::cli::shared_options;
 
 /// The name and the text of the scenario that stands in for no files.

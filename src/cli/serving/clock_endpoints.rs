@@ -8,8 +8,8 @@ use crate::lab::{Timeline, UserAction};
 use crate::scenario::check::Now;
 use crate::scenario::insert_source_entry::has_comment;
 use crate::scenario::load::{action_now, action_with_objects};
-use crate::texts::cli_help_and_errors::Talk;
-use crate::texts::serve_clock_kubectl::Serve;
+use crate::texts::cli::Talk;
+use crate::texts::serve::Serve;
 use crate::texts::{Key as _, Lang};
 
 use super::Serving;

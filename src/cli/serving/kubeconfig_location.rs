@@ -9,7 +9,7 @@ use prova_protocol::message::Request;
 use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::source::Files;
 use crate::scenario::yaml;
-use crate::texts::serve_clock_kubectl::Serve;
+use crate::texts::serve::Serve;
 use crate::texts::{Key as _, Lang};
 
 use super::clock_endpoints::CLOCK;

@@ -6,8 +6,8 @@ use std::io::Write as _;
 use crate::kernel::Span;
 use crate::lab::{KubectlProgress, KubectlSession, Timeline};
 use crate::texts::Key as _;
-use crate::texts::serve_clock_kubectl::Serve;
-use crate::texts::terminal_and_shell_escaping::printable;
+use crate::texts::escaping::printable;
+use crate::texts::serve::Serve;
 
 use crate::cli::exit_codes::Exit;
 use crate::cli::kubectl_files;

@@ -13,8 +13,8 @@ use crate::scenario::insert_source_entry::{moved, with_field};
 use crate::scenario::load::load;
 use crate::scenario::source::{ReadError, Sources as _};
 use crate::scenario::source_from_arguments::{Written, written};
-use crate::texts::cli_help_and_errors::Talk;
-use crate::texts::serve_clock_kubectl::Serve;
+use crate::texts::cli::Talk;
+use crate::texts::serve::Serve;
 use crate::texts::{Key as _, Lang};
 
 use crate::cli::input_sources::{Shelf, wrong_ending};

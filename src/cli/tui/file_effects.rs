@@ -9,14 +9,14 @@ use crate::dashboard::app::{App, Effect};
 use crate::dashboard::hosting::with_answer;
 use crate::dashboard::page_model::Role;
 use crate::texts::Key as _;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::dashboard::exercise_panel::Task;
 use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::output_files::Output;
 use crate::texts::version_compatibility::Compatibility;
 
 use crate::cli::exercises::learner_workspace;
-use crate::cli::exercises::watch_and_grade::Watch;
+use crate::cli::exercises::watcher::Watch;
 use crate::cli::exercises::{lesson_progress_file, user_data};
 use crate::cli::exit_codes::Exit;
 use crate::cli::input_sources;

@@ -3,7 +3,7 @@
 use crate::dashboard::app::App;
 use crate::dashboard::page_model::Role;
 use crate::texts::Key as _;
-use crate::texts::cli_help_and_errors::Refusal;
+use crate::texts::cli::Refusal;
 use crate::texts::dashboard::exercise_panel::Task;
 
 use crate::cli::editor_command::command;

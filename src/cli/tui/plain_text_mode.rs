@@ -16,7 +16,7 @@ use crate::dashboard::page_model::Role;
 use crate::dashboard::plain_text_renderer::{choice, keys, numbered};
 use crate::kernel::Span;
 use crate::texts::Key as _;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::dashboard::exercise_panel::Task;
 use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::fold;

@@ -5,11 +5,11 @@ use crate::cluster::Role as Seat;
 use crate::dashboard::page_model::{Role, Target, Text};
 use crate::dashboard::screen_model::Focus;
 use crate::kernel::Slot;
+use crate::narration::fact_sentence;
 use crate::scenario::action_now;
 use crate::scenario::steps::{Action, Chosen, Offer};
-use crate::tell::fact_sentence;
+use crate::texts::dashboard::general::Say;
 use crate::texts::dashboard::kubectl::Kubectl;
-use crate::texts::dashboard::prompts_and_notices::Say;
 use crate::texts::{Key as _, Lang};
 
 use super::App;

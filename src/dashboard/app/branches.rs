@@ -4,13 +4,13 @@ use crate::dashboard::page_model::{Page, Role, Text};
 use crate::dashboard::views::futures_page;
 use crate::kernel::SimTime;
 use crate::lab::{Change, MarkKind};
+use crate::narration::number_format;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::insert_source_entry::{with_field, with_setting};
 use crate::scenario::remove_source_entry::without_step;
 use crate::scenario::settings;
 use crate::scenario::steps::name_of;
-use crate::tell::number_format;
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::dashboard::general::Say;
 use crate::texts::diagnostics::Frame;
 use crate::texts::{Key as _, Lang};
 

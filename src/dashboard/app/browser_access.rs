@@ -4,7 +4,7 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::views::VIEWS;
 use crate::lab::{Goal, Moment, Timeline};
 use crate::texts::Key as _;
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::dashboard::general::Say;
 
 use super::lessons::Lessons;
 use super::screen_frame::pace_words;

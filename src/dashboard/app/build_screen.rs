@@ -11,10 +11,10 @@ use crate::dashboard::view_context::{Filter, Scene};
 use crate::dashboard::views::{VIEWS, ballot, compare_page, election, known_beside, why};
 use crate::kernel::SimTime;
 use crate::lab::compare;
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::exercise_panel::Task as Exercise;
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::dashboard::general::Say;
 use crate::texts::dashboard::views;
 
 use super::App;

@@ -4,7 +4,7 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::Role;
 use crate::dashboard::theme::Theme;
 use crate::texts::dashboard::exercise_panel::Task;
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::dashboard::general::Say;
 use crate::texts::{Key as _, Lang};
 
 use super::lessons::Lessons;

@@ -4,7 +4,7 @@ use crate::dashboard::default_key_bindings::{BINDINGS, Command};
 use crate::dashboard::effective_keymap::Words;
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::views::{VIEWS, view_named};
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::dashboard::general::Say;
 use crate::texts::{Lang, fold};
 
 use super::prompt_actions::Doing;

@@ -4,13 +4,13 @@
 use crate::dashboard::page_model::Target;
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Mark, MarkKind};
+use crate::narration::fact_sentence;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::load::predicate as read_predicate;
 use crate::scenario::steps::name_of;
-use crate::tell::fact_sentence;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::dashboard::general::Say;
 use crate::texts::fold;
 
 use super::open_scenario_state::Stage;

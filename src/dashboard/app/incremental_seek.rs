@@ -8,7 +8,7 @@ use crate::dashboard::page_model::{Role, Target};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Found, Goal, Mark, Moment, RunsBySeed, Scout, Search, SeedLine};
 use crate::observe::Observation;
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::dashboard::general::Say;
 use crate::texts::{Lang, fold};
 
 use super::App;

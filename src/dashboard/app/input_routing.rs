@@ -5,7 +5,7 @@ use crate::dashboard::key_press::{Key, Press};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::console_rows;
 use crate::kernel::Span;
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::dashboard::general::Say;
 
 use super::kubectl_prompt::PromptRequest;
 use super::lessons::{KeyOutcome, Lessons};

@@ -3,8 +3,8 @@
 use crate::dashboard::default_key_bindings::{BINDINGS, Command, binding_of};
 use crate::dashboard::screen_model::{Focus, Hint};
 use crate::texts::dashboard::command_labels;
+use crate::texts::dashboard::general::Say;
 use crate::texts::dashboard::guided_path::Path;
-use crate::texts::dashboard::prompts_and_notices::Say;
 use crate::texts::dashboard::views::compare::Fate;
 use crate::texts::{Key as TextKey, Pair};
 

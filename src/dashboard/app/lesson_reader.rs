@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::course::chapter_front_matter_passages::Moment;
+use crate::course::chapter::Moment;
 use crate::course::embedded_assets;
 use crate::dashboard::effective_keymap::Words;
 use crate::dashboard::lesson_panel::{Reading, notes_page};
@@ -14,7 +14,7 @@ use crate::kernel::{SimTime, Span};
 use crate::lab::{Mark, MarkKind};
 use crate::scenario::scalar_types::Duration;
 use crate::texts::Key as _;
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::dashboard::general::Say;
 
 use super::App;
 use super::open_scenario_state::{Stage, lesson_for, short_name};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::api::Kind;
 use crate::cluster::BuildError;
-use crate::course::chapter_front_matter_passages::chapter_in;
+use crate::course::chapter::chapter_in;
 use crate::course::embedded_assets::Shelf;
 use crate::course::exercise_attempt::FIRST_SEED;
 use crate::course::scenario_translations::Texts;
@@ -161,7 +161,7 @@ pub(super) fn lesson_for(
         return chapter(id)?.value;
     }
     let about = |one: &Chapter| {
-        let about = |passage: &&crate::course::chapter_front_matter_passages::Passage| {
+        let about = |passage: &&crate::course::chapter::Passage| {
             passage.moment.as_ref().is_some_and(|moment| moment.scenario == scenario)
         };
         one.passages.iter().filter(about).count()

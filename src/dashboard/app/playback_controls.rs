@@ -9,7 +9,7 @@ use crate::dashboard::page_model::Role;
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Goal, Mark, MarkKind};
 use crate::observe::FactId;
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::dashboard::general::Say;
 
 use super::incremental_seek::{Chase, Said, Told};
 use super::lesson_reader::Then;

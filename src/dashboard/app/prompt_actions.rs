@@ -5,13 +5,13 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Change, RunsBySeed, SeedLine, UserAction};
+use crate::narration::number_format;
 use crate::scenario::insert_source_entry::has_comment;
 use crate::scenario::normalize_windows_paths::portable;
 use crate::scenario::source::Sources;
 use crate::scenario::steps::Action;
 use crate::scenario::{action_now, action_with_objects, settings};
-use crate::tell::number_format;
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::dashboard::general::Say;
 use crate::texts::{Key as _, fold};
 
 use super::incremental_seek::Chase;

@@ -9,9 +9,9 @@ use crate::dashboard::page_model::{Block, Column, Page, Role, Row, Table, Target
 use crate::dashboard::selectable_lines::Stop;
 use crate::kernel::SimTime;
 use crate::lab::MarkKind;
-use crate::tell::fact_sentence::target_words;
-use crate::tell::number_format;
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::narration::fact_sentence::target_words;
+use crate::narration::number_format;
+use crate::texts::dashboard::general::Say;
 use crate::texts::{Key as _, fold};
 
 use super::App;

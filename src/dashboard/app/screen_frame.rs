@@ -3,8 +3,8 @@
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::screen_model::{Strip, StripMark, Tab};
 use crate::dashboard::views::{VIEWS, View};
-use crate::tell::number_format;
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::narration::number_format;
+use crate::texts::dashboard::general::Say;
 use crate::texts::{Key as _, Lang};
 
 use super::App;

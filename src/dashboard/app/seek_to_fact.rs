@@ -5,10 +5,10 @@ use crate::dashboard::page_model::{Role, Target};
 use crate::dashboard::selectable_lines::Stop;
 use crate::dashboard::view_context::Filter;
 use crate::lab::{Goal, Moment};
+use crate::narration::fact_sentence::one_sentence;
 use crate::observe::{FactId, Observation, tell};
-use crate::tell::fact_sentence::one_sentence;
 use crate::texts::Lang;
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::dashboard::general::Say;
 
 use super::incremental_seek::{Bite, Chase, Said};
 use super::open_scenario_state::Stage;

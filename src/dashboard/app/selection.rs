@@ -8,7 +8,7 @@ use crate::dashboard::view_context::Filter;
 use crate::dashboard::views::VIEWS;
 use crate::kernel::SimTime;
 use crate::texts::Key as _;
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::dashboard::general::Say;
 
 use super::App;
 use super::open_scenario_state::{Opened, Stage, from_shelf};

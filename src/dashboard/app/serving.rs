@@ -10,7 +10,7 @@ use crate::scenario::insert_source_entry::with_field;
 use crate::scenario::steps::name_of;
 use crate::texts::Key as _;
 use crate::texts::dashboard::kubectl::Kubectl;
-use crate::texts::serve_clock_kubectl::Serve;
+use crate::texts::serve::Serve;
 
 use super::lend_timeline_to_clients::Position;
 use super::open_scenario_state::Stage;

@@ -2,7 +2,7 @@
 
 use crate::dashboard::effective_keymap::{Keymap, Words};
 use crate::dashboard::page_model::{Role, Text};
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::dashboard::general::Say;
 
 use super::open_scenario_state::Stage;
 use super::prompt_overlay::Overlay;

@@ -2,7 +2,7 @@
 
 use crate::dashboard::picture::{Formula, Term, Unit};
 use crate::kernel::Span;
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::dashboard::views::chart::{ChartWords as W, Limits, Situation};
 use crate::texts::{Key as _, Lang};
 

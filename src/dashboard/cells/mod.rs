@@ -38,7 +38,7 @@ use ratatui::layout::{Constraint, Layout, Position, Rect};
 use ratatui::style::Modifier;
 use ratatui::widgets::{Block as Frame, BorderType, Clear, Widget as _};
 
-use crate::texts::terminal_and_shell_escaping::is_unprintable;
+use crate::texts::escaping::is_unprintable;
 
 use super::page_model::{Block, Page, Role, Text, Tier};
 use super::picture::Picture;

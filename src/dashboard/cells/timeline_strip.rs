@@ -9,7 +9,7 @@ use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::{Strip, StripMark};
 use crate::kernel::SimTime;
 use crate::lab::MarkKind;
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::Lang;
 
 use super::styled_line::{Line, width};

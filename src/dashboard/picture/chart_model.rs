@@ -5,7 +5,7 @@
 
 use crate::dashboard::page_model::Target;
 use crate::kernel::{SimTime, Span};
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::dashboard::views::chart::ChartWords as W;
 use crate::texts::{Key as _, Lang};
 

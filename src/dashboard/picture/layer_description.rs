@@ -1,7 +1,7 @@
 //! Describes the map's layer, countdowns and request routes in sentences.
 
 use crate::dashboard::page_model::Target;
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::Label;

@@ -2,7 +2,7 @@
 
 use crate::dashboard::page_model::Target;
 use crate::kernel::OrderedMap;
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::{Label, Spoken as W};

@@ -5,8 +5,8 @@ use crate::api::Time;
 use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
 use crate::dashboard::view_context::Scene;
 use crate::lab::{FieldDifference as Difference, ObjectDifference};
-use crate::tell::fact_sentence;
-use crate::tell::number_format;
+use crate::narration::fact_sentence;
+use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::compare::CompareWords as W;
 

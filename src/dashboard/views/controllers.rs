@@ -10,7 +10,7 @@ use crate::controllers::QueueStatus;
 use crate::dashboard::flow_diagram_model::Diagram;
 use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
 use crate::dashboard::view_context::Scene;
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::controllers as words;
 use crate::texts::dashboard::views::controllers::ControllerWords as W;

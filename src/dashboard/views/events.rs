@@ -5,9 +5,9 @@ use crate::dashboard::page_model::{Block, Link, Page, Role, Row, Table, Target, 
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::Scene;
 use crate::kernel::{SimTime, Slot};
+use crate::narration::fact_sentence;
+use crate::narration::number_format;
 use crate::observe::{Fact, FactId, What};
-use crate::tell::fact_sentence;
-use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::events as words;
 use crate::texts::dashboard::views::events::LogWords;

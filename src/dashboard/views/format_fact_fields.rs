@@ -1,7 +1,7 @@
 //! Formats the named fields of a fact.
 
+use crate::narration::fact_sentence;
 use crate::observe::FactFields;
-use crate::tell::fact_sentence;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::fact_fields::FieldWords as F;

@@ -9,11 +9,11 @@ use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, 
 use crate::dashboard::picture::Picture;
 use crate::dashboard::view_context::Scene;
 use crate::kernel::Span;
+use crate::narration::client_names::client_name;
+use crate::narration::{fact_sentence, number_format};
 use crate::observe::{Latency, RequestCounts};
 use crate::scenario::Plan;
 use crate::scenario::steps::Action;
-use crate::tell::client_names::client_name;
-use crate::tell::{fact_sentence, number_format};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::metrics as words;

@@ -10,9 +10,9 @@ use crate::api::Time;
 use crate::dashboard::page_model::{Block, Page, Role, Table, Target, Text, Tier};
 use crate::dashboard::view_context::Scene;
 use crate::kernel::SimTime;
-use crate::tell::fact_sentence;
-use crate::tell::number_format;
-use crate::tell::object_state;
+use crate::narration::fact_sentence;
+use crate::narration::number_format;
+use crate::narration::object_state;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::objects::ObjectWords as W;
 

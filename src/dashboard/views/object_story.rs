@@ -8,9 +8,9 @@
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::dashboard::page_model::{Arrow, Block, Lanes, Link, Page, Role, Target, Text};
 use crate::dashboard::view_context::Scene;
+use crate::narration::fact_sentence::{field, object};
+use crate::narration::number_format;
 use crate::observe::{Change, Fact, FactFields, FactId, What};
-use crate::tell::fact_sentence::{field, object};
-use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::object_story::Story as W;
 use crate::wire::Note;

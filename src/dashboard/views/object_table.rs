@@ -5,7 +5,7 @@ use crate::api::{Kind, Node, Object, Service, Time};
 use crate::dashboard::page_model::Tier::{Normal, Small, Wide};
 use crate::dashboard::page_model::{Column, Role, Row, Target, Text, Tier};
 use crate::dashboard::view_context::Scene;
-use crate::tell::fact_sentence;
+use crate::narration::fact_sentence;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::objects::ObjectWords as W;
 

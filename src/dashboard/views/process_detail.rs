@@ -6,8 +6,8 @@ use crate::dashboard::page_model::{Block, Cell, Link, Page, Role, Target, Text};
 use crate::dashboard::view_context::Scene;
 use crate::kernel::ActorState;
 use crate::kernel::Slot;
+use crate::narration::number_format;
 use crate::raft::Role as RaftRole;
-use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_map::MapWords;
 

@@ -8,8 +8,8 @@ use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, 
 use crate::dashboard::picture::Standing;
 use crate::dashboard::view_context::Scene;
 use crate::kernel::{ActorState, Slot, Span};
+use crate::narration::number_format;
 use crate::raft::{Index, NodeId, Position, Progress, ProgressState, Role as RaftRole, Term};
-use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::raft as words;
 use crate::texts::dashboard::views::raft::RaftWords as W;

@@ -6,13 +6,13 @@ use crate::dashboard::flow_diagram_model::Diagram;
 use crate::dashboard::page_model::{Block, Page, Role, Row, Table, Target, Text, Tier};
 use crate::dashboard::view_context::Scene;
 use crate::lab::differing_fields;
+use crate::narration::client_names::client_name;
+use crate::narration::request_network_path::{self, Section};
 use crate::observe::{FactId, Way, What};
-use crate::tell::client_names::client_name;
-use crate::tell::request_network_path::{self, Section};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::api_requests::RequestWords;
 use crate::texts::dashboard::views::flow_diagrams::Path;
-use crate::texts::request_path_and_dns::WayWords as W;
+use crate::texts::network::WayWords as W;
 use crate::wire::Note;
 use crate::wire::observer_notes::CallNote;
 

@@ -5,8 +5,8 @@ use crate::api::{Kind, Object, ObjectKey, Progress};
 use crate::dashboard::picture::{Chart, Curve, Headline, Plot, Subject, Unit};
 use crate::dashboard::view_context::Scene;
 use crate::kernel::SimTime;
+use crate::narration::number_format;
 use crate::observe::{Answers, What};
-use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::chart::{ChartWords as W, Situation};
 

@@ -5,9 +5,9 @@ use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::Scene;
 use crate::kernel::Span;
+use crate::narration::client_names::client_name;
+use crate::narration::number_format;
 use crate::observe::Way;
-use crate::tell::client_names::client_name;
-use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::headlines::Arrival as W;
 

@@ -4,7 +4,7 @@ use crate::dashboard::page_model::{Block, Page, Role, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::Scene;
 use crate::lab::{Assumption, Cause, Report, Status, standing_caveat};
-use crate::tell::{expectations, verdict};
+use crate::narration::{expectations, verdict};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Headline as Situation;
 use crate::texts::dashboard::views::headlines::Frame;

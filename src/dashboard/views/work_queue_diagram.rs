@@ -6,7 +6,7 @@ use crate::controllers::QueueStatus;
 use crate::dashboard::flow_diagram_model::{Diagram, Passing, Station};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::view_context::Scene;
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::controllers::ControllerWords;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::ObjectKey;
 use crate::kernel::{Slot, Ticket};
 use crate::wire::cri::ContainerId;
-use crate::wire::dns_records_and_queries::Lookup;
+use crate::wire::dns::Lookup;
 use crate::wire::node_machine_messages::{Dial, Rules, RuntimeIn, RuntimeTimer, Serve, Target};
 use crate::wire::observer_notes::RequestLost;
 use crate::wire::request_hop::{Choice, Hop};

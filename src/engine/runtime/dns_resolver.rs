@@ -15,7 +15,7 @@ use crate::api::service::dns_service;
 use crate::api::{ObjectKey, Pod, well_known_constants};
 use crate::kernel::{OrderedMap, Purpose, SimTime, Slot, Span};
 use crate::wire::Cx;
-use crate::wire::dns_records_and_queries::{Answer, Lookup, Query};
+use crate::wire::dns::{Answer, Lookup, Query};
 use crate::wire::node_machine_messages::{Dial, Rules, RuntimeIn, ServiceRules, Target};
 use crate::wire::traffic_client_messages::TrafficIn;
 

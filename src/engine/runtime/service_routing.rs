@@ -4,7 +4,7 @@ use crate::api::service::ServiceType;
 use crate::api::{ObjectKey, Service, Str};
 use crate::kernel::{Digest, OrderedMap, Purpose, SimTime, Slot, Span};
 use crate::wire::Cx;
-use crate::wire::dns_records_and_queries::Answer;
+use crate::wire::dns::Answer;
 use crate::wire::kube_proxy_messages::IpvsScheduler;
 use crate::wire::node_machine_messages::{Dial, EntryPoint, Rules, ServiceRules};
 use crate::wire::observer_notes::RequestLost;

@@ -13,7 +13,7 @@
 //! | `authorization_webhook_messages` | inbox: the external authorization webhook |
 //! | `autoscaler_messages` `cloud_provider_messages` | inboxes: the cluster autoscaler and the cloud provider |
 //! | `cri` | messages between kubelet and runtime |
-//! | `dns_records_and_queries` | DNS records, queries and answers for Services |
+//! | `dns` | DNS records, queries and answers for Services |
 //! | `etcd_load_messages` `etcd_properties` | a client load on etcd; the names of etcd's safety properties |
 //! | `etcdctl_commands` | `etcdctl` commands |
 //! | `gateway_routing_table` | Gateway API routing |
@@ -48,7 +48,7 @@ pub mod cloud_provider_messages;
 pub mod controller_manager_messages;
 pub mod credentials;
 pub mod cri;
-pub mod dns_records_and_queries;
+pub mod dns;
 pub mod etcd;
 #[doc(hidden)]
 pub mod etcd_load_messages;

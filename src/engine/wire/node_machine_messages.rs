@@ -18,7 +18,7 @@ use crate::kernel::{Digest, SharedMap, Slot, Span, Ticket};
 
 use super::admission_webhook_messages::Review;
 use super::cri::{ContainerId, CriCall};
-use super::dns_records_and_queries::Query;
+use super::dns::Query;
 use super::gateway_routing_table::GatewayTable;
 use super::ingress_routing_table::{IngressTable, Url};
 use super::network_policy_table::{Caller, Policies};

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::{ObjectKey, Service, Str};
 use crate::kernel::Slot;
 
-use super::dns_records_and_queries::Lookup;
+use super::dns::Lookup;
 use super::kube_proxy_messages::Balancing;
 use super::node_machine_messages::{EntryPoint, Target};
 

@@ -2,8 +2,8 @@
 
 use unicode_width::UnicodeWidthStr as _;
 
+use crate::texts::escaping::printable;
 use crate::texts::sweep_plots::Plots;
-use crate::texts::terminal_and_shell_escaping::printable;
 use crate::texts::{Key as _, Lang};
 
 use super::axis::Axis;

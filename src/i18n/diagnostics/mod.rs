@@ -7,14 +7,14 @@ use super::{Lang, Pair};
 
 pub mod api_validation;
 pub mod cluster_dump;
+pub mod contradictions;
 pub mod course;
-pub mod encoding_and_limits;
 #[doc(hidden)]
 pub mod etcd_alone;
+pub mod input;
 pub mod key_bindings;
 pub mod prerequisite_command_hints;
 pub mod program_catalog;
-pub mod times_and_contradictions;
 pub mod unknown_names;
 pub mod unreadable_files;
 
@@ -72,13 +72,13 @@ pub fn all() -> impl Iterator<Item = &'static CodeText> {
     let areas = [
         unreadable_files::ALL,
         yaml_syntax::ALL,
-        encoding_and_limits::ALL,
+        input::ALL,
         ron_syntax::ALL,
         schema_mismatch::ALL,
         api_validation::ALL,
         unknown_names::ALL,
         component_flags::ALL,
-        times_and_contradictions::ALL,
+        contradictions::ALL,
         etcd_alone::ALL,
         cluster_dump::ALL,
         course::ALL,
@@ -156,10 +156,10 @@ mod tests {
         assert_complete::<component_flags::Origin>();
         assert_complete::<component_flags::Form>();
         assert_complete::<component_flags::Rule>();
-        assert_complete::<times_and_contradictions::Whom>();
-        assert_complete::<times_and_contradictions::Resource>();
-        assert_complete::<encoding_and_limits::Character>();
-        assert_complete::<encoding_and_limits::Input>();
+        assert_complete::<contradictions::Whom>();
+        assert_complete::<contradictions::Resource>();
+        assert_complete::<input::Character>();
+        assert_complete::<input::Input>();
         assert_complete::<Frame>();
         assert_complete::<Label>();
     }

@@ -1,13 +1,13 @@
 //! The entry point of loading: takes file names and returns a plan and all diagnostics.
 
 mod common_mistake_hints;
-mod findings_without_values;
+mod fragments;
 mod from_dump;
 mod group_manifests_by_argument;
 mod loaded_dump;
 mod program_catalog_entries;
 mod read_source_files;
-mod single_step_or_predicate;
+mod redacted_diagnostics;
 
 use crate::kernel::OrderedMap;
 use crate::programs::Catalog;
@@ -24,14 +24,14 @@ use crate::scenario::source::{FileId, Files, Place, ReadError, Sources, Span, jo
 use crate::scenario::steps::Action;
 use crate::scenario::syntax_tree::deserializer::{self, Cx};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::{caveats, default_scenario_and_overrides, limits, ron};
+use crate::scenario::{caveats, default_scenario, limits, overrides, ron};
 use crate::texts::diagnostics::{
-    encoding_and_limits, times_and_contradictions, unknown_names, unreadable_files as file_texts,
+    contradictions, input, unknown_names, unreadable_files as file_texts,
 };
 
+pub use fragments::{action, action_now, action_with_objects, predicate};
 #[doc(hidden)]
 pub use loaded_dump::LoadedDump;
-pub use single_step_or_predicate::{action, action_now, action_with_objects, predicate};
 
 /// What a load brought: the value, if the texts were good enough, and all findings.
 #[derive(Clone, Debug)]
@@ -232,11 +232,9 @@ impl<'s> Loading<'s> {
         let others = self.dump(names);
         let manifests = self.manifests(&others, overrides);
         let catalog = self.catalog(None);
-        let mut scenario = default_scenario_and_overrides::scenario(&catalog, names, &manifests);
+        let mut scenario = default_scenario::scenario(&catalog, names, &manifests);
         if let Some((standing, _)) = &self.standing {
-            scenario
-                .expect
-                .extend(default_scenario_and_overrides::stays(&catalog, standing, &manifests));
+            scenario.expect.extend(default_scenario::stays(&catalog, standing, &manifests));
         }
         self.stand(&mut scenario.cluster);
         let file = self.overrides(&mut scenario, overrides);
@@ -263,9 +261,7 @@ impl<'s> Loading<'s> {
             let text = made.manifest();
             let manifest = self.read_manifest(made.name.clone(), text.clone());
             later.insert(scenario.steps.len(), vec![manifest]);
-            scenario
-                .steps
-                .push(default_scenario_and_overrides::brought((text, &made.namespace), manifests));
+            scenario.steps.push(default_scenario::brought((text, &made.namespace), manifests));
         }
         later
     }
@@ -318,7 +314,7 @@ impl<'s> Loading<'s> {
         self.check(&scenario, &manifests, &later, id);
         self.name_invisible(id);
         let is_bare = scenario.expect.is_empty();
-        default_scenario_and_overrides::leave_out_what_never_comes(&mut scenario);
+        default_scenario::leave_out_what_never_comes(&mut scenario);
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
         manifest::note_stored_only(&all, &mut self.found);
         let mut doubts = caveats::find(&catalog, &all);
@@ -359,17 +355,13 @@ impl<'s> Loading<'s> {
             (copies.fold(1, u64::saturating_mul), Place { file: from.1, span: apply.span });
         if copies > limits::COPIES {
             let most = limits::COPIES.to_string();
-            self.found.push(
-                Diagnostic::error(&times_and_contradictions::TOO_MANY_COPIES, place)
-                    .arg("most", most),
-            );
+            self.found
+                .push(Diagnostic::error(&contradictions::TOO_MANY_COPIES, place).arg("most", most));
             return Vec::new();
         }
         if copies.saturating_mul(text.len() as u64) > limits::COPIES_BYTES as u64 {
             let most = limits::mebibytes(limits::COPIES_BYTES);
-            self.found.push(
-                Diagnostic::error(&encoding_and_limits::COPIES_TOO_LARGE, place).arg("most", most),
-            );
+            self.found.push(Diagnostic::error(&input::COPIES_TOO_LARGE, place).arg("most", most));
             return Vec::new();
         }
         let mut texts = vec![(name, text)];
@@ -426,7 +418,7 @@ impl<'s> Loading<'s> {
                 }
             }
             Apply::Many(_) => {
-                self.found.push(Diagnostic::error(&times_and_contradictions::MANY_IN_MANY, place));
+                self.found.push(Diagnostic::error(&contradictions::MANY_IN_MANY, place));
                 None
             }
         }
@@ -434,11 +426,7 @@ impl<'s> Loading<'s> {
 
     /// Puts the command line's words in place of the file's; slips are shown as a text of their own.
     fn overrides(&mut self, scenario: &mut Scenario, overrides: &Overrides) -> Option<FileId> {
-        default_scenario_and_overrides::apply_overrides(
-            scenario,
-            overrides,
-            (&mut self.files, &mut self.found),
-        )
+        overrides::apply_overrides(scenario, overrides, (&mut self.files, &mut self.found))
     }
 
     fn check(

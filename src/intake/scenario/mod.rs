@@ -13,7 +13,7 @@
 //! | `faults` `steps` `expect` | its words, one file each |
 //! | `context` | what a step can do to a running cluster |
 //! | `check` | names, moments, contradictions |
-//! | `plan` `default_scenario_and_overrides` | what the laboratory gets; a scenario for manifests that come alone |
+//! | `plan` `default_scenario` `overrides` | what the laboratory gets; a scenario for manifests that come alone; command-line overrides |
 //! | `dump` | a cluster that was there before, as `kubectl get` prints it |
 //! | `settings` | a name from a scenario finds its constant |
 //! | `manifest` | Kubernetes YAML, strictly |
@@ -28,13 +28,14 @@
 pub mod caveats;
 pub mod check;
 pub mod context;
-pub mod default_scenario_and_overrides;
+pub mod default_scenario;
 pub mod dump;
 pub mod expect;
 pub mod faults;
 pub mod insert_source_entry;
 pub mod load;
 pub mod manifest;
+mod overrides;
 pub mod plan;
 pub mod remove_source_entry;
 pub mod scalar_types;

@@ -6,7 +6,7 @@
 
 use crate::api::Kind;
 use crate::kernel::SimTime;
-use crate::scenario::default_scenario_and_overrides::PUBLIC;
+use crate::scenario::default_scenario::PUBLIC;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::insert_source_entry::{with_entry, with_field, with_nodes, with_setting};

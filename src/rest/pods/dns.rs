@@ -6,7 +6,7 @@
 use prova_engine::api::service::dns_service;
 use prova_engine::api::{Kind, ObjectKey, Service};
 use prova_engine::programs::shell::Finished;
-use prova_engine::wire::dns_records_and_queries::{self, Record};
+use prova_engine::wire::dns::{self, Record};
 use prova_engine::wire::node_machine_messages::Rules;
 
 use super::exec::Context;
@@ -75,7 +75,7 @@ fn records(rules: &Rules, name: &str) -> Option<Vec<Record>> {
     let mut labels = name.strip_suffix(ZONE)?.rsplit('.');
     let (namespace, service) = (labels.next()?, labels.next()?);
     let own = rules.get(&ObjectKey::new(namespace, service))?;
-    let mut records = dns_records_and_queries::records(&own.service, &own.slices);
+    let mut records = dns::records(&own.service, &own.slices);
     records.retain(|record| record.name == name && record.kind != "SRV");
     (!records.is_empty()).then_some(records)
 }

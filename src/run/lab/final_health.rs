@@ -26,7 +26,7 @@ use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::observe::Model;
 use crate::programs::Catalog;
 use crate::programs::shell;
-use crate::scenario::default_scenario_and_overrides::wants_pods;
+use crate::scenario::default_scenario::wants_pods;
 use crate::scenario::steps::Action;
 use crate::wire::cri::ContainerIndex;
 

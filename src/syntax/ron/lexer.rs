@@ -4,7 +4,7 @@ use crate::diagnostic::{Diagnostic, Diagnostics};
 use crate::limits;
 use crate::lookalike_characters::{self, Lookalike};
 use crate::source::{FileId, Place, SourceFile, Span};
-use crate::texts::diagnostics::{CodeText, encoding_and_limits, ron_syntax, yaml_syntax};
+use crate::texts::diagnostics::{CodeText, input, ron_syntax, yaml_syntax};
 
 /// What a token is.
 #[derive(Clone, Debug, PartialEq)]
@@ -51,10 +51,8 @@ pub(super) fn tokens(file: &SourceFile, id: FileId, found: &mut Diagnostics) -> 
         lexer.skip_blank();
         let token = lexer.token();
         if tokens.len() == limits::RON_TOKENS {
-            let long = Diagnostic::error(
-                &encoding_and_limits::RON_TOO_LONG,
-                Place { file: id, span: token.span },
-            );
+            let long =
+                Diagnostic::error(&input::RON_TOO_LONG, Place { file: id, span: token.span });
             lexer.found.push(long.arg("most", limits::RON_TOKENS.to_string()));
             return None;
         }

@@ -7,6 +7,7 @@ use serde::de;
 use super::deserializer::Cx;
 use super::value_path::Path;
 use super::{Node, Value};
+use crate::api::quantity::{Parts, Quantity};
 use crate::diagnostic::{Arg, Diagnostic};
 use crate::did_you_mean::nearest;
 use crate::source::Span;
@@ -194,38 +195,10 @@ pub(super) fn wrong_type(cx: &mut Cx<'_>, (node, path): (&Node, &Path<'_>), expe
 ///
 /// Source: kubernetes/apimachinery:pkg/api/resource/quantity.go (the grammar in its comment).
 pub(super) fn is_quantity(text: &str) -> bool {
-    let number = text.strip_prefix(['+', '-']).unwrap_or(text);
-    let end = number.find(|letter: char| !letter.is_ascii_digit() && letter != '.');
-    let (digits, suffix) = number.split_at(end.unwrap_or(number.len()));
-    let points = digits.bytes().filter(|byte| *byte == b'.').count();
-    if points > 1 || digits.len() == points {
-        return false;
-    }
-    let exponent = suffix.strip_prefix(['e', 'E']).filter(|rest| !rest.is_empty());
-    if let Some(power) = exponent {
-        let power = power.strip_prefix(['+', '-']).unwrap_or(power);
-        return !power.is_empty()
-            && power.len() < 4
-            && power.bytes().all(|byte| byte.is_ascii_digit());
-    }
-    matches!(
-        suffix,
-        "" | "n"
-            | "u"
-            | "m"
-            | "k"
-            | "M"
-            | "G"
-            | "T"
-            | "P"
-            | "E"
-            | "Ki"
-            | "Mi"
-            | "Gi"
-            | "Ti"
-            | "Pi"
-            | "Ei"
-    )
+    let Ok(parts) = Parts::split(text) else { return false };
+    let has_digit = text.trim_end_matches(parts.suffix).contains(|ch: char| ch.is_ascii_digit());
+    let exponent_digits = parts.suffix.bytes().filter(u8::is_ascii_digit).count();
+    has_digit && exponent_digits < 4 && text.parse::<Quantity>().is_ok()
 }
 
 /// Does the node have a key that looks like `field` with a slip of the finger?

@@ -20,7 +20,7 @@ use crate::limits;
 use crate::lookalike_characters;
 use crate::source::{FileId, Place, SourceFile, Span};
 use crate::syntax_tree::{Entry, Node, Value};
-use crate::texts::diagnostics::{encoding_and_limits, yaml_syntax};
+use crate::texts::diagnostics::{input, yaml_syntax};
 
 /// One document of a file.
 #[derive(Clone, Debug, PartialEq)]
@@ -90,9 +90,7 @@ impl Whole<'_> {
             return found;
         }
         let mut found = Diagnostics::new();
-        found.push(
-            Diagnostic::error(&encoding_and_limits::JSON_SYNTAX, place).arg("detail", expected),
-        );
+        found.push(Diagnostic::error(&input::JSON_SYNTAX, place).arg("detail", expected));
         found
     }
 
@@ -281,8 +279,7 @@ impl<'t> Builder<'t> {
             }
             Event::Scalar(text, style, anchor, tag) => {
                 if text.len() > limits::SCALAR_BYTES {
-                    let long =
-                        Diagnostic::error(&encoding_and_limits::VALUE_TOO_LONG, self.place(span));
+                    let long = Diagnostic::error(&input::VALUE_TOO_LONG, self.place(span));
                     self.found.push(long.arg("most", limits::mebibytes(limits::SCALAR_BYTES)));
                     return Err(span.start);
                 }

@@ -6,7 +6,7 @@
 use crate::diagnostic::Diagnostic;
 use crate::limits::{self, DOCUMENTS, OBJECT_BYTES};
 use crate::source::{FileId, Place, Span};
-use crate::texts::diagnostics::{encoding_and_limits, yaml_syntax};
+use crate::texts::diagnostics::{input, yaml_syntax};
 
 /// The parts of `text` from `start` on, cut before every `---` line as `kubectl` cuts a file.
 ///
@@ -88,8 +88,7 @@ pub(super) fn too_big(place: Place) -> Diagnostic {
 
 /// The error for one document more than a file may have.
 pub(super) fn too_many(place: Place) -> Diagnostic {
-    Diagnostic::error(&encoding_and_limits::TOO_MANY_DOCUMENTS, place)
-        .arg("most", DOCUMENTS.to_string())
+    Diagnostic::error(&input::TOO_MANY_DOCUMENTS, place).arg("most", DOCUMENTS.to_string())
 }
 
 /// Why `text` from `start` on is not worth parsing, if that can be seen without parsing it.

@@ -2,10 +2,10 @@
 
 pub mod command_labels;
 pub mod exercise_panel;
+pub mod general;
 #[doc(hidden)]
 pub mod guided_path;
 pub mod kubectl;
-pub mod prompts_and_notices;
 pub mod screen_reader;
 pub mod views;
 

@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use prova::course::embedded_assets;
+use prova::texts::escaping::{printable, restored_json, shell_word};
 use prova::texts::output_files::Output;
-use prova::texts::terminal_and_shell_escaping::{printable, restored_json, shell_word};
 use serde_json::{Value, json};
 
 use super::{ends, err, names, out, place, put, read, shell};

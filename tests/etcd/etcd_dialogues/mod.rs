@@ -5,7 +5,7 @@
 //! moment. `ask …` does not wait for the answer; `run` tells which answers have come.
 
 use crate::dialogue;
-use crate::etcd_stage;
+use crate::etcd_harness;
 
 mod formatting;
 
@@ -19,7 +19,7 @@ use prova::wire::etcd::{
     LeaseTimeToLiveRequest, PutRequest, RangeRequest, WatchCreate, WatchRequest,
 };
 
-use etcd_stage::Stage;
+use etcd_harness::Stage;
 use formatting::{answer_text, note_text, watch_text};
 
 /// A cluster, once the dialogue has made one.

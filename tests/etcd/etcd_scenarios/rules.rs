@@ -7,7 +7,7 @@ use prova::wire::etcd::{
 };
 
 use super::play;
-use crate::etcd_stage::Stage;
+use crate::etcd_harness::Stage;
 
 #[test]
 fn a_member_without_a_majority_ends_watches_and_serves_nobody_after_a_restart() {

@@ -2,7 +2,7 @@
 //! slow down. Raft's invariants are read from the members' notes, and afterwards everybody must
 //! come together: one leader, equal stores, and every acknowledged write in place.
 
-use crate::etcd_stage;
+use crate::etcd_harness;
 mod schedules;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,7 +16,7 @@ use prova::wire::etcd::{
 };
 use prova::wire::observer_notes::{RaftNote, RaftRole};
 
-use etcd_stage::Stage;
+use etcd_harness::Stage;
 
 /// A small generator, so that a storm is a number.
 struct Dice(u64);

@@ -5,7 +5,7 @@ use prova::controllers::daemonset::node_eligibility::Eligibility;
 use serde_json::{Value, json};
 
 use super::case::{Case, same};
-use super::stage;
+use super::fixtures;
 
 /// Runs one case.
 pub(crate) fn run(case: &Case) -> Result<(), String> {
@@ -16,9 +16,9 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
             node.spec.unschedulable = input["unschedulable"] == json!(true);
             if node.spec.unschedulable {
                 let taint = json!([["node.kubernetes.io/unschedulable", "NoSchedule"]]);
-                node.spec.taints.extend(stage::taints(&taint)?);
+                node.spec.taints.extend(fixtures::taints(&taint)?);
             }
-            node.spec.taints.extend(stage::taints(&input["taints"])?);
+            node.spec.taints.extend(fixtures::taints(&input["taints"])?);
             let verdict = Eligibility::of(&spec(&input["template"])?).verdict(&node);
             same("run", &Some(verdict.run), &expect["run"].as_bool())?;
             same("keep", &Some(verdict.keep), &expect["keep"].as_bool())
@@ -34,16 +34,16 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
 }
 
 fn node(of: &Value) -> Result<Node, String> {
-    let mut node = stage::node("test-node", stage::labels(&of["labels"]));
-    node.spec.taints = stage::taints(&of["taints"])?;
-    node.status.allocatable = stage::resources(&of["allocatable"])?;
+    let mut node = fixtures::node("test-node", fixtures::labels(&of["labels"]));
+    node.spec.taints = fixtures::taints(&of["taints"])?;
+    node.status.allocatable = fixtures::resources(&of["allocatable"])?;
     Ok(node)
 }
 
 fn spec(of: &Value) -> Result<PodSpec, String> {
     let requirement =
         |part: &Value| json!({"key": part[0], "operator": part[1], "values": part[2]});
-    let terms: Vec<Value> = stage::list(&of["affinity"]).map(requirement).collect();
+    let terms: Vec<Value> = fixtures::list(&of["affinity"]).map(requirement).collect();
     let mut spec = json!({"nodeName": of["nodeName"].as_str().unwrap_or_default()});
     if of["nodeSelector"].is_object() {
         spec["nodeSelector"] = of["nodeSelector"].clone();

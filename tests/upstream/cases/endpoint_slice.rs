@@ -14,7 +14,7 @@ use prova::controllers::endpoint_slice::{pods_to_endpoints, reconciler::same_lab
 use serde_json::{Value, json};
 
 use super::case::{Case, same, text_or};
-use super::stage::{self, list, pairs, text};
+use super::fixtures::{self, list, pairs, text};
 
 /// Runs one case.
 pub(crate) fn run(case: &Case) -> Result<(), String> {
@@ -25,7 +25,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         "endpoint" => {
             let zone = text(&input["zone"]);
             let labels = Labels::default().with(LABEL_ZONE, zone.clone());
-            let node = (!zone.is_empty()).then(|| stage::node("node-1", labels));
+            let node = (!zone.is_empty()).then(|| fixtures::node("node-1", labels));
             let endpoint =
                 pods_to_endpoints::endpoint(service()?.as_ref(), pod()?.as_ref(), node.as_ref());
             let got = serde_json::to_value(&endpoint).map_err(|why| why.to_string())?;
@@ -48,8 +48,8 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         }
         "labels" => {
             let (own, known) = (reconciler::labels(service()?.as_ref()), &input["slice_labels"]);
-            same("labels", &own, &stage::labels(&expect["labels"]))?;
-            let updated = !same_labels(&own, &stage::labels(known));
+            same("labels", &own, &fixtures::labels(&expect["labels"]))?;
+            let updated = !same_labels(&own, &fixtures::labels(known));
             same("updated", &updated, &expect["updated"].as_bool().unwrap_or(updated))
         }
         "belongs" => same(
@@ -153,7 +153,7 @@ fn pack(input: &Value, expect: &Value) -> Result<(), String> {
     for (place, given) in list(&input["existing"]).enumerate() {
         let mut slice = EndpointSlice { address_type: "IPv4".into(), ..EndpointSlice::default() };
         slice.metadata.name = format!("slice-{place}").into();
-        slice.metadata.labels = stage::labels(&given["labels"]);
+        slice.metadata.labels = fixtures::labels(&given["labels"]);
         let port = given["port"].as_i64().and_then(|port| i32::try_from(port).ok());
         let of = |port| EndpointPort { port, protocol: "TCP".into(), ..EndpointPort::default() };
         slice.ports = port.map(of).into_iter().collect();
@@ -170,7 +170,7 @@ fn pack(input: &Value, expect: &Value) -> Result<(), String> {
         numbers(&input["pods"]).into_iter().map(|number| pod(input, number, true)).collect();
     let nodes = if input["nodes"].is_null() { json!(["node-1"]) } else { input["nodes"].clone() };
     let nodes: BTreeMap<Str, Arc<Node>> = list(&nodes)
-        .map(|name| (text(name), Arc::new(stage::node(&text(name), Labels::default()))))
+        .map(|name| (text(name), Arc::new(fixtures::node(&text(name), Labels::default()))))
         .collect();
     let pods = pods?;
     let wanted = pods_to_endpoints::wanted(&service, pods.iter(), |name| nodes.get(name));

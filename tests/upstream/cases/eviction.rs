@@ -10,7 +10,7 @@ use prova::wire::stats_summary::{ContainerUse, NodeUse, PodUse, Share};
 use serde_json::{Value, json};
 
 use super::case::{Case, same, text_or};
-use super::stage::{list, quantity};
+use super::fixtures::{list, quantity};
 
 /// Runs one case.
 pub(crate) fn run(case: &Case) -> Result<(), String> {

@@ -13,16 +13,16 @@ use prova::scheduler::plugins::inter_pod_affinity::InterPodAffinity;
 use serde_json::Value;
 
 use super::case::{Case, same, text_or};
-use super::stage;
+use super::fixtures;
 
 /// Runs one case.
 pub(crate) fn run(case: &Case) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     let mut snapshot = stage(input)?;
-    let pod = stage::info(pod(1000, &input["pod"])?);
+    let pod = fixtures::info(pod(1000, &input["pod"])?);
     let mut plugin = InterPodAffinity::default();
     if let Some(weight) = input.get("hardPodAffinityWeight") {
-        plugin.hard_pod_affinity_weight = stage::number(weight)?;
+        plugin.hard_pod_affinity_weight = fixtures::number(weight)?;
     }
     let filtered = plugin.pre_filter(&pod, &mut snapshot);
     match case.kind() {
@@ -47,7 +47,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
                 scores = ids.iter().copied().map(score).collect();
                 plugin.normalize(&state, &mut scores);
             }
-            stage::same_scores(&snapshot, &ids, &scores, &expect["scores"])
+            fixtures::same_scores(&snapshot, &ids, &scores, &expect["scores"])
         }
         _ => case.unknown_kind(),
     }
@@ -75,7 +75,7 @@ fn filter<S>(
         };
         got.insert(node.name.to_string(), word);
     }
-    let nodes = stage::pairs(&expect["nodes"]);
+    let nodes = fixtures::pairs(&expect["nodes"]);
     let want = nodes.map(|(name, word)| (name.clone(), word.as_str().unwrap_or(""))).collect();
     same("nodes", &got, &want)
 }
@@ -96,30 +96,31 @@ fn word_of(rejection: &Rejection) -> Result<&'static str, String> {
 }
 
 fn stage(input: &Value) -> Result<Snapshot, String> {
-    let nodes = stage::pairs(&input["nodes"]);
-    let nodes = nodes.map(|(name, labels)| stage::node(name, stage::labels(labels))).collect();
+    let nodes = fixtures::pairs(&input["nodes"]);
+    let nodes =
+        nodes.map(|(name, labels)| fixtures::node(name, fixtures::labels(labels))).collect();
     let mut pods = Vec::new();
-    for (number, existing) in (0..).zip(stage::list(&input["existing"])) {
+    for (number, existing) in (0..).zip(fixtures::list(&input["existing"])) {
         let mut pod = pod(number, &existing[1])?;
-        pod.spec.node_name = stage::text(&existing[0]);
+        pod.spec.node_name = fixtures::text(&existing[0]);
         pods.push(pod);
     }
-    let mut snapshot = stage::snapshot(nodes, pods);
-    for (name, labels) in stage::pairs(&input["namespaces"]) {
-        snapshot.set_namespace(&name.as_str().into(), Some(&stage::labels(labels)));
+    let mut snapshot = fixtures::snapshot(nodes, pods);
+    for (name, labels) in fixtures::pairs(&input["namespaces"]) {
+        snapshot.set_namespace(&name.as_str().into(), Some(&fixtures::labels(labels)));
     }
     Ok(snapshot)
 }
 
 fn pod(number: u64, value: &Value) -> Result<Pod, String> {
     let rule = |required: &str, preferred: &str| -> Result<Option<PodAffinity>, String> {
-        let required: Result<Vec<_>, String> = stage::list(&value[required]).map(term).collect();
+        let required: Result<Vec<_>, String> = fixtures::list(&value[required]).map(term).collect();
         let weighed = |item: &Value| -> Result<WeightedPodAffinityTerm, String> {
-            let weight = i32::try_from(stage::number(&item[0])?).map_err(|e| e.to_string())?;
+            let weight = i32::try_from(fixtures::number(&item[0])?).map_err(|e| e.to_string())?;
             Ok(WeightedPodAffinityTerm { weight, pod_affinity_term: term(&item[1])? })
         };
         let preferred: Result<Vec<_>, String> =
-            stage::list(&value[preferred]).map(weighed).collect();
+            fixtures::list(&value[preferred]).map(weighed).collect();
         let rule = PodAffinity {
             required_during_scheduling_ignored_during_execution: required?,
             preferred_during_scheduling_ignored_during_execution: preferred?,
@@ -133,8 +134,8 @@ fn pod(number: u64, value: &Value) -> Result<Pod, String> {
     };
     let affinity = (affinity != Affinity::default()).then(|| Arc::new(affinity));
     let spec = PodSpec { affinity, ..PodSpec::default() };
-    let mut pod = stage::pod(number, stage::labels(&value["labels"]), spec);
-    pod.metadata.namespace = stage::text(&value["namespace"]);
+    let mut pod = fixtures::pod(number, fixtures::labels(&value["labels"]), spec);
+    pod.metadata.namespace = fixtures::text(&value["namespace"]);
     Ok(pod)
 }
 
@@ -144,17 +145,17 @@ fn term(value: &Value) -> Result<PodAffinityTerm, String> {
             return Ok(None);
         }
         let one = |item: &Value| -> Result<Requirement, String> {
-            stage::requirement((&item[0], &item[1], &item[2]), "").map_err(|e| format!("{e:?}"))
+            fixtures::requirement((&item[0], &item[1], &item[2]), "").map_err(|e| format!("{e:?}"))
         };
-        let match_expressions = stage::list(value).map(one).collect::<Result<_, _>>()?;
+        let match_expressions = fixtures::list(value).map(one).collect::<Result<_, _>>()?;
         Ok(Some(LabelSelector { match_expressions, ..LabelSelector::default() }))
     };
-    let keys = |field: &str| stage::list(&value[field]).map(stage::text).collect();
+    let keys = |field: &str| fixtures::list(&value[field]).map(fixtures::text).collect();
     Ok(PodAffinityTerm {
         label_selector: selector(&value["sel"])?,
         namespaces: keys("namespaces"),
         namespace_selector: selector(&value["namespaceSelector"])?,
-        topology_key: stage::text(&value["topologyKey"]),
+        topology_key: fixtures::text(&value["topologyKey"]),
         match_label_keys: keys("matchLabelKeys"),
         mismatch_label_keys: keys("mismatchLabelKeys"),
     })

@@ -18,7 +18,7 @@ use prova::kernel::{SimTime, Span};
 use serde_json::{Value, json};
 
 use super::case::{Case, either, same, text_or};
-use super::stage::list;
+use super::fixtures::list;
 
 /// The moment of every case; far enough from the start for any age.
 const NOW: Time = Time(SimTime::from_secs(1_000_000));

@@ -13,7 +13,7 @@ use prova::scheduler::plugins::node_affinity::NodeAffinity;
 use serde_json::Value;
 
 use super::case::{Case, same, text_or};
-use super::stage;
+use super::fixtures;
 
 /// Runs one case.
 pub(crate) fn run(case: &Case) -> Result<(), String> {
@@ -29,19 +29,19 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
 }
 
 fn pod(input: &Value) -> Result<Pod, String> {
-    let required = stage::selector(input.get("required"))?;
-    let preferred = stage::preferred(&input["preferred"])?;
+    let required = fixtures::selector(input.get("required"))?;
+    let preferred = fixtures::preferred(&input["preferred"])?;
     let spec = PodSpec {
-        node_selector: stage::labels(&input["nodeSelector"]),
-        affinity: Some(stage::affinity(required, preferred)),
+        node_selector: fixtures::labels(&input["nodeSelector"]),
+        affinity: Some(fixtures::affinity(required, preferred)),
         ..PodSpec::default()
     };
-    Ok(stage::pod(1, Labels::default(), spec))
+    Ok(fixtures::pod(1, Labels::default(), spec))
 }
 
 fn named(input: &Value) -> (String, Labels) {
     let node = &input["node"];
-    (text_or(node, "name", "").to_owned(), stage::labels(&node["labels"]))
+    (text_or(node, "name", "").to_owned(), fixtures::labels(&node["labels"]))
 }
 
 fn matched(case: &Case) -> Result<(), String> {
@@ -49,43 +49,43 @@ fn matched(case: &Case) -> Result<(), String> {
     let pod = pod(case.input())?;
     let required = RequiredNodeAffinity::of(&pod.spec).matches(&name, &labels);
     // With the rules that the scheduler adds; a node that is new helps if it suits.
-    let suits = plugin(case.input())?.node_change_helps(&pod, None, &stage::node(&name, labels));
+    let suits = plugin(case.input())?.node_change_helps(&pod, None, &fixtures::node(&name, labels));
     same("match", &Some(required && suits), &case.expect()["match"].as_bool())
 }
 
 fn same_errors(found: &[FieldError], wanted: &Value) -> Result<(), String> {
     let found: Vec<(&str, &str)> = found.iter().map(|e| (e.field.as_str(), e.kind)).collect();
     let wanted: Vec<(&str, &str)> =
-        stage::list(wanted).map(|e| (text_or(e, "field", ""), text_or(e, "kind", ""))).collect();
+        fixtures::list(wanted).map(|e| (text_or(e, "field", ""), text_or(e, "kind", ""))).collect();
     same("errors", &found, &wanted)
 }
 
 fn selector_error(case: &Case) -> Result<(), String> {
     let input = case.input();
-    let mut found = preferred_errors(&stage::preferred(&input["preferred"])?);
-    if let Some(selector) = stage::selector(input.get("required"))? {
+    let mut found = preferred_errors(&fixtures::preferred(&input["preferred"])?);
+    if let Some(selector) = fixtures::selector(input.get("required"))? {
         found.extend(selector.errors());
     }
     same_errors(&found, &case.expect()["errors"])
 }
 
 fn preferred_raw(case: &Case) -> Result<(), String> {
-    let terms = stage::preferred(&case.input()["preferred"])?;
+    let terms = fixtures::preferred(&case.input()["preferred"])?;
     if let Some(wanted) = case.expect().get("errors") {
         return same_errors(&preferred_errors(&terms), wanted);
     }
     same("errors", &preferred_errors(&terms), &Vec::new())?;
     let (name, labels) = named(case.input());
-    let want = stage::number(&case.expect()["score"])?;
+    let want = fixtures::number(&case.expect()["score"])?;
     same("score", &preferred_weight(&terms, &name, &labels), &want)
 }
 
 fn plugin(input: &Value) -> Result<NodeAffinity, String> {
     let added = Affinity {
-        required_during_scheduling_ignored_during_execution: stage::selector(
+        required_during_scheduling_ignored_during_execution: fixtures::selector(
             input.get("added_required"),
         )?,
-        preferred_during_scheduling_ignored_during_execution: stage::preferred(&input["added"])?,
+        preferred_during_scheduling_ignored_during_execution: fixtures::preferred(&input["added"])?,
     };
     Ok(NodeAffinity { added: (added != Affinity::default()).then(|| Arc::new(added)) })
 }
@@ -93,29 +93,30 @@ fn plugin(input: &Value) -> Result<NodeAffinity, String> {
 fn score(case: &Case) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     let plugin = plugin(input)?;
-    let nodes = stage::pairs(&input["nodes"]);
-    let nodes = nodes.map(|(name, labels)| stage::node(name, stage::labels(labels))).collect();
-    let mut snapshot = stage::snapshot(nodes, Vec::new());
+    let nodes = fixtures::pairs(&input["nodes"]);
+    let nodes =
+        nodes.map(|(name, labels)| fixtures::node(name, fixtures::labels(labels))).collect();
+    let mut snapshot = fixtures::snapshot(nodes, Vec::new());
     let ids = snapshot.order().to_vec();
-    let pod = stage::info(pod(input)?);
+    let pod = fixtures::info(pod(input)?);
     let mut scores = vec![0; ids.len()];
     if let Some(state) = plugin.pre_score(&pod, &ids, &mut snapshot) {
         let score = |id| plugin.score(&state, snapshot.node(id), &snapshot);
         scores = ids.iter().copied().map(score).collect();
         plugin.normalize(&state, &mut scores);
     }
-    stage::same_scores(&snapshot, &ids, &scores, &expect["scores"])
+    fixtures::same_scores(&snapshot, &ids, &scores, &expect["scores"])
 }
 
 fn requirements(case: &Case) -> Result<(), String> {
     let expect = case.expect();
     let read = |(i, item): (usize, &Value)| {
         let path = format!("root[{i}]");
-        let wanted = stage::requirement((&item[0], &item[1], &item[2]), &path)?;
+        let wanted = fixtures::requirement((&item[0], &item[1], &item[2]), &path)?;
         checked_requirement(&wanted, &path)
     };
     let read: Result<Vec<_>, FieldError> =
-        stage::list(&case.input()["requirements"]).enumerate().map(read).collect();
+        fixtures::list(&case.input()["requirements"]).enumerate().map(read).collect();
     let mut found = match (read, expect.get("error")) {
         (Err(error), Some(wanted)) => {
             let wanted = (text_or(wanted, "field", ""), text_or(wanted, "kind", ""));
@@ -139,7 +140,7 @@ fn requeue(case: &Case) -> Result<(), String> {
     let input = case.input();
     let node = |field: &str| {
         let labels = input.get(field).filter(|labels| labels.is_object());
-        labels.map(|labels| stage::node("node", stage::labels(labels)))
+        labels.map(|labels| fixtures::node("node", fixtures::labels(labels)))
     };
     let new = node("new_labels").ok_or("a node event without its node")?;
     let old = node("old_labels");

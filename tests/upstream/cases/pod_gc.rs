@@ -9,7 +9,7 @@ use prova::kernel::{SimTime, Span};
 use serde_json::{Value, json};
 
 use super::case::{Case, same, text_or};
-use super::stage::list;
+use super::fixtures::list;
 use super::world::World;
 
 /// Runs one case: a first sweep, what changes then, and another sweep after `after` quarantines.

@@ -15,7 +15,7 @@ use prova::scheduler::preemption::{
 use serde_json::{Value, json};
 
 use super::case::{Case, same, text_or};
-use super::stage;
+use super::fixtures;
 
 /// Runs one case.
 pub(crate) fn run(case: &Case) -> Result<(), String> {
@@ -27,7 +27,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         "custom_ordering" if expect["victims"].is_array() => {
             let victims = found.iter().flat_map(|it| &it.victims);
             let got: Vec<Str> = victims.map(|info| info.pod.metadata.name.clone()).collect();
-            same("victims", &got, &stage::list(&expect["victims"]).map(stage::text).collect())
+            same("victims", &got, &fixtures::list(&expect["victims"]).map(fixtures::text).collect())
         }
         "dry_run" | "custom_eligibility" | "custom_ordering" => {
             let got: BTreeMap<String, BTreeSet<String>> = found
@@ -37,11 +37,14 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
                     (name(it), victims.collect())
                 })
                 .collect();
-            let wanted = stage::pairs(&expect["candidates"]).map(|(node, victims)| {
-                (node.clone(), stage::list(victims).map(|it| stage::text(it).to_string()).collect())
+            let wanted = fixtures::pairs(&expect["candidates"]).map(|(node, victims)| {
+                (
+                    node.clone(),
+                    fixtures::list(victims).map(|it| fixtures::text(it).to_string()).collect(),
+                )
             });
             same("candidates", &got, &wanted.collect())?;
-            for (node, count) in stage::pairs(&expect["pdb_violations"]) {
+            for (node, count) in fixtures::pairs(&expect["pdb_violations"]) {
                 let candidate = found.iter().find(|it| name(it) == *node);
                 let got = candidate.map(|it| it.violations as u64);
                 same("pdb_violations", &got, &count.as_u64())?;
@@ -50,7 +53,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         }
         "select" => {
             let chosen = best(found.clone()).map(|it| name(&it)).unwrap_or_default();
-            let any = stage::list(&expect["node_any_of"]).any(|node| *node == *chosen);
+            let any = fixtures::list(&expect["node_any_of"]).any(|node| *node == *chosen);
             if any { Ok(()) } else { Err(format!("chosen: {chosen}")) }
         }
         _ => case.unknown_kind(),
@@ -59,19 +62,19 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
 
 fn stage(input: &Value) -> Result<Snapshot, String> {
     let (mut nodes, mut pods) = (Vec::new(), Vec::new());
-    for (name, on_node) in stage::pairs(&input["nodes"]) {
-        let labels = stage::labels(&input["node_labels"][name]);
+    for (name, on_node) in fixtures::pairs(&input["nodes"]) {
+        let labels = fixtures::labels(&input["node_labels"][name]);
         // Upstream gives each node its name in this label.
         let labels = labels.with("hostname", name.as_str());
-        let mut node = stage::node(name, labels);
+        let mut node = fixtures::node(name, labels);
         node.status.allocatable =
-            stage::resources(&json!({"cpu": "500m", "memory": "500", "pods": 1000}))?;
+            fixtures::resources(&json!({"cpu": "500m", "memory": "500", "pods": 1000}))?;
         nodes.push(node);
-        for written in stage::list(on_node) {
+        for written in fixtures::list(on_node) {
             pods.push(pod(written, name, pods.len() as u64 + 2)?);
         }
     }
-    Ok(stage::snapshot(nodes, pods))
+    Ok(fixtures::snapshot(nodes, pods))
 }
 
 /// Terms against neighbours, each `{topologyKey, sel}` or `{key, selector: {matchExists}}`.
@@ -82,7 +85,7 @@ fn against(written: &Value) -> Vec<Value> {
             let mut found = parts.iter().flat_map(|it| names.iter().map(|name| &it[*name]));
             found.find(|it| it.is_string()).cloned().unwrap_or_default()
         };
-        let mut wanted: Vec<Value> = stage::list(&term["sel"])
+        let mut wanted: Vec<Value> = fixtures::list(&term["sel"])
             .map(|it| json!({"key": it[0], "operator": it[1], "values": it[2]}))
             .collect();
         if wanted.is_empty() {
@@ -102,8 +105,8 @@ fn against(written: &Value) -> Vec<Value> {
 /// A pod out of `[name, priority, cpu_m, memory, {start?, labels?, antiAffinity?}]`.
 fn pod(written: &Value, node: &str, uid: u64) -> Result<Pod, String> {
     let requests = json!({
-        "cpu": format!("{}m", stage::number(&written[2])?),
-        "memory": stage::number(&written[3])?.to_string(),
+        "cpu": format!("{}m", fixtures::number(&written[2])?),
+        "memory": fixtures::number(&written[3])?.to_string(),
     });
     let labels = written[4].get("labels").cloned().unwrap_or_else(|| json!({}));
     let json = json!({
@@ -128,14 +131,14 @@ fn find(input: &Value, snapshot: &mut Snapshot) -> Result<Vec<Candidate>, String
             "labelSelector": {"matchExpressions": [
                 {"key": it["selector"]["matchExists"], "operator": "Exists"}]}})
     };
-    let constraints: Vec<Value> = stage::list(&input["constraints"]).map(constraint).collect();
+    let constraints: Vec<Value> = fixtures::list(&input["constraints"]).map(constraint).collect();
     preemptor.spec.topology_spread_constraints =
         serde_json::from_value(json!(constraints)).map_err(|e| e.to_string())?;
-    let preemptor = stage::info(preemptor);
+    let preemptor = fixtures::info(preemptor);
     let budget = |it: &Value| -> Result<Arc<PodDisruptionBudget>, String> {
-        let disrupted = stage::list(&it["disrupted_pods"]);
+        let disrupted = fixtures::list(&it["disrupted_pods"]);
         let disrupted: serde_json::Map<String, Value> = disrupted
-            .map(|name| (stage::text(name).to_string(), "2026-01-01T00:00:00Z".into()))
+            .map(|name| (fixtures::text(name).to_string(), "2026-01-01T00:00:00Z".into()))
             .collect();
         let json = json!({
             "metadata": {"name": "b", "namespace": "default"},
@@ -146,7 +149,7 @@ fn find(input: &Value, snapshot: &mut Snapshot) -> Result<Vec<Candidate>, String
             Object::from_json(Kind::PodDisruptionBudget, json).map_err(|e| e.to_string())?;
         PodDisruptionBudget::of(&object).cloned().ok_or_else(|| "no budget".to_owned())
     };
-    let budgets = stage::list(&input["pdbs"]).map(budget).collect::<Result<Vec<_>, _>>()?;
+    let budgets = fixtures::list(&input["pdbs"]).map(budget).collect::<Result<Vec<_>, _>>()?;
     let budgets: Vec<_> = budgets.iter().collect();
     let mut nodes: Vec<NodeId> = snapshot.order().to_vec();
     nodes.sort_by_key(|node| snapshot.node(*node).name.clone());

@@ -11,7 +11,7 @@ use prova::scheduler::scheduling_cycle::nodes_to_find;
 use serde_json::Value;
 
 use super::case::{Case, same, text_or};
-use super::stage;
+use super::fixtures;
 
 /// Runs one case.
 pub(crate) fn run(case: &Case) -> Result<(), String> {
@@ -19,10 +19,10 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         "" | "filter" => fits(case),
         "fit_error_message" => message(case),
         "nodes_to_find" => {
-            let read = |field: &str| stage::number(&case.input()[field]);
+            let read = |field: &str| fixtures::number(&case.input()[field]);
             let percentage = u32::try_from(read("percentage")?).map_err(|e| e.to_string())?;
             let nodes = usize::try_from(read("num_nodes")?).map_err(|e| e.to_string())?;
-            let want = stage::number(&case.expect()["nodes_to_find"])?;
+            let want = fixtures::number(&case.expect()["nodes_to_find"])?;
             same("nodes to find", &i64::try_from(nodes_to_find(percentage, nodes)), &Ok(want))
         }
         "queue_backoff" => backoff(case),
@@ -36,42 +36,43 @@ fn spec(pod: &Value) -> Result<PodSpec, String> {
     rest.set("resources", pod.get("resources").cloned());
     Ok(PodSpec {
         rest,
-        containers: stage::containers(&pod["containers"])?,
-        init_containers: stage::containers(&pod["init_containers"])?,
-        overhead: stage::resources(&pod["overhead"])?,
+        containers: fixtures::containers(&pod["containers"])?,
+        init_containers: fixtures::containers(&pod["init_containers"])?,
+        overhead: fixtures::resources(&pod["overhead"])?,
         ..PodSpec::default()
     })
 }
 
 fn fits(case: &Case) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
-    let mut node = stage::node("node", Labels::default());
-    node.status.allocatable = stage::resources(&input["node"]["allocatable"])?;
+    let mut node = fixtures::node("node", Labels::default());
+    node.status.allocatable = fixtures::resources(&input["node"]["allocatable"])?;
     let mut existing = Vec::new();
-    for (number, pod) in (0..).zip(stage::list(&input["existing"])) {
+    for (number, pod) in (0..).zip(fixtures::list(&input["existing"])) {
         let spec = PodSpec { node_name: "node".into(), ..spec(pod)? };
-        existing.push(stage::pod(number, Labels::default(), spec));
+        existing.push(fixtures::pod(number, Labels::default(), spec));
     }
-    let mut snapshot = stage::snapshot(vec![node], existing);
-    let names = |field: &str| stage::list(&input["ignored"][field]).map(stage::text).collect();
+    let mut snapshot = fixtures::snapshot(vec![node], existing);
+    let names =
+        |field: &str| fixtures::list(&input["ignored"][field]).map(fixtures::text).collect();
     let plugin = NodeResourcesFit {
         ignored_resources: names("resources"),
         ignored_resource_groups: names("groups"),
         ..NodeResourcesFit::default()
     };
-    let pod = stage::info(stage::pod(1000, Labels::default(), spec(&input["pod"])?));
+    let pod = fixtures::info(fixtures::pod(1000, Labels::default(), spec(&input["pod"])?));
     let id = snapshot.order()[0];
     let verdict = plugin.filter(&Vec::new(), &pod, snapshot.node(id));
     same("fits", &Some(verdict.is_ok()), &expect["fits"].as_bool())?;
     let reasons = verdict.err().map(|rejection| rejection.reason.texts()).unwrap_or_default();
     let wanted: Vec<String> =
-        stage::list(&expect["reasons"]).map(|text| stage::text(text).to_string()).collect();
+        fixtures::list(&expect["reasons"]).map(|text| fixtures::text(text).to_string()).collect();
     same("reasons", &reasons, &wanted)?;
     let Some(insufficient) = expect.get("insufficient") else { return Ok(()) };
     let mut wanted: Vec<(Str, Vec<i64>)> = Vec::new();
-    for item in stage::list(insufficient) {
-        let amounts: Result<_, _> = stage::list(item).skip(1).map(stage::number).collect();
-        wanted.push((stage::text(&item[0]), amounts?));
+    for item in fixtures::list(insufficient) {
+        let amounts: Result<_, _> = fixtures::list(item).skip(1).map(fixtures::number).collect();
+        wanted.push((fixtures::text(&item[0]), amounts?));
     }
     let found = plugin.insufficient(&pod, snapshot.node(id)).into_iter();
     let found: Vec<(Str, Vec<i64>)> = found
@@ -82,15 +83,16 @@ fn fits(case: &Case) -> Result<(), String> {
 
 fn message(case: &Case) -> Result<(), String> {
     let input = case.input();
-    let nodes = usize::try_from(stage::number(&input["num_nodes"])?).map_err(|e| e.to_string())?;
+    let nodes =
+        usize::try_from(fixtures::number(&input["num_nodes"])?).map_err(|e| e.to_string())?;
     let mut error = FitError {
         nodes,
         pre_filter: text_or(input, "prefilter_message", "").to_owned(),
         post_filter: text_or(input, "postfilter_message", "").to_owned(),
         ..FitError::default()
     };
-    for reason in stage::list(&input["node_reasons"]) {
-        error.count(&Reason::Text(stage::text(reason)), 1);
+    for reason in fixtures::list(&input["node_reasons"]) {
+        error.count(&Reason::Text(fixtures::text(reason)), 1);
     }
     same("message", &error.to_string().as_str(), &text_or(case.expect(), "message", ""))
 }
@@ -98,7 +100,7 @@ fn message(case: &Case) -> Result<(), String> {
 /// The first field whose name begins with one of `words`, as nanoseconds when it has a unit.
 fn amount(value: &Value, words: &[&str]) -> Result<u64, String> {
     let named = |name: &str| words.iter().any(|word| name.starts_with(word));
-    let (name, value) = stage::pairs(value)
+    let (name, value) = fixtures::pairs(value)
         .find(|(name, _)| named(name))
         .ok_or_else(|| format!("no field of {words:?}"))?;
     if let Some(text) = value.as_str() {
@@ -118,8 +120,8 @@ fn backoff(case: &Case) -> Result<(), String> {
     let input = case.input();
     let initial = amount(input, &["initial"])?;
     let greatest = amount(input, &["max", "greatest"])?;
-    let attempts = stage::pairs(input).find(|(name, _)| name.contains("attempt"));
-    let attempts = stage::number(attempts.ok_or("no attempts")?.1)?;
+    let attempts = fixtures::pairs(input).find(|(name, _)| name.contains("attempt"));
+    let attempts = fixtures::number(attempts.ok_or("no attempts")?.1)?;
     let attempts = u32::try_from(attempts).map_err(|e| e.to_string())?;
     let span = prova::kernel::Span::nanos;
     let got = backoff_duration(span(initial), span(greatest), attempts).as_nanos();

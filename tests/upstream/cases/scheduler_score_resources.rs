@@ -11,7 +11,7 @@ use prova::scheduler::plugins::resource_scoring_inputs::{ConfigError, WeightedRe
 use serde_json::Value;
 
 use super::case::{Case, same, text_or};
-use super::stage;
+use super::fixtures;
 
 /// Runs one case.
 pub(crate) fn run(case: &Case) -> Result<(), String> {
@@ -19,8 +19,8 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         "score" => score(case),
         "broken_linear" => {
             let points = pairs_of_numbers(&case.input()["points"])?;
-            for pair in stage::list(&case.expect()["values"]) {
-                let (x, want) = (stage::number(&pair[0])?, stage::number(&pair[1])?);
+            for pair in fixtures::list(&case.expect()["values"]) {
+                let (x, want) = (fixtures::number(&pair[0])?, fixtures::number(&pair[1])?);
                 same(&format!("value at {x}"), &broken_linear(&points, x, 1), &want)?;
             }
             Ok(())
@@ -30,8 +30,8 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
 }
 
 fn pairs_of_numbers(value: &Value) -> Result<Vec<(i64, i64)>, String> {
-    let one = |pair: &Value| Ok((stage::number(&pair[0])?, stage::number(&pair[1])?));
-    stage::list(value).map(one).collect()
+    let one = |pair: &Value| Ok((fixtures::number(&pair[0])?, fixtures::number(&pair[1])?));
+    fixtures::list(value).map(one).collect()
 }
 
 /// The two plugins behind one face.
@@ -43,9 +43,13 @@ enum Scorer {
 impl Scorer {
     fn of(input: &Value) -> Result<Scorer, String> {
         let one = |pair: &Value| {
-            Ok(WeightedResource { name: stage::text(&pair[0]), weight: stage::number(&pair[1])? })
+            Ok(WeightedResource {
+                name: fixtures::text(&pair[0]),
+                weight: fixtures::number(&pair[1])?,
+            })
         };
-        let resources: Result<Vec<_>, String> = stage::list(&input["resources"]).map(one).collect();
+        let resources: Result<Vec<_>, String> =
+            fixtures::list(&input["resources"]).map(one).collect();
         let resources = resources?;
         let strategy = match text_or(input, "strategy", "") {
             "LeastAllocated" => Strategy::LeastAllocated,
@@ -100,22 +104,22 @@ fn score(case: &Case) -> Result<(), String> {
     }
     same("config errors", &errors, &Vec::new())?;
     let mut nodes = Vec::new();
-    for (name, capacity) in stage::pairs(&input["nodes"]) {
-        let mut node = stage::node(name, Labels::default());
-        node.status.allocatable = stage::resources(capacity)?;
+    for (name, capacity) in fixtures::pairs(&input["nodes"]) {
+        let mut node = fixtures::node(name, Labels::default());
+        node.status.allocatable = fixtures::resources(capacity)?;
         node.status.capacity.clone_from(&node.status.allocatable);
         nodes.push(node);
     }
     let mut existing = Vec::new();
-    for (number, pod) in (0..).zip(stage::list(&input["existing"])) {
-        let node_name = stage::text(&pod[0]);
+    for (number, pod) in (0..).zip(fixtures::list(&input["existing"])) {
+        let node_name = fixtures::text(&pod[0]);
         let spec =
-            PodSpec { node_name, containers: stage::containers(&pod[1])?, ..PodSpec::default() };
-        existing.push(stage::pod(number, Labels::default(), spec));
+            PodSpec { node_name, containers: fixtures::containers(&pod[1])?, ..PodSpec::default() };
+        existing.push(fixtures::pod(number, Labels::default(), spec));
     }
-    let mut snapshot = stage::snapshot(nodes, existing);
-    let spec = PodSpec { containers: stage::containers(&input["pod"])?, ..PodSpec::default() };
-    let pod = stage::info(stage::pod(1000, Labels::default(), spec));
+    let mut snapshot = fixtures::snapshot(nodes, existing);
+    let spec = PodSpec { containers: fixtures::containers(&input["pod"])?, ..PodSpec::default() };
+    let pod = fixtures::info(fixtures::pod(1000, Labels::default(), spec));
     let ids = snapshot.order().to_vec();
     let (scores, left_out) = scorer.scores(&pod, &ids, &mut snapshot);
     if let Some(status) = expect.get("status").and_then(Value::as_str) {
@@ -125,5 +129,5 @@ fn score(case: &Case) -> Result<(), String> {
     if expect.get("scores").is_none() {
         return Ok(());
     }
-    stage::same_scores(&snapshot, &ids, &scores, &expect["scores"])
+    fixtures::same_scores(&snapshot, &ids, &scores, &expect["scores"])
 }

@@ -117,7 +117,7 @@ fn described(set: &StatefulSet, input: &Value) -> Pod {
         pod.metadata.namespace = namespace.into();
     }
     if input["labels"].is_object() || input["no_labels"] == json!(true) {
-        pod.metadata.labels = super::stage::labels(&input["labels"]);
+        pod.metadata.labels = super::fixtures::labels(&input["labels"]);
     }
     pod
 }
@@ -316,7 +316,7 @@ impl Stage {
 
 fn same_images(what: &str, stage: &Stage, expect: &Value) -> Result<(), String> {
     let mut wanted = Vec::new();
-    for part in super::stage::list(expect) {
+    for part in super::fixtures::list(expect) {
         let number = |place: usize| i32::try_from(part[place].as_i64().unwrap_or(0)).unwrap_or(0);
         let image = part[2].as_str().unwrap_or_default().to_owned();
         wanted.extend((number(0)..=number(1)).map(|ordinal| (ordinal, image.clone())));

@@ -9,25 +9,25 @@ use prova::scheduler::framework::{FilterPlugin, ScorePlugin};
 use prova::scheduler::plugins::taint_toleration::TaintToleration;
 
 use super::case::{Case, same, text_or};
-use super::stage;
+use super::fixtures;
 
 /// Runs one case.
 pub(crate) fn run(case: &Case) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
-    let tolerations = stage::tolerations(&input["tolerations"])?;
+    let tolerations = fixtures::tolerations(&input["tolerations"])?;
     let comparison = text_or(input, "gate", "") == "TaintTolerationComparisonOperators";
     let plugin = TaintToleration { comparison_operators: comparison };
     let pod = |tolerations| -> Pod {
         let spec = PodSpec { tolerations, ..PodSpec::default() };
-        stage::pod(1, Labels::default(), spec)
+        fixtures::pod(1, Labels::default(), spec)
     };
     match case.kind() {
         "filter" => {
-            let mut node = stage::node("node", Labels::default());
-            node.spec.taints = stage::taints(&input["taints"])?;
-            let mut snapshot = stage::snapshot(vec![node], Vec::new());
+            let mut node = fixtures::node("node", Labels::default());
+            node.spec.taints = fixtures::taints(&input["taints"])?;
+            let mut snapshot = fixtures::snapshot(vec![node], Vec::new());
             let id = snapshot.order()[0];
-            let pod = stage::info(pod(Arc::from(tolerations)));
+            let pod = fixtures::info(pod(Arc::from(tolerations)));
             let verdict = plugin.filter(&(), &pod, snapshot.node(id));
             if let Err(rejection) = &verdict {
                 same("code", &rejection.code(), &"UnschedulableAndUnresolvable")?;
@@ -36,22 +36,22 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         }
         "score" => {
             let mut nodes = Vec::new();
-            for (name, taints) in stage::pairs(&input["nodes"]) {
-                let mut node = stage::node(name, Labels::default());
-                node.spec.taints = stage::taints(taints)?;
+            for (name, taints) in fixtures::pairs(&input["nodes"]) {
+                let mut node = fixtures::node(name, Labels::default());
+                node.spec.taints = fixtures::taints(taints)?;
                 nodes.push(node);
             }
-            let mut snapshot = stage::snapshot(nodes, Vec::new());
+            let mut snapshot = fixtures::snapshot(nodes, Vec::new());
             let ids = snapshot.order().to_vec();
-            let pod = stage::info(pod(Arc::from(tolerations)));
+            let pod = fixtures::info(pod(Arc::from(tolerations)));
             let state = plugin.pre_score(&pod, &ids, &mut snapshot).ok_or("left out")?;
             let score = |id| plugin.score(&state, snapshot.node(id), &snapshot);
             let mut scores: Vec<i64> = ids.iter().copied().map(score).collect();
             plugin.normalize(&state, &mut scores);
-            stage::same_scores(&snapshot, &ids, &scores, &expect["scores"])
+            fixtures::same_scores(&snapshot, &ids, &scores, &expect["scores"])
         }
         "find_untolerated" => {
-            let taints = stage::taints(&input["taints"])?;
+            let taints = fixtures::taints(&input["taints"])?;
             let considered = text_or(input, "considered", "all");
             let admit = |taint: &Taint| match considered.split_once('=') {
                 None => considered != "none",

@@ -13,13 +13,13 @@ use prova::scheduler::plugins::pod_topology_spread::{FilterState, PodTopologySpr
 use serde_json::Value;
 
 use super::case::{Case, same, text_or};
-use super::stage;
+use super::fixtures;
 
 /// Runs one case.
 pub(crate) fn run(case: &Case) -> Result<(), String> {
     let input = case.input();
     let mut snapshot = stage(input)?;
-    let pod = stage::info(pod(&input["pod"])?);
+    let pod = fixtures::info(pod(&input["pod"])?);
     let plugin = PodTopologySpread::default();
     let ids = candidates(input, &snapshot)?;
     match case.kind() {
@@ -33,8 +33,8 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
                 let code = verdict.map_or_else(|rejection| rejection.code(), |()| "Success");
                 got.insert(node.name.to_string(), code.to_owned());
             }
-            let want = stage::pairs(&case.expect()["status"])
-                .map(|(name, code)| (name.clone(), stage::text(code).to_string()))
+            let want = fixtures::pairs(&case.expect()["status"])
+                .map(|(name, code)| (name.clone(), fixtures::text(code).to_string()))
                 .collect();
             same("status", &got, &want)
         }
@@ -50,7 +50,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
                 scores = ids.iter().copied().map(score).collect();
                 plugin.normalize(&state, &mut scores);
             }
-            stage::same_scores(&snapshot, &ids, &scores, &case.expect()["scores"])
+            fixtures::same_scores(&snapshot, &ids, &scores, &case.expect()["scores"])
         }
         _ => case.unknown_kind(),
     }
@@ -66,17 +66,17 @@ fn filter_state(filtered: PreFiltered<FilterState>) -> Result<Option<FilterState
 
 fn same_counts(counts: &[(OrderedMap<Str, i64>, [i64; 2])], expect: &Value) -> Result<(), String> {
     let mut wanted = Vec::new();
-    for one in stage::list(&expect["counts"]) {
+    for one in fixtures::list(&expect["counts"]) {
         let mut values = OrderedMap::new();
-        for (value, pods) in stage::pairs(one) {
-            values.insert(Str::from(value.as_str()), stage::number(pods)?);
+        for (value, pods) in fixtures::pairs(one) {
+            values.insert(Str::from(value.as_str()), fixtures::number(pods)?);
         }
         wanted.push(values);
     }
     let found: Vec<_> = counts.iter().map(|(values, _)| values.clone()).collect();
     same("counts", &found, &wanted)?;
-    for (pair, (_, found)) in stage::list(&expect["min_two"]).zip(counts) {
-        for (want, got) in stage::list(pair).zip(found) {
+    for (pair, (_, found)) in fixtures::list(&expect["min_two"]).zip(counts) {
+        for (want, got) in fixtures::list(pair).zip(found) {
             // No second domain: upstream shows the greatest 32-bit number there.
             same("least counts", got, &want.as_i64().unwrap_or(i64::from(i32::MAX)))?;
         }
@@ -85,33 +85,35 @@ fn same_counts(counts: &[(OrderedMap<Str, i64>, [i64; 2])], expect: &Value) -> R
 }
 
 fn candidates(input: &Value, snapshot: &Snapshot) -> Result<Vec<NodeId>, String> {
-    let names = stage::pairs(&input["nodes"]).map(|(name, _)| name);
+    let names = fixtures::pairs(&input["nodes"]).map(|(name, _)| name);
     names.map(|name| Ok(snapshot.find(name).ok_or("a node is missing")?.id)).collect()
 }
 
 /// Nodes, the other nodes, the existing pods, and a Service for pods without constraints.
 fn stage(input: &Value) -> Result<Snapshot, String> {
     let mut nodes: Vec<Node> = Vec::new();
-    for (name, value) in stage::pairs(&input["nodes"]).chain(stage::pairs(&input["other_nodes"])) {
-        let mut node = stage::node(name, stage::labels(&value["labels"]));
-        node.spec.taints = stage::taints(&value["taints"])?;
+    for (name, value) in
+        fixtures::pairs(&input["nodes"]).chain(fixtures::pairs(&input["other_nodes"]))
+    {
+        let mut node = fixtures::node(name, fixtures::labels(&value["labels"]));
+        node.spec.taints = fixtures::taints(&value["taints"])?;
         nodes.push(node);
     }
     let mut pods = Vec::new();
-    for (number, existing) in (0..).zip(stage::list(&input["existing"])) {
-        let spec = PodSpec { node_name: stage::text(&existing[0]), ..PodSpec::default() };
-        let mut pod = stage::pod(number, stage::labels(&existing[1]), spec);
-        pod.metadata.namespace = stage::text(&existing[2]["namespace"]);
+    for (number, existing) in (0..).zip(fixtures::list(&input["existing"])) {
+        let spec = PodSpec { node_name: fixtures::text(&existing[0]), ..PodSpec::default() };
+        let mut pod = fixtures::pod(number, fixtures::labels(&existing[1]), spec);
+        pod.metadata.namespace = fixtures::text(&existing[2]["namespace"]);
         if existing[2]["terminating"] == Value::Bool(true) {
             pod.metadata.deletion_timestamp = Some(Time::default());
         }
         pods.push(pod);
     }
-    let mut snapshot = stage::snapshot(nodes, pods);
-    if stage::list(&input["pod"]["constraints"]).next().is_none() {
+    let mut snapshot = fixtures::snapshot(nodes, pods);
+    if fixtures::list(&input["pod"]["constraints"]).next().is_none() {
         // The system's defaults hold for pods of a Service; the tests' Service selects the pod.
         let mut service = Service::default();
-        service.spec.selector = stage::labels(&input["pod"]["labels"]);
+        service.spec.selector = fixtures::labels(&input["pod"]["labels"]);
         snapshot.selectors.set_service(&ObjectKey::new("", "s"), Some(&service));
     }
     Ok(snapshot)
@@ -119,29 +121,29 @@ fn stage(input: &Value) -> Result<Snapshot, String> {
 
 fn pod(input: &Value) -> Result<Pod, String> {
     let constraints: Result<Vec<_>, String> =
-        stage::list(&input["constraints"]).map(constraint).collect();
+        fixtures::list(&input["constraints"]).map(constraint).collect();
     let mut expressions = Vec::new();
-    for item in stage::list(&input["nodeAffinity"]) {
+    for item in fixtures::list(&input["nodeAffinity"]) {
         let parts = (&item["key"], &item["op"], &item["values"]);
-        expressions.push(stage::requirement(parts, "").map_err(|e| format!("{e:?}"))?);
+        expressions.push(fixtures::requirement(parts, "").map_err(|e| format!("{e:?}"))?);
     }
     let term = NodeSelectorTerm { match_expressions: expressions, match_fields: Vec::new() };
     let required =
         input.get("nodeAffinity").map(|_| NodeSelector { node_selector_terms: vec![term] });
     let spec = PodSpec {
         topology_spread_constraints: constraints?.into(),
-        node_selector: stage::labels(&input["nodeSelector"]),
-        affinity: required.map(|required| stage::affinity(Some(required), Vec::new())),
-        tolerations: stage::tolerations(&input["tolerations"])?.into(),
+        node_selector: fixtures::labels(&input["nodeSelector"]),
+        affinity: required.map(|required| fixtures::affinity(Some(required), Vec::new())),
+        tolerations: fixtures::tolerations(&input["tolerations"])?.into(),
         ..PodSpec::default()
     };
-    let mut pod = stage::pod(1000, stage::labels(&input["labels"]), spec);
-    pod.metadata.namespace = stage::text(&input["namespace"]);
+    let mut pod = fixtures::pod(1000, fixtures::labels(&input["labels"]), spec);
+    pod.metadata.namespace = fixtures::text(&input["namespace"]);
     Ok(pod)
 }
 
 fn constraint(value: &Value) -> Result<TopologySpreadConstraint, String> {
-    let whole = |value: &Value| i32::try_from(stage::number(value)?).map_err(|e| e.to_string());
+    let whole = |value: &Value| i32::try_from(fixtures::number(value)?).map_err(|e| e.to_string());
     let policy = |field: &str| value.get(field).and_then(Value::as_str).map(Str::from);
     let min_domains = value.get("minDomains").filter(|v| !v.is_null()).map(whole);
     Ok(TopologySpreadConstraint {
@@ -152,7 +154,7 @@ fn constraint(value: &Value) -> Result<TopologySpreadConstraint, String> {
         min_domains: min_domains.transpose()?,
         node_affinity_policy: policy("nodeAffinityPolicy"),
         node_taints_policy: policy("nodeTaintsPolicy"),
-        match_label_keys: stage::list(&value["matchLabelKeys"]).map(stage::text).collect(),
+        match_label_keys: fixtures::list(&value["matchLabelKeys"]).map(fixtures::text).collect(),
     })
 }
 
@@ -160,9 +162,9 @@ fn label_selector(value: &Value) -> Result<Option<LabelSelector>, String> {
     if !value.is_object() {
         return Ok(None);
     }
-    let mut selector = LabelSelector::of(stage::labels(&value["matchLabels"]));
+    let mut selector = LabelSelector::of(fixtures::labels(&value["matchLabels"]));
     let keys = match &value["matchExists"] {
-        Value::Array(keys) => keys.iter().map(stage::text).collect(),
+        Value::Array(keys) => keys.iter().map(fixtures::text).collect(),
         Value::String(key) => vec![key.as_str().into()],
         Value::Null | Value::Bool(_) | Value::Number(_) | Value::Object(_) => Vec::new(),
     };
@@ -170,13 +172,13 @@ fn label_selector(value: &Value) -> Result<Option<LabelSelector>, String> {
         let operator = Operator::Exists;
         selector.match_expressions.push(Requirement { key, operator, values: Vec::new() });
     }
-    for item in stage::list(&value["matchExpressions"]) {
+    for item in fixtures::list(&value["matchExpressions"]) {
         let (key, op, values) = if item.is_array() {
             (&item[0], &item[1], &item[2])
         } else {
             (&item["key"], item.get("op").unwrap_or(&item["operator"]), &item["values"])
         };
-        let wanted = stage::requirement((key, op, values), "").map_err(|e| format!("{e:?}"))?;
+        let wanted = fixtures::requirement((key, op, values), "").map_err(|e| format!("{e:?}"))?;
         selector.match_expressions.push(wanted);
     }
     Ok(Some(selector))

@@ -6,7 +6,7 @@ use prova::api::{IntOrString, Kind, Object};
 use serde_json::{Value, json};
 
 use super::case::{Case, same, text_or};
-use super::stage;
+use super::fixtures;
 
 /// Runs one case.
 pub(crate) fn run(case: &Case) -> Result<(), String> {
@@ -51,7 +51,7 @@ fn name_check(input: &Value, expect: &Value) -> Result<(), String> {
         "rejected" => false,
         other => return Err(format!("unknown expectation {other:?}")),
     };
-    for value in stage::list(&input["values"]) {
+    for value in fixtures::list(&input["values"]) {
         let accepted = match (value.as_str(), value.as_i64(), text, number) {
             (Some(value), _, Some(check), _) => check(value),
             (_, Some(value), _, Some(check)) => check(value),

@@ -14,7 +14,7 @@ use prova::scheduler::volume_binder::Choice;
 use serde_json::{Value, json};
 
 use super::case::{Case, same, text_or};
-use super::stage::{self, list};
+use super::fixtures::{self, list};
 use super::world::World;
 
 /// Runs one case.
@@ -134,8 +134,8 @@ fn class(value: &Value) -> Value {
 /// A pod with these claims on a node: what the plugin says, and what the claims would get.
 fn place(input: &Value, volumes: Vec<Arc<PersistentVolume>>, expect: &Value) -> Result<(), String> {
     let node = &input["node"];
-    let node = stage::node(text_or(node, "name", "node1"), stage::labels(&node["labels"]));
-    let mut snapshot = stage::snapshot(vec![node], Vec::new());
+    let node = fixtures::node(text_or(node, "name", "node1"), fixtures::labels(&node["labels"]));
+    let mut snapshot = fixtures::snapshot(vec![node], Vec::new());
     for own in volumes {
         snapshot.claims.set_volume(&own.metadata.name.clone(), Some(own));
     }
@@ -156,7 +156,7 @@ fn place(input: &Value, volumes: Vec<Arc<PersistentVolume>>, expect: &Value) -> 
     let pod =
         json!({"metadata": {"namespace": "myns", "name": "pod"}, "spec": {"volumes": mounts}});
     let pod = read::<prova::api::Pod>(Kind::Pod, pod)?;
-    let info = stage::info(prova::api::Pod::clone(&pod));
+    let info = fixtures::info(prova::api::Pod::clone(&pod));
     let state = match VolumeBinding.pre_filter(&info, &mut snapshot) {
         PreFiltered::Skip => return same("filter", &json!("skipped"), &expect["filter"]),
         PreFiltered::Rejected(refusal) => {

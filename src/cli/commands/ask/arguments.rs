@@ -9,7 +9,7 @@ use crate::cli::shared_options::{integer, is_set, text, texts};
 use crate::kernel::Span;
 use crate::scenario::did_you_mean::nearest;
 use crate::texts::ask::Command;
-use crate::texts::cli_help_and_errors::{Help, Talk};
+use crate::texts::cli::{Help, Talk};
 use crate::texts::minor_commands::Commands;
 use crate::texts::{Key as _, Lang};
 

@@ -7,7 +7,7 @@ use crate::kernel::Span;
 use crate::lab::Status;
 use crate::texts::Lang;
 use crate::texts::ask::{Changing, Labelling};
-use crate::texts::terminal_and_shell_escaping::shell_word;
+use crate::texts::escaping::shell_word;
 
 use super::keep::Kept;
 use crate::cli::reports::junit;

@@ -4,8 +4,8 @@ use serde_json::{Value, json};
 
 use crate::kernel::{SimTime, Span};
 use crate::storm::{Counterexample, Played, Situation, Storm};
+use crate::texts::escaping::shell_word;
 use crate::texts::storm::{Storms, Written};
-use crate::texts::terminal_and_shell_escaping::shell_word;
 use crate::texts::{Key as _, Lang};
 
 use super::Description;

@@ -7,16 +7,16 @@ use serde::{Deserialize, Serialize};
 use crate::kernel::OrderedMap;
 use crate::lab::Measure;
 use crate::scenario::Overrides;
-use crate::texts::terminal_and_shell_escaping::shell_word;
+use crate::texts::escaping::shell_word;
 
 use super::series::Series;
 use super::{SweepArgs, VERB};
 use crate::cli::catalog_option;
 use crate::cli::exit_codes::Exit;
 use crate::cli::input_sources::Shelf;
-use crate::cli::load_and_start_run::load_named;
 use crate::cli::output::console::Screen;
 use crate::cli::prepared_run::{Prepared, command_line};
+use crate::cli::run_setup::load_named;
 use crate::cli::shards::Job;
 
 /// Everything but the seeds that decides the results of a sweep.

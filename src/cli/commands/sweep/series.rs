@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::kernel::OrderedSet;
 use crate::lab::{Assumption, Options, Report, Run, Sample, Status, Sweep};
-use crate::tell::verdict::assumption;
+use crate::narration::verdict::assumption;
 use crate::texts::Lang;
 
 use crate::cli::exit_codes::Exit;

@@ -20,8 +20,8 @@ use super::fold_repeats::Repeats;
 use super::lost_requests::Losses;
 use super::ordered_line_buffer::{Line, Page};
 use super::pod_tracking::{PodMemo, is_of_machine, memos};
-use crate::tell::Tone;
-use crate::tell::fact_sentence::{field, object, one_sentence, workload_of};
+use crate::narration::Tone;
+use crate::narration::fact_sentence::{field, object, one_sentence, workload_of};
 
 /// A group is finished when nothing was added for so long.
 const QUIET: Span = Span::millis(2_500);

@@ -7,7 +7,7 @@ use crate::texts::Lang;
 use crate::texts::narration::Narration;
 
 use super::ordered_line_buffer::{Line, Place};
-use crate::tell::{Tone, number_format};
+use crate::narration::{Tone, number_format};
 
 /// A line says when its last member came if it came so much later than the first.
 const SPREAD: Span = Span::secs(1);

@@ -1,7 +1,7 @@
 //! Folds the same news about many objects: the first few get a line each, the others share one.
 
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
-use crate::tell::Tone;
+use crate::narration::Tone;
 use crate::texts::narration::Summary;
 use crate::texts::{Key as _, Lang};
 

@@ -8,8 +8,8 @@ use crate::texts::Lang;
 use crate::texts::narration::Narration;
 
 use super::ordered_line_buffer::{Line, Page, Place};
-use crate::tell::fact_sentence::why_lost;
-use crate::tell::{Tone, number_format};
+use crate::narration::fact_sentence::why_lost;
+use crate::narration::{Tone, number_format};
 
 /// Lost requests stopped when none was lost for so long.
 const SERVED_AGAIN: Span = Span::secs(5);

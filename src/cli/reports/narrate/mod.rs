@@ -22,12 +22,12 @@ mod pod_tracking;
 
 use crate::kernel::SimTime;
 use crate::lab::{Checkpoint, Run};
+use crate::narration::Tone;
+use crate::narration::client_names::process_name;
+use crate::narration::fact_sentence::one_sentence;
+use crate::narration::shorten_messages::bounded;
 use crate::observe::{FactId, Observation, What, tell};
 use crate::scenario::Plan;
-use crate::tell::Tone;
-use crate::tell::client_names::process_name;
-use crate::tell::fact_sentence::one_sentence;
-use crate::tell::shorten_messages::bounded;
 use crate::wire::Note;
 
 use crate::cli::number_format;

@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 
 use crate::kernel::SimTime;
 
-use crate::tell::Tone;
+use crate::narration::Tone;
 
 /// One line of the timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -12,7 +12,7 @@ use crate::dashboard::exercise_panel::{Standing, hints, next_after, word};
 use crate::dashboard::page_model::{Role, Text};
 use crate::texts::Key as _;
 use crate::texts::dashboard::exercise_panel::Task as Say;
-use crate::texts::dashboard::prompts_and_notices;
+use crate::texts::dashboard::general;
 use crate::texts::incidents::Incidents;
 
 use super::Exercises;
@@ -67,7 +67,7 @@ impl Exercises {
             Some(Item::new(Text::plain(*id), about, Doing::Sit((*id).to_owned())))
         });
         let items = items.collect();
-        let label = prompts_and_notices::Say::NarrowLabel.text(lang);
+        let label = general::Say::NarrowLabel.text(lang);
         ui.ask_titled(Ask::Exercises, &title, Some(label), items);
         if let Some(overlay) = &mut ui.overlay {
             overlay.chosen = chosen;

@@ -13,9 +13,9 @@ use crate::dashboard::screen_model::{Focus, StripMark};
 use crate::dashboard::selectable_lines::Stop;
 use crate::kernel::SimTime;
 use crate::lab::{Change, MarkKind};
+use crate::narration::number_format;
 use crate::observe::explain;
 use crate::scenario::scalar_types::ObjectRef;
-use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::exercise_panel::Task as Say;
 

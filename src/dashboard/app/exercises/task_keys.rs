@@ -7,7 +7,7 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::Press;
 use crate::dashboard::screen_model::Hint;
 use crate::texts::dashboard::command_labels;
-use crate::texts::dashboard::prompts_and_notices::Say;
+use crate::texts::dashboard::general::Say;
 use crate::texts::{Key as _, Pair};
 
 use super::Exercises;

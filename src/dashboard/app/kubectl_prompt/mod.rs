@@ -7,8 +7,8 @@ use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::{Console, Hint};
 use crate::lab::{KubectlProgress, KubectlSession};
 use crate::texts::Key as _;
+use crate::texts::dashboard::general::Say;
 use crate::texts::dashboard::kubectl::Kubectl;
-use crate::texts::dashboard::prompts_and_notices::Say;
 
 use super::Effect;
 use super::lend_timeline_to_clients::Position;

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use unicode_width::UnicodeWidthChar as _;
 
 use crate::dashboard::page_model::{Role, Text};
-use crate::texts::terminal_and_shell_escaping::printable;
+use crate::texts::escaping::printable;
 
 /// How many lines are kept.
 const LINES_MAX: usize = 10_000;

@@ -11,9 +11,9 @@ use crate::dashboard::key_press::{Key, Press};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::{Focus, Hint};
 use crate::texts::Key as _;
+use crate::texts::dashboard::general::Say;
 use crate::texts::dashboard::guided_path::Path;
 use crate::texts::dashboard::kubectl::Kubectl;
-use crate::texts::dashboard::prompts_and_notices::Say;
 
 use super::guided_answers::Input;
 use super::{KeyOutcome, LessonContext, Lessons};

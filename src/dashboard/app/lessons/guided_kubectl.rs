@@ -12,8 +12,8 @@ use crate::dashboard::key_press::{Key, Press};
 use crate::dashboard::lesson_card::{Paragraph, Place};
 use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::Span;
+use crate::narration::number_format;
 use crate::scenario::scalar_types::Duration;
-use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::guided_path::Path;
 

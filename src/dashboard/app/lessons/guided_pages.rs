@@ -1,6 +1,6 @@
 //! What each step of the guided path shows.
 
-use crate::course::chapter_front_matter_passages::ProseBlock;
+use crate::course::chapter::ProseBlock;
 use crate::course::exercise_schema::spoken;
 use crate::course::lesson_steps::{Prediction, Step, Watch};
 use crate::course::quiz::{Quiz, QuizKind};

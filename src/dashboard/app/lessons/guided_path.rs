@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::course::chapter_front_matter_passages::ProseBlock;
+use crate::course::chapter::ProseBlock;
 use crate::course::lesson_progress::LessonProgress;
 use crate::course::lesson_steps::{FILE_NAME_LEVEL, Lesson, Step, Watch, lesson};
 use crate::dashboard::app::build_screen;

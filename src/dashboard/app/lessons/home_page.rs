@@ -2,15 +2,15 @@
 
 use std::sync::LazyLock;
 
-use crate::course::chapter_front_matter_passages::{Head, chapter_in};
+use crate::course::chapter::{Head, chapter_in};
 use crate::course::lesson_progress::{ChapterRecord, Outcome};
 use crate::course::scenario_translations::Texts;
 use crate::course::{State, chapter, embedded_assets, exercise, lesson_steps, quiz};
 use crate::dashboard::app::exercises::Exercises;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::page_model::{Block, Column, Page, Role, Row, Table, Target, Text, Tier};
+use crate::texts::dashboard::general::Say;
 use crate::texts::dashboard::guided_path::Path;
-use crate::texts::dashboard::prompts_and_notices::Say;
 use crate::texts::{Key as _, Lang};
 
 use super::Lessons;

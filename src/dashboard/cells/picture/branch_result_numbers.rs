@@ -4,7 +4,7 @@ use crate::dashboard::cells::styled_line::width;
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{Futures, Row};
 use crate::kernel::SimTime;
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::dashboard::views::compare::Fate as W;
 use crate::texts::{Key as _, Lang};
 

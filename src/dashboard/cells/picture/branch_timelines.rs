@@ -8,7 +8,7 @@ use crate::dashboard::page_model::Text;
 use crate::dashboard::picture::{Futures, Gain, Gap, Side};
 use crate::dashboard::screen_model::Strip;
 use crate::kernel::{SimTime, Span};
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 use crate::texts::dashboard::views::compare::Fate as W;

@@ -4,7 +4,7 @@
 use crate::dashboard::cells::styled_line::width;
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{Belief, Cluster, Fault, Node, Zone};
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 

@@ -6,7 +6,7 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{
     Belief, Cluster, Countdown, Fault, Lack, Node, Pod, PodLook, Timeout, Zone,
 };
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 

@@ -3,7 +3,7 @@
 use crate::dashboard::cells::styled_line::{cut, width};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{Cluster, Route, State};
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::Label;

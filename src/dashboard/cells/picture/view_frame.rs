@@ -105,7 +105,7 @@ fn two_rows(text: &str, room: usize) -> (String, &str) {
 
 /// A moment with as many decimals as it needs, at least one: `62,5 s`.
 fn clock(lang: Lang, at: SimTime) -> String {
-    let text = crate::tell::number_format::moment(lang, at);
+    let text = crate::narration::number_format::moment(lang, at);
     let number = text.trim_end_matches(" s");
     let short = number.trim_end_matches('0');
     let short = if short.ends_with([',', '.']) { format!("{short}0") } else { short.to_owned() };
@@ -191,10 +191,10 @@ pub(super) fn customers(canvas: &mut Canvas<'_>, y: usize, cluster: &Cluster) {
     let wide = canvas.width().saturating_sub(4);
     canvas.fill((2, y), (wide, 1), Tint::Band);
     let x = canvas.put(4, y, Label::Customers.text(canvas.lang), Tint::Quiet);
-    let rate = crate::tell::number_format::rate(canvas.lang, it.rate);
+    let rate = crate::narration::number_format::rate(canvas.lang, it.rate);
     let x = canvas.put(x + 2, y, &Label::Rate.fill(canvas.lang, &[("rate", rate)]), Tint::Text);
     if it.lost > 0 {
-        let count = crate::tell::number_format::count(canvas.lang, it.lost);
+        let count = crate::narration::number_format::count(canvas.lang, it.lost);
         let text = format!("✖ {}", Label::Lost.fill(canvas.lang, &[("count", count)]));
         // Losses that are over are news no more.
         let tint = if it.late.lost > 0 { Tint::Lost } else { Tint::Quiet };

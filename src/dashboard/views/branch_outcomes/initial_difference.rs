@@ -2,11 +2,11 @@
 
 use crate::kernel::OrderedSet;
 use crate::lab::Run;
+use crate::narration::number_format;
 use crate::scenario::plan::PlannedStep;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::settings;
 use crate::scenario::steps::name_of;
-use crate::tell::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::compare::Turn as W;

@@ -66,7 +66,7 @@ pub fn futures_page(both: [(&Timeline, String); 2], now: SimTime, lang: Lang) ->
     futures.gain = verdict.gain;
     futures.why.extend(summary_sentence::losses([old, new], &futures, lang));
     if known < end {
-        let at = crate::tell::number_format::moment(lang, known);
+        let at = crate::narration::number_format::moment(lang, known);
         futures.why.push(W::SoFar.fill(lang, &[("at", at)]));
     }
     let title = Text::plain(futures.head.says.as_str());

@@ -6,7 +6,7 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::Scene;
 use crate::kernel::Span;
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::Headline as W;

@@ -1,14 +1,12 @@
 //! Collects missing pods, and the evictions that a disruption budget blocks.
 
-use crate::api::{
-    Event, Kind, Object, PodPhase, prometheus_and_alertmanager_kinds, well_known_constants,
-};
+use crate::api::{Event, Kind, Object, PodPhase, prometheus_operator, well_known_constants};
 use crate::controllers::prometheus_operator::{operator_in, set_of, stateful_set};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{Held, Short};
 use crate::dashboard::view_context::Scene;
+use crate::narration::unfinished_drains::{Why, drains};
 use crate::observe::{Fact, What};
-use crate::tell::unfinished_drains::{Why, drains};
 
 /// Kinds whose status says how many pods there are, beside ReplicaSets that nobody controls.
 const KINDS: [Kind; 3] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
@@ -58,11 +56,7 @@ fn owed(scene: &Scene<'_>) -> u64 {
         let made = model.get(Kind::StatefulSet, &set_of(object)).and_then(Object::replicas);
         u64::try_from(wanted - made.unwrap_or(0)).ok()
     };
-    prometheus_and_alertmanager_kinds::KINDS
-        .iter()
-        .flat_map(|kind| model.all(*kind))
-        .filter_map(owed)
-        .sum()
+    prometheus_operator::KINDS.iter().flat_map(|kind| model.all(*kind)).filter_map(owed).sum()
 }
 
 /// A workload that lacks pods because nobody may create them.

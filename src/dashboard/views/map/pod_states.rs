@@ -11,9 +11,9 @@ use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{Ailing, Fault, Lack, Pod, PodLook, Waiting};
 use crate::dashboard::view_context::Scene;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
+use crate::narration::fact_sentence::workload_of;
 use crate::observe::{Asked, Health, PodState, is_of_system};
 use crate::runtime::Life;
-use crate::tell::fact_sentence::workload_of;
 
 use super::node_states::silenced;
 

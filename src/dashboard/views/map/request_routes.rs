@@ -5,7 +5,7 @@ use crate::dashboard::picture::{Cluster, Fault, Route, State};
 use crate::dashboard::view_context::Scene;
 use crate::dashboard::views::shared_helpers::shown;
 use crate::kernel::{OrderedSet, Span};
-use crate::tell::client_names::client_name;
+use crate::narration::client_names::client_name;
 use crate::traffic::Traffic;
 
 /// A loss is current for this long.

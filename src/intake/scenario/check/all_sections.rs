@@ -19,7 +19,7 @@ use crate::scenario::schema::{
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::diagnostics::{Label, api_validation, times_and_contradictions, unknown_names};
+use crate::texts::diagnostics::{Label, api_validation, contradictions, unknown_names};
 use crate::wire::ingress_routing_table::Url;
 
 const NODES_MAX: usize = crate::scenario::limits::NODES_WARNING;
@@ -36,7 +36,7 @@ pub(crate) fn scenario(scenario: &Scenario, manifests: &[&Manifest], check: &mut
         if step.at.value > until.value {
             let place = check.place(until.span);
             let late = check
-                .beyond_end(&times_and_contradictions::STEP_AFTER_END, step.at.span)
+                .beyond_end(&contradictions::STEP_AFTER_END, step.at.span)
                 .arg("at", step.at.value.to_string())
                 .arg("until", until.value.to_string())
                 .also_if(place, Label::UntilHere);
@@ -44,10 +44,8 @@ pub(crate) fn scenario(scenario: &Scenario, manifests: &[&Manifest], check: &mut
         }
         step.action.value.check(check);
         if SimTime::ZERO + step.at.value.0 < APPLY_AT && step.action.value.is_of_objects() {
-            let early = Diagnostic::warning(
-                &times_and_contradictions::STEP_TOO_EARLY,
-                check.place(step.at.span),
-            );
+            let early =
+                Diagnostic::warning(&contradictions::STEP_TOO_EARLY, check.place(step.at.span));
             let begun = Duration(APPLY_AT.since(SimTime::ZERO));
             check.push(early.arg("at", step.at.value.to_string()).arg("begun", begun.to_string()));
         }
@@ -74,8 +72,7 @@ fn version(scenario: &Scenario, check: &mut Check<'_>) {
         check.push(found);
     }
     if scenario.until.value.0.is_zero() {
-        let found =
-            Diagnostic::error(&times_and_contradictions::NO_TIME, check.place(scenario.until.span));
+        let found = Diagnostic::error(&contradictions::NO_TIME, check.place(scenario.until.span));
         check.push(found);
     }
 }
@@ -166,8 +163,7 @@ fn machines(groups: &[NodeGroup], check: &mut Check<'_>) {
         }
         let span = group.count.as_ref().map_or(name.span, |count| count.span);
         if count(group) > NODES_REFUSED {
-            let found =
-                Diagnostic::error(&times_and_contradictions::TOO_MANY_NODES, check.place(span));
+            let found = Diagnostic::error(&contradictions::TOO_MANY_NODES, check.place(span));
             check
                 .push(found.arg("count", total.to_string()).arg("most", NODES_REFUSED.to_string()));
             continue;
@@ -189,7 +185,7 @@ fn machines(groups: &[NodeGroup], check: &mut Check<'_>) {
     }
     if let Some(group) = groups.last().filter(|_| total > NODES_MAX && total <= NODES_REFUSED) {
         let span = group.count.as_ref().map_or(group.name.span, |count| count.span);
-        let found = Diagnostic::warning(&times_and_contradictions::MANY_NODES, check.place(span));
+        let found = Diagnostic::warning(&contradictions::MANY_NODES, check.place(span));
         check.push(found.arg("count", total.to_string()));
     }
 }
@@ -209,10 +205,8 @@ fn autoscaled(cluster: &Cluster, check: &mut Check<'_>) {
             let found = found.arg("min", least.to_string()).arg("max", most.to_string());
             check.push(found.arg("count", there.to_string()));
         } else if most as usize > NODES_REFUSED {
-            let found = Diagnostic::error(
-                &times_and_contradictions::TOO_MANY_NODES,
-                check.place(sizes.max.span),
-            );
+            let found =
+                Diagnostic::error(&contradictions::TOO_MANY_NODES, check.place(sizes.max.span));
             check.push(found.arg("count", most.to_string()).arg("most", NODES_REFUSED.to_string()));
         }
     }
@@ -250,16 +244,14 @@ fn traffic(traffic: &Traffic, check: &mut Check<'_>) {
 fn bookmark(bookmark: &Bookmark, check: &mut Check<'_>) {
     check.here = bookmark.name.span;
     if bookmark.at.is_some() == bookmark.first.is_some() {
-        let found = Diagnostic::error(
-            &times_and_contradictions::BOOKMARK_MOMENT,
-            check.place(bookmark.name.span),
-        );
+        let found =
+            Diagnostic::error(&contradictions::BOOKMARK_MOMENT, check.place(bookmark.name.span));
         check.push(found.arg("name", bookmark.name.value.as_str()));
     }
     if let Some(at) = bookmark.at.as_ref().filter(|at| at.value > check.world.until.value) {
         let until = check.world.until.clone();
         let late = check
-            .beyond_end(&times_and_contradictions::STEP_AFTER_END, at.span)
+            .beyond_end(&contradictions::STEP_AFTER_END, at.span)
             .arg("at", at.value.to_string())
             .arg("until", until.value.to_string());
         check.push(late);
@@ -296,28 +288,23 @@ fn capacity(scenario: &Scenario, manifests: &[&Manifest], check: &mut Check<'_>)
         }
     }
     let rows = [
-        (times_and_contradictions::Resource::Cpu, asked_cpu, cpu, 1000),
-        (times_and_contradictions::Resource::Memory, asked_memory, memory, 1 << 20),
-        (times_and_contradictions::Resource::Pods, asked_pods, pods, 1),
+        (contradictions::Resource::Cpu, asked_cpu, cpu, 1000),
+        (contradictions::Resource::Memory, asked_memory, memory, 1 << 20),
+        (contradictions::Resource::Pods, asked_pods, pods, 1),
     ];
     let span = scenario.cluster.nodes.first().map_or(Span::default(), |group| group.name.span);
     for (what, asked, there, unit) in rows {
         if asked > there {
-            let over =
-                Diagnostic::warning(&times_and_contradictions::OVER_CAPACITY, check.place(span))
-                    .arg("what", what)
-                    .arg("asked", amount(asked, unit, what))
-                    .arg("there", amount(there, unit, what));
+            let over = Diagnostic::warning(&contradictions::OVER_CAPACITY, check.place(span))
+                .arg("what", what)
+                .arg("asked", amount(asked, unit, what))
+                .arg("there", amount(there, unit, what));
             check.push(over);
         }
     }
 }
 
-fn amount(number: i128, unit: i128, what: times_and_contradictions::Resource) -> String {
+fn amount(number: i128, unit: i128, what: contradictions::Resource) -> String {
     let whole = (number + unit - 1) / unit;
-    if what == times_and_contradictions::Resource::Memory {
-        format!("{whole}Mi")
-    } else {
-        whole.to_string()
-    }
+    if what == contradictions::Resource::Memory { format!("{whole}Mi") } else { whole.to_string() }
 }

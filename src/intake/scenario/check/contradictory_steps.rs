@@ -6,7 +6,7 @@ use crate::scenario::diagnostic::{Arg, Diagnostic};
 use crate::scenario::schema::Step;
 use crate::scenario::source::Span;
 use crate::scenario::steps::{Action, Effect};
-use crate::texts::diagnostics::{Label, times_and_contradictions};
+use crate::texts::diagnostics::{Label, contradictions};
 use crate::wire::etcd::{EtcdRequest, MemberChange};
 use crate::wire::etcdctl_commands::{Etcdctl, EtcdctlRequest};
 
@@ -45,13 +45,11 @@ pub(crate) fn contradictions(steps: &[Step], check: &mut Check<'_>) {
                 let runs = |old: &Lasting| old.ends.is_none_or(|end| end > now);
                 if let Some(old) = open.get(&key).filter(|old| runs(old) && !key.1.is_empty()) {
                     let first = check.place(old.span);
-                    let again = Diagnostic::warning(
-                        &times_and_contradictions::ALREADY_BEGUN,
-                        check.place(span),
-                    )
-                    .arg("what", word)
-                    .arg("whom", key.1.as_str())
-                    .also(first, Label::FirstHere);
+                    let again =
+                        Diagnostic::warning(&contradictions::ALREADY_BEGUN, check.place(span))
+                            .arg("what", word)
+                            .arg("whom", key.1.as_str())
+                            .also(first, Label::FirstHere);
                     check.push(again);
                 }
                 let ends = lasting.map(|length| now.saturating_add(length.0.as_nanos()));
@@ -74,11 +72,9 @@ pub(crate) fn contradictions(steps: &[Step], check: &mut Check<'_>) {
                     what == "partition" && !whom.is_empty() && !check.world.faults.contains(&whom);
                 if !hit && !trust && !unknown {
                     let named = Arg::from(whom.as_str());
-                    let all = Arg::from(times_and_contradictions::Whom::NetworkFaults);
-                    let never = Diagnostic::warning(
-                        &times_and_contradictions::NEVER_BEGUN,
-                        check.place(span),
-                    );
+                    let all = Arg::from(contradictions::Whom::NetworkFaults);
+                    let never =
+                        Diagnostic::warning(&contradictions::NEVER_BEGUN, check.place(span));
                     let whom = if whom.is_empty() { all } else { named };
                     check.push(never.arg("what", word).arg("whom", whom));
                 }

@@ -5,7 +5,7 @@ use crate::api::Kind;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::{Election, Target};
-use crate::texts::diagnostics::{times_and_contradictions, unknown_names};
+use crate::texts::diagnostics::{contradictions, unknown_names};
 use crate::wire::etcdctl_commands::{Endpoints, Etcdctl, OUTPUT_FORMAT_ERROR};
 
 impl Check<'_> {
@@ -57,15 +57,14 @@ impl Check<'_> {
         // Release 0.1.0 accepted `-w` as a key or a value, and its scenarios must still load.
         let diagnostic =
             if why == OUTPUT_FORMAT_ERROR { Diagnostic::warning } else { Diagnostic::error };
-        let found = diagnostic(&times_and_contradictions::BAD_ETCDCTL, self.place(command.span));
+        let found = diagnostic(&contradictions::BAD_ETCDCTL, self.place(command.span));
         self.push(found.arg("command", command.value.as_str()).arg("why", why));
     }
 
     /// A member of etcd.
     pub fn is_a_member(&mut self, target: &Spanned<Target>) {
         if !matches!(target.value, Target::Etcd(_) | Target::Leader(Election::Etcd)) {
-            let found =
-                Diagnostic::error(&times_and_contradictions::NOT_A_MEMBER, self.place(target.span));
+            let found = Diagnostic::error(&contradictions::NOT_A_MEMBER, self.place(target.span));
             self.push(found.arg("target", target.value.to_string()));
         }
     }

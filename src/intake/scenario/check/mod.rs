@@ -37,7 +37,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::source::{FileId, Place, Span};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::CodeText;
-use crate::texts::diagnostics::{component_flags, times_and_contradictions as physics};
+use crate::texts::diagnostics::{component_flags, contradictions as physics};
 
 /// Whether controllers create objects of this kind, so that their names cannot be checked before a run.
 #[doc(hidden)]

@@ -15,7 +15,7 @@ use crate::scenario::schema::{Rate, RatePoint};
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::diagnostics::{CodeText, Label, times_and_contradictions, unknown_names};
+use crate::texts::diagnostics::{CodeText, Label, contradictions, unknown_names};
 
 /// A pod, and what makes pods.
 pub(super) const POD_OWNERS: &[Kind] = &[
@@ -80,8 +80,7 @@ impl Check<'_> {
     /// Whatever a fault may strike.
     pub fn target(&mut self, target: &Spanned<Target>) {
         if self.world.by_hand && !target.value.is_of_machines() {
-            let found =
-                Diagnostic::error(&times_and_contradictions::NO_SUCH_PART, self.place(target.span));
+            let found = Diagnostic::error(&contradictions::NO_SUCH_PART, self.place(target.span));
             return self.push(found.arg("target", target.value.to_string()));
         }
         if self.refuses_target(target) {
@@ -109,10 +108,7 @@ impl Check<'_> {
     /// Something that can die: the world outside cannot.
     pub fn is_a_program(&mut self, target: &Spanned<Target>) {
         if target.value == Target::Outside {
-            let found = Diagnostic::error(
-                &times_and_contradictions::NOT_A_PROGRAM,
-                self.place(target.span),
-            );
+            let found = Diagnostic::error(&contradictions::NOT_A_PROGRAM, self.place(target.span));
             self.push(found.arg("target", target.value.to_string()));
         }
     }
@@ -128,8 +124,7 @@ impl Check<'_> {
                 | Target::HostOf(_)
         );
         if !has {
-            let found =
-                Diagnostic::error(&times_and_contradictions::NO_DISK, self.place(target.span));
+            let found = Diagnostic::error(&contradictions::NO_DISK, self.place(target.span));
             self.push(found.arg("target", target.value.to_string()));
         }
     }
@@ -348,21 +343,17 @@ impl Check<'_> {
             Rate::Cycle(cycle) => &cycle.points,
         };
         if points.is_empty() {
-            let found =
-                Diagnostic::error(&times_and_contradictions::CURVE_EMPTY, self.place(rate.span));
+            let found = Diagnostic::error(&contradictions::CURVE_EMPTY, self.place(rate.span));
             self.push(found);
         }
         for pair in points.windows(2) {
             let [before, after] = pair else { continue };
             if after.value.at <= before.value.at {
                 let first = self.place(before.span);
-                let found = Diagnostic::error(
-                    &times_and_contradictions::CURVE_ORDER,
-                    self.place(after.span),
-                )
-                .arg("at", after.value.at.to_string())
-                .arg("before", before.value.at.to_string())
-                .also(first, Label::FirstHere);
+                let found = Diagnostic::error(&contradictions::CURVE_ORDER, self.place(after.span))
+                    .arg("at", after.value.at.to_string())
+                    .arg("before", before.value.at.to_string())
+                    .also(first, Label::FirstHere);
                 self.push(found);
             }
         }

@@ -8,19 +8,19 @@ use crate::scenario::limits;
 use crate::scenario::manifest::Manifest;
 use crate::scenario::schema::{Rate, Scenario};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::diagnostics::{encoding_and_limits, times_and_contradictions};
+use crate::texts::diagnostics::{contradictions, input};
 
 /// The length of the run, the nodes of all groups together, and the pods of Jobs.
 pub(crate) fn amounts(scenario: &Scenario, manifests: &[&Manifest], check: &mut Check<'_>) {
     for item in manifests.iter().flat_map(|manifest| &manifest.objects) {
         if job(&item.object).is_some_and(|job| parallelism(job) > limits::JOB_PARALLELISM) {
-            let found = Diagnostic::error(&encoding_and_limits::TOO_PARALLEL, item.place);
+            let found = Diagnostic::error(&input::TOO_PARALLEL, item.place);
             check.push(found.arg("most", limits::JOB_PARALLELISM.to_string()));
         }
     }
     let until = &scenario.until;
     if until.value.0.as_secs() > limits::RUN_HOURS_WARNING * 3600 {
-        let long = Diagnostic::warning(&encoding_and_limits::LONG_RUN, check.place(until.span));
+        let long = Diagnostic::warning(&input::LONG_RUN, check.place(until.span));
         let hours = limits::RUN_HOURS_WARNING.to_string();
         check.push(long.arg("until", until.value.to_string()).arg("hours", hours));
     }
@@ -30,10 +30,7 @@ pub(crate) fn amounts(scenario: &Scenario, manifests: &[&Manifest], check: &mut 
     // A group that is too large by itself has its own finding.
     let is_new = total > limits::NODES && counts.max() <= Some(limits::NODES);
     if let Some(last) = groups.last().filter(|_| is_new) {
-        let found = Diagnostic::error(
-            &times_and_contradictions::TOO_MANY_NODES,
-            check.place(last.name.span),
-        );
+        let found = Diagnostic::error(&contradictions::TOO_MANY_NODES, check.place(last.name.span));
         check.push(found.arg("count", total.to_string()).arg("most", limits::NODES.to_string()));
     }
 }
@@ -43,7 +40,7 @@ pub(super) fn peak(rate: &Spanned<Rate>, check: &mut Check<'_>) {
     let points = rate.value.curve(false).points;
     // Rates are kept in thousandths.
     if points.iter().any(|(_, rate)| *rate > limits::REQUESTS_PER_SECOND * 1000) {
-        let found = Diagnostic::error(&encoding_and_limits::RATE_TOO_HIGH, check.place(rate.span));
+        let found = Diagnostic::error(&input::RATE_TOO_HIGH, check.place(rate.span));
         check.push(found.arg("most", limits::REQUESTS_PER_SECOND.to_string()));
     }
 }

@@ -5,7 +5,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::diagnostics::{Label, times_and_contradictions};
+use crate::texts::diagnostics::{Label, contradictions};
 
 impl Check<'_> {
     /// The machine of a program; any other target as it is.
@@ -36,10 +36,9 @@ impl Check<'_> {
     /// The same machine on both sides of a partition.
     pub fn on_both_sides(&mut self, target: &Spanned<Target>, first: Span) {
         let first = self.place(first);
-        let found =
-            Diagnostic::error(&times_and_contradictions::BOTH_SIDES, self.place(target.span))
-                .arg("target", self.machine_of(&target.value).to_string())
-                .also(first, Label::FirstHere);
+        let found = Diagnostic::error(&contradictions::BOTH_SIDES, self.place(target.span))
+            .arg("target", self.machine_of(&target.value).to_string())
+            .also(first, Label::FirstHere);
         self.push(found);
     }
 }

@@ -9,7 +9,7 @@ use crate::scenario::expect::Expectation;
 use crate::scenario::schema::{BeforeKubernetes, Scenario};
 use crate::scenario::source::Span;
 use crate::scenario::steps::Action;
-use crate::texts::diagnostics::{Label, times_and_contradictions, unknown_names};
+use crate::texts::diagnostics::{Label, contradictions, unknown_names};
 
 /// Most containers that a person is given.
 const CONTAINERS_MAX: usize = crate::scenario::limits::MANUAL_CONTAINERS;
@@ -43,7 +43,7 @@ pub(super) fn by_hand(scenario: &Scenario, check: &mut Check<'_>) {
     }
     let count = said.count(check.world.nodes.len());
     if count == 0 || count > CONTAINERS_MAX {
-        let found = Diagnostic::error(&times_and_contradictions::HAND_COUNT, check.place(here));
+        let found = Diagnostic::error(&contradictions::HAND_COUNT, check.place(here));
         let most = CONTAINERS_MAX.to_string();
         check.push(found.arg("count", count.to_string()).arg("most", most));
     } else {
@@ -61,7 +61,7 @@ pub(super) fn by_hand(scenario: &Scenario, check: &mut Check<'_>) {
     let apply = scenario.apply.iter().map(|apply| apply.span);
     let spans = apply.chain(asks.map(|one| one.span)).chain(marks.map(|first| first.span));
     for span in spans {
-        check.push(Diagnostic::error(&times_and_contradictions::NO_KUBERNETES, check.place(span)));
+        check.push(Diagnostic::error(&contradictions::NO_KUBERNETES, check.place(span)));
     }
 }
 
@@ -90,10 +90,7 @@ impl Check<'_> {
     pub(crate) fn has_kubernetes(&mut self, action: &Action, span: Span) {
         self.step_for_etcd(action, span);
         if self.world.by_hand && !action.is_for_plain_machines() {
-            self.push(Diagnostic::error(
-                &times_and_contradictions::NO_KUBERNETES,
-                self.place(span),
-            ));
+            self.push(Diagnostic::error(&contradictions::NO_KUBERNETES, self.place(span)));
         }
     }
 }

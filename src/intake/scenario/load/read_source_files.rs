@@ -10,7 +10,7 @@ use crate::scenario::manifest::Manifest;
 use crate::scenario::source::{FileId, Place, ReadError, Span};
 use crate::scenario::yaml::text_prescan;
 use crate::scenario::{limits, load};
-use crate::texts::diagnostics::{encoding_and_limits, unreadable_files as file_texts};
+use crate::texts::diagnostics::{input, unreadable_files as file_texts};
 
 impl Loading<'_> {
     /// The text called `name`; one that was looked at before is not read again.
@@ -24,7 +24,7 @@ impl Loading<'_> {
         let has_ending = load::is_manifest(name) == Some(true);
         let code = if has_ending {
             (text.len() > limits::OBJECT_BYTES && !text_prescan::is_like_a_manifest(&text))
-                .then_some(&encoding_and_limits::NOT_A_MANIFEST)
+                .then_some(&input::NOT_A_MANIFEST)
         } else {
             (load::is_like_a_scenario(&text) || !text_prescan::is_like_a_manifest(&text))
                 .then_some(&file_texts::UNKNOWN_FILE_KIND)
@@ -40,9 +40,7 @@ impl Loading<'_> {
     /// Whether the text that a scenario mentions at `place` is to be read; if not, says why.
     pub(super) fn admits(&mut self, name: &str, text: &str, place: Place) -> bool {
         if load::is_like_a_scenario(text) || !text_prescan::is_like_a_manifest(text) {
-            self.found.push(
-                Diagnostic::error(&encoding_and_limits::NOT_A_MANIFEST, place).arg("file", name),
-            );
+            self.found.push(Diagnostic::error(&input::NOT_A_MANIFEST, place).arg("file", name));
             return false;
         }
         self.is_within_limits(name, text)
@@ -113,7 +111,7 @@ impl Loading<'_> {
             let Some(encoding) = self.sources.guessed_encoding(&file.name) else { continue };
             let at = file.text.find(|letter: char| !letter.is_ascii()).unwrap_or(0);
             let place = Place { file: FileId(number), span: Span::new(at, at) };
-            let guess = Diagnostic::warning(&encoding_and_limits::ENCODING_GUESSED, place);
+            let guess = Diagnostic::warning(&input::ENCODING_GUESSED, place);
             guesses.push(guess.arg("file", file.name.as_str()).arg("encoding", encoding));
         }
         self.found.extend(guesses);

@@ -7,7 +7,7 @@ use crate::scenario::limits;
 use crate::scenario::lookalike_characters::{self, Lookalike};
 use crate::scenario::source::{FileId, Place, SourceFile, Span};
 use crate::scenario::syntax_tree::Node;
-use crate::texts::diagnostics::encoding_and_limits::{self, Character};
+use crate::texts::diagnostics::input::{self, Character};
 use crate::texts::diagnostics::yaml_syntax;
 
 /// How lines begin that Helm prints around the manifests.
@@ -43,7 +43,7 @@ fn helm(file: &SourceFile, part: Place) -> Option<Vec<Diagnostic>> {
     for line in file.slice(part.span).split_inclusive('\n') {
         if let Some(words) = HELM_LINES.iter().find(|words| line.starts_with(**words)) {
             let place = Place { span: Span::new(start, start + words.trim_end().len()), ..part };
-            return Some(vec![Diagnostic::error(&encoding_and_limits::HELM_OUTPUT, place)]);
+            return Some(vec![Diagnostic::error(&input::HELM_OUTPUT, place)]);
         }
         start += line.len();
     }
@@ -66,8 +66,7 @@ fn markup(file: &SourceFile, part: Place, found: &Diagnostics) -> Option<Vec<Dia
             Some(text.trim_start()).filter(|it| it.starts_with("// ") || it.starts_with("/*"))?;
         let at = file.line_start(line) + text.len() - rest.len();
         let place = Place { span: Span::new(at, at + 2), ..part };
-        (at >= part.span.start)
-            .then(|| vec![Diagnostic::error(&encoding_and_limits::FOREIGN_COMMENT, place)])
+        (at >= part.span.start).then(|| vec![Diagnostic::error(&input::FOREIGN_COMMENT, place)])
     })
 }
 
@@ -117,7 +116,7 @@ pub(super) fn harmless_looking(
     let mut first = OrderedMap::new();
     manifest.objects.iter().for_each(|object| suspects(file, &object.node, &mut first));
     let warning = |(name, span): (Character, Span)| {
-        Diagnostic::warning(&encoding_and_limits::LOOKALIKE_IN_VALUE, Place { file: id, span })
+        Diagnostic::warning(&input::LOOKALIKE_IN_VALUE, Place { file: id, span })
             .arg("place", format!("{}:{}", file.name, file.line_of(span.start)))
             .arg("name", name)
     };

@@ -1,7 +1,7 @@
 //! Checks across the objects of a file: duplicate names and dangling references.
 
-use super::crds_and_apply_order::Definitions;
 use super::document_to_object::{Manifest, ManifestObject};
+use super::prerequisites::Definitions;
 use crate::api::horizontal_pod_autoscaler::CrossVersionObjectReference;
 use crate::api::{Kind, Object, Pod, Service};
 use crate::kernel::{OrderedMap, OrderedSet};

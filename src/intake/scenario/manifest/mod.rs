@@ -7,12 +7,12 @@
 
 mod accepted_kinds;
 mod common_error_causes;
-mod crds_and_apply_order;
 mod cross_object_checks;
 mod document_to_object;
 mod explicit_nulls;
 mod json_to_api_types;
 mod normalize_to_stored_form;
+mod prerequisites;
 pub mod rules;
 mod schema_check;
 mod static_pod_checks;
@@ -20,11 +20,11 @@ mod unsimulated_objects;
 mod validation_errors;
 
 pub(crate) use accepted_kinds::can_have;
-pub(crate) use crds_and_apply_order::{Definitions, further_applies, judges};
 pub use cross_object_checks::selects;
 pub(crate) use cross_object_checks::{SYSTEM_NAMESPACES, check_together, missing_namespaces};
 pub use document_to_object::{Manifest, ManifestObject, read};
 pub(crate) use json_to_api_types::from_v1;
+pub(crate) use prerequisites::{Definitions, further_applies, judges};
 pub(crate) use static_pod_checks::check_folder;
 pub(crate) use unsimulated_objects::note_stored_only;
 pub(crate) use validation_errors::check_defined;

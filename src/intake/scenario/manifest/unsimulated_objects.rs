@@ -1,7 +1,7 @@
 //! Reports objects that the simulation only stores but that a real cluster acts on.
 
-use super::crds_and_apply_order::Definitions;
 use super::document_to_object::Manifest;
+use super::prerequisites::Definitions;
 use crate::api::kind_metadata::Effect;
 use crate::api::{Kind, gateway, prometheus_operator};
 use crate::controllers::prometheus_operator::operator_in;

@@ -10,7 +10,7 @@ use crate::scenario::schema::Apply;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::texts::diagnostics::times_and_contradictions::{BAD_KUBECTL, KUBECTL_INPUT};
+use crate::texts::diagnostics::contradictions::{BAD_KUBECTL, KUBECTL_INPUT};
 
 /// `kubectl("label node n1 disk=ssd")`, `kubectl("apply -f web.yaml")`,
 /// `kubectl("create -f -", stdin: inline(r#"…"#))`.

@@ -11,7 +11,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::texts::diagnostics::times_and_contradictions::BAD_REQUEST;
+use crate::texts::diagnostics::contradictions::BAD_REQUEST;
 
 /// `request("DELETE", "/api/v1/namespaces/default/pods/web")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

@@ -5,7 +5,7 @@ use crate::cluster::Snapshot;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::Model;
 use crate::scenario::Plan;
-use crate::scenario::default_scenario_and_overrides::is_well;
+use crate::scenario::default_scenario::is_well;
 
 use super::{Place, Why};
 

@@ -4,7 +4,7 @@ use super::{Builder, Document, Open};
 use crate::diagnostic::Diagnostic;
 use crate::source::{Place, Span};
 use crate::syntax_tree::{Entry, Node, Value};
-use crate::texts::diagnostics::{Label, encoding_and_limits, yaml_syntax};
+use crate::texts::diagnostics::{Label, input, yaml_syntax};
 use crate::yaml::{merge_keys, plain_scalars};
 
 /// Up to this many keys, comparing a new one with each is faster than keeping an index.
@@ -66,7 +66,7 @@ impl Builder<'_> {
         let is_changed =
             |key: &&String| node.text().is_none() && *key != written && !written.starts_with('*');
         if let Some(key) = text.as_ref().filter(is_changed) {
-            let changed = Diagnostic::warning(&encoding_and_limits::KEY_CHANGED, place);
+            let changed = Diagnostic::warning(&input::KEY_CHANGED, place);
             self.found.push(changed.arg("written", written).arg("key", key.as_str()));
         }
         if text.is_none() {

@@ -9,7 +9,7 @@ use crate::api::base64;
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
 use crate::syntax_tree::Value;
-use crate::texts::diagnostics::{encoding_and_limits, yaml_syntax};
+use crate::texts::diagnostics::{input, yaml_syntax};
 use crate::yaml::plain_scalars;
 
 /// What `!!` stands for.
@@ -48,7 +48,7 @@ impl Builder<'_> {
             _ => as_text(),
         };
         if value.is_none() {
-            let found = Diagnostic::error(&encoding_and_limits::TAG_MISMATCH, self.place(span));
+            let found = Diagnostic::error(&input::TAG_MISMATCH, self.place(span));
             self.found.push(found.arg("tag", format!("!!{name}")));
         }
         value

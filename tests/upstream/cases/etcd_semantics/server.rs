@@ -13,7 +13,7 @@ use prova::wire::etcd::{
 use serde_json::{Value, json};
 
 use super::{parse, show};
-use crate::etcd_stage::Stage;
+use crate::etcd_harness::Stage;
 
 /// Hosts for members that a dialogue adds.
 const SPARES: usize = 2;

@@ -8,7 +8,7 @@ use prova::kernel::Span;
 use serde_json::{Value, json};
 
 use super::super::case::{same, text_or};
-use super::super::stage::{list, text};
+use super::super::fixtures::{list, text};
 use super::{NOW, at};
 
 /// `2016-05-19T10:00:00Z`.

@@ -12,7 +12,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use super::super::case::{either, same, text_or};
-use super::super::stage::{list, text};
+use super::super::fixtures::{list, text};
 use super::{NOW, at, ended, int, optional, pod, pods, set_ready};
 
 /// A part of the specification as the API has it; none where the case has none.

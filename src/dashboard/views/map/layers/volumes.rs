@@ -11,7 +11,7 @@ use crate::dashboard::picture::{Card, Chain, Cluster, Link, State, Tile};
 use crate::dashboard::view_context::Scene;
 use crate::dashboard::views::shared_helpers::shown;
 use crate::kernel::OrderedMap;
-use crate::tell::number_format;
+use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::LayerLabel as W;
 

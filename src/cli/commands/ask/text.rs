@@ -1,4 +1,4 @@
-//! The report of `prova ask` for people: on a terminal, and as Markdown for a pull request.
+//! The report of `prova ask` for a terminal.
 
 use unicode_width::UnicodeWidthStr as _;
 
@@ -16,18 +16,22 @@ const ROWS_MAX: usize = 10;
 const LABEL: usize = 15;
 
 /// The first of many, and a line about the rest.
-fn first<'t, T>(all: &'t [T], is_verbose: bool, report: &Report) -> (&'t [T], Option<String>) {
+pub(super) fn first<'t, T>(
+    all: &'t [T],
+    is_verbose: bool,
+    report: &Report,
+) -> (&'t [T], Option<String>) {
     let (shown, rest) = all.split_at(if is_verbose { all.len() } else { all.len().min(ROWS_MAX) });
     (shown, (!rest.is_empty()).then(|| say!(report.lang, Labelling::MoreRows, count = rest.len())))
 }
 
-fn sign(status: Status) -> (&'static str, Paint) {
+pub(super) fn sign(status: Status) -> (&'static str, Paint) {
     let signs =
         [(Status::Passed, ("✔", Paint::Good)), (Status::Inconclusive, ("?", Paint::Warning))];
     signs.into_iter().find(|own| own.0 == status).map_or(("✖", Paint::Bad), |own| own.1)
 }
 
-fn sign_of_row(row: &Row) -> (&'static str, Paint) {
+pub(super) fn sign_of_row(row: &Row) -> (&'static str, Paint) {
     match row.state {
         State::Down | State::Interrupted => ("✖", Paint::Bad),
         State::Short | State::Preempted => ("▲", Paint::Warning),
@@ -41,7 +45,7 @@ fn lead((sign, paint): (&str, Paint), screen: &Screen) -> String {
 }
 
 /// A name from the dump cannot begin a line of its own.
-fn one_line(text: &str) -> String {
+pub(super) fn one_line(text: &str) -> String {
     text.replace(['\n', '\t'], " ")
 }
 
@@ -123,7 +127,7 @@ fn print_details(report: &Report, entry: &Entry, screen: &mut Screen) {
     print(entry.remarks(report.lang), screen);
 }
 
-fn with_flag(assumed: &Assumed, text: &str, mark: &str) -> String {
+pub(super) fn with_flag(assumed: &Assumed, text: &str, mark: &str) -> String {
     assumed.flag.map_or_else(|| text.to_owned(), |flag| format!("{text} ({mark}{flag}{mark})"))
 }
 
@@ -155,80 +159,4 @@ pub(super) fn print_closing(report: &Report, screen: &mut Screen) {
     {
         screen.talk(Labelling::KeepHint.text(lang));
     }
-}
-
-/// Text that Markdown shows as it is: no markup, HTML, link, mention or reference to an issue.
-fn escaped(text: &str) -> String {
-    let mut out = String::with_capacity(text.len());
-    for letter in one_line(text).chars() {
-        match letter {
-            '\\' | '`' | '*' | '_' | '[' | ']' | '|' | '~' | '$' | '!' => {
-                out.extend(['\\', letter])
-            }
-            '<' => out.push_str("&lt;"),
-            '>' => out.push_str("&gt;"),
-            '&' => out.push_str("&amp;"),
-            // GitHub finds these after it has read the escapes; a comment keeps them from their word.
-            '@' | '#' => out.push_str(&format!("{letter}<!-- -->")),
-            other => out.push(other),
-        }
-    }
-    out.replace("://", ":<!-- -->//").replace("www.", "www<!-- -->.")
-}
-
-pub(super) fn markdown(report: &Report, is_verbose: bool) -> String {
-    let lang = report.lang;
-    let mut blocks = vec![format!("## {}", escaped(&report.title()))];
-    blocks.extend((report.entries.len() > 1).then(|| report.total()));
-    for entry in &report.entries {
-        let (sign, title) = (sign(entry.answer.outcome.status).0, escaped(&entry.answer.title));
-        let verdict = escaped(&entry.verdict(lang));
-        if entry.answer.is_brief && !is_verbose {
-            blocks.push(format!("{sign} **{title}** {verdict}"));
-            continue;
-        }
-        blocks.extend([format!("### {sign} {title}"), verdict]);
-        let item = |(label, lines): Part| {
-            let lines: Vec<String> = lines.iter().map(|line| escaped(line)).collect();
-            format!("- **{}:** {}", label.text(lang), lines.join("<br>"))
-        };
-        let parts = entry.findings(lang).into_iter().chain(entry.remarks(lang));
-        blocks.push(parts.map(item).collect::<Vec<_>>().join("\n"));
-        let (rows, more) = first(&entry.answer.outcome.rows, is_verbose, report);
-        if !rows.is_empty() {
-            let head =
-                [Labelling::Workload, Labelling::WhatHappens].map(|own| own.text(lang)).join(" | ");
-            let row = |row: &Row| {
-                format!(
-                    "\n| {} | {} | {} |",
-                    sign_of_row(row).0,
-                    escaped(&row.object),
-                    escaped(&row.text)
-                )
-            };
-            blocks.push(format!(
-                "| | {head} |\n|---|---|---|{}",
-                rows.iter().map(row).collect::<String>()
-            ));
-        }
-        blocks.extend(more);
-    }
-    let skipped = report.skipped.iter();
-    blocks.extend(
-        skipped.map(|(name, why)| {
-            escaped(&say!(lang, Labelling::Skipped, question = name, why = why))
-        }),
-    );
-    let broken =
-        report.already_broken.iter().map(|(object, text)| escaped(&format!("{object}: {text}")));
-    let assumed =
-        report.assumptions().into_iter().map(|own| with_flag(&own, &escaped(&own.text), "`"));
-    let lists: [(_, Vec<String>); 2] =
-        [(Labelling::AlreadyBroken, broken.collect()), (Labelling::Assumptions, assumed.collect())];
-    for (label, items) in lists.into_iter().filter(|(_, items)| !items.is_empty()) {
-        let (label, items) = (label.text(lang), items.join("\n- "));
-        blocks.push(format!("<details><summary>{label}</summary>\n\n- {items}\n\n</details>"));
-    }
-    blocks.retain(|block| !block.is_empty());
-    blocks.join("\n\n") + "\n"
 }

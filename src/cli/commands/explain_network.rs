@@ -5,11 +5,11 @@ use serde_json::json;
 
 use crate::api::ObjectKey;
 use crate::lab::Run;
+use crate::narration::request_network_path::{self, Section};
 use crate::observe::Observation;
-use crate::tell::request_network_path::{self, Section};
-use crate::texts::request_path_and_dns::WayWords as W;
+use crate::texts::network::WayWords as W;
 use crate::texts::{Key as _, Lang};
-use crate::wire::dns_records_and_queries;
+use crate::wire::dns;
 
 use crate::cli::exit_codes::Exit;
 use crate::cli::output::console::{Paint, Screen};
@@ -74,7 +74,7 @@ impl Network {
 }
 
 fn records(run: &Run, (seen, service): (&Observation, &ObjectKey), lang: Lang) -> Section {
-    let (name, ttl) = (dns_records_and_queries::name_of(service), run.sim().world().dns_ttl());
+    let (name, ttl) = (dns::name_of(service), run.sim().world().dns_ttl());
     let records = seen.model.records(service);
     let title = if records.is_empty() { W::NoRecords } else { W::Records };
     let lines = records

@@ -6,16 +6,16 @@ use serde_json::Value;
 
 use crate::course::scenario_translations::Texts;
 use crate::lab::{Options, Run};
+use crate::narration::client_names::client_name;
 use crate::scenario::Overrides;
 use crate::scenario::Plan;
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::load::load;
 use crate::scenario::render_diagnostics;
 use crate::scenario::source::Files;
-use crate::tell::client_names::client_name;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::cli_help_and_errors::Talk;
+use crate::texts::cli::Talk;
 use crate::texts::diagnostics::unreadable_files as file_texts;
 use crate::texts::minor_commands::Commands;
 

@@ -4,7 +4,7 @@ use crate::cluster::Role;
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{Fault, Node, Process};
 use crate::dashboard::view_context::Scene;
-use crate::tell::fact_sentence;
+use crate::narration::fact_sentence;
 use crate::texts::Key as _;
 use crate::texts::figures::FigureControl as W;
 

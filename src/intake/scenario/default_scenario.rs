@@ -1,5 +1,4 @@
-//! The implicit scenario for manifests given without one, and command-line overrides of any
-//! scenario.
+//! The implicit scenario for manifests given without one.
 
 use crate::api::job::COMPLETE;
 use crate::api::meta::EPOCH_UNIX_SECS;
@@ -11,23 +10,18 @@ use crate::programs::reference::absent;
 use crate::programs::{Catalog, shell};
 use crate::scenario::caveats::container_commands::is_always_there;
 use crate::scenario::caveats::object_index::Objects;
-use crate::scenario::check::{Check, World, set_options};
-use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::dump::Standing;
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{Endpoints, HasCondition, Pods, Predicate, Replicas};
 use crate::scenario::expect::sometime::Sometime;
 use crate::scenario::expect::{Demand as _, Expectation};
-use crate::scenario::load::Overrides;
 use crate::scenario::manifest::{Manifest, further_applies};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
-use crate::scenario::schema::{Apply, Cluster, NodeGroup, Scalar, Scenario, Step};
-use crate::scenario::source::{FileId, Files, Place, Span};
+use crate::scenario::schema::{Apply, Cluster, Scalar, Scenario, Step};
 use crate::scenario::steps::Action;
 use crate::scenario::steps::apply::ApplyManifest;
 use crate::scenario::steps::create_job::CreateJob;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::diagnostics::ron_syntax as ron_texts;
 use crate::wire::cri::ContainerIndex;
 
 /// A bare manifest is rehearsed for this long \[virtual\], or longer if it says itself that it takes
@@ -347,74 +341,4 @@ pub(crate) fn leave_out_what_never_comes(scenario: &mut Scenario) {
         let begins = expectation.value.begins();
         begins < until || begins == Duration::default()
     });
-}
-
-/// `n`, or `nn` and so on where the machines of another group could have the same names.
-fn free_name(others: &[NodeGroup]) -> String {
-    let is_taken = |name: &str| {
-        let names = others.iter().map(|group| group.name.value.as_str());
-        let mut stems = names.map(|own| own.trim_end_matches(|c: char| c.is_ascii_digit()));
-        stems.any(|stem| stem == name)
-    };
-    let mut name = "n".to_owned();
-    while is_taken(&name) {
-        name.push('n');
-    }
-    name
-}
-
-/// Puts the words of the command line in place of those of the scenario.
-///
-/// Returns the text that stands for the command line, when something of it must be checked.
-pub(crate) fn apply_overrides(
-    scenario: &mut Scenario,
-    overrides: &Overrides,
-    (files, found): (&mut Files, &mut Diagnostics),
-) -> Option<FileId> {
-    if let Some(seed) = overrides.seed {
-        scenario.seed = seed;
-    }
-    if let Some(count) = overrides.nodes {
-        let default = Cluster::default().nodes;
-        let like = scenario.cluster.nodes.iter().chain(&default).next().cloned();
-        // Groups that grow by themselves stay beside them.
-        let all = std::mem::take(&mut scenario.cluster.nodes).into_iter().skip(1);
-        let growing: Vec<NodeGroup> = all.filter(|group| group.autoscale.is_some()).collect();
-        if let Some(mut group) = like {
-            group.name = Spanned::bare(free_name(&growing));
-            group.count = Some(Spanned::bare(count));
-            if let Some(sizes) = &mut group.autoscale {
-                sizes.min = sizes.min.min(count);
-                sizes.max.value = sizes.max.value.max(count);
-            }
-            scenario.cluster.nodes.push(group);
-        }
-        scenario.cluster.nodes.extend(growing);
-    }
-    let mut line = String::new();
-    if let Some(text) = &overrides.until {
-        line.push_str("--until ");
-        let span = Span::new(line.len(), line.len() + text.len());
-        line.push_str(text);
-        line.push('\n');
-        match text.parse::<Duration>() {
-            Ok(value) => scenario.until = Spanned { value, span: Span::default() },
-            Err(_) => {
-                let place = Place { file: FileId(files.iter().count()), span };
-                let bad = Diagnostic::error(&ron_texts::BAD_DURATION, place);
-                found.push(bad.arg("path", "--until").arg("found", text.as_str()));
-            }
-        }
-    }
-    let file = FileId(files.iter().count());
-    let mut options = Vec::new();
-    for text in &overrides.settings {
-        line.push_str("--set ");
-        options.push((line.len(), text.as_str()));
-        line.push_str(text);
-        line.push('\n');
-    }
-    let mut check = Check { world: &World::default(), found, file, here: Span::default() };
-    set_options(&options, &mut scenario.cluster.settings, &mut check);
-    (!line.is_empty()).then(|| files.add("prova run", line))
 }

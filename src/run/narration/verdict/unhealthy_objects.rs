@@ -2,9 +2,9 @@
 
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
 use crate::lab::{HostFailure, Missing, Why};
+use crate::narration::client_names::client_name;
+use crate::narration::{object_state, observed_values};
 use crate::observe::Model;
-use crate::tell::client_names::client_name;
-use crate::tell::{object_state, observed_values};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::Verdict;

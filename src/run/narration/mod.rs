@@ -47,6 +47,6 @@ pub mod unfinished_drains;
 pub mod verdict;
 
 #[doc(hidden)]
-pub use crate::aliases::tell::*;
+pub use crate::aliases::narration::*;
 
 pub use severity_levels::Tone;

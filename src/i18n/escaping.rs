@@ -1,4 +1,4 @@
-//! Escaping of users' text for terminals and for shells.
+//! Escaping of users' text for terminals, shells and XML.
 //!
 //! Titles, notes, images, annotations and file names may hold any character. Every output passes
 //! through [`printable`], and every word of a proposed command through [`shell_word`].
@@ -35,6 +35,17 @@ pub fn printable(text: &str) -> Cow<'_, str> {
         }
     }
     Cow::Owned(out)
+}
+
+/// Escapes the content of an XML or HTML element. XML 1.0 cannot represent most control
+/// characters, so they are spelled out.
+pub fn escape_xml_content(text: &str) -> String {
+    printable(text).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+}
+
+/// Like [`escape_xml_content`], but also valid in a double-quoted attribute.
+pub fn escape_xml(text: &str) -> String {
+    escape_xml_content(text).replace('"', "&quot;")
 }
 
 /// The inverse of [`printable`] for serialized JSON. A serializer escapes C0 itself, so those

@@ -2,9 +2,9 @@
 
 use crate::kernel::Span;
 use crate::observe::{ClientWays, Observation, Way, lost_name};
-use crate::texts::request_path_and_dns::WayWords as W;
+use crate::texts::network::WayWords as W;
 use crate::texts::{Key as _, Lang};
-use crate::wire::dns_records_and_queries::{self, Answer, Lookup, Record};
+use crate::wire::dns::{self, Answer, Lookup, Record};
 use crate::wire::kube_proxy_messages::IpvsScheduler;
 use crate::wire::node_machine_messages::EntryPoint;
 use crate::wire::observer_notes::RequestLost;
@@ -100,7 +100,7 @@ fn lines(way: &Way, seen: &Observation, lang: Lang) -> Vec<(String, String)> {
 
 /// What DNS said.
 fn name(hop: &Hop, lookup: &Lookup, lang: Lang) -> String {
-    let name = dns_records_and_queries::name_of(&hop.called);
+    let name = dns::name_of(&hop.called);
     let server = lookup.server.as_deref().unwrap_or_default();
     let answer = match &lookup.answer {
         Answer::NoServer => return W::NoServer.fill(lang, &[("name", name)]),
@@ -111,9 +111,8 @@ fn name(hop: &Hop, lookup: &Lookup, lang: Lang) -> String {
             return hop.called.name.to_string();
         }
         Answer::Found(found) => {
-            let own = dns_records_and_queries::name_of(&found.service.metadata.key());
-            let records =
-                dns_records_and_queries::records(&found.service, &found.slices).into_iter();
+            let own = dns::name_of(&found.service.metadata.key());
+            let records = dns::records(&found.service, &found.slices).into_iter();
             let data: Vec<String> = records.filter(|it| it.name == own).map(|it| it.data).collect();
             let data = if data.is_empty() { "NXDOMAIN".to_owned() } else { data.join(", ") };
             if own == name {
